@@ -36,11 +36,6 @@ record LocalPeerAddress(ClusterConfig settings, Function<String, Location> locat
                 : new InetSocketAddress(listen.host(), listen.port());
     }
 
-    boolean isOpenToOtherMachines() {
-        var address = bindAddress().getAddress();
-        return address != null && !address.isLoopbackAddress();
-    }
-
     private boolean isWildcard() {
         return HostPort.isWildcard(settings.listen().host());
     }

@@ -84,32 +84,6 @@ public record GroupCoordinatorSettings(
                         Assignors.of(assignors)));
     }
 
-    public GroupCoordinatorSettings withInitialRebalanceDelayMs(int delayMs) {
-        return new GroupCoordinatorSettings(
-                minSessionTimeoutMs,
-                maxSessionTimeoutMs,
-                delayMs,
-                maxSize,
-                offsetMetadataMaxBytes,
-                offsetsRetentionMs,
-                offsetsRetentionCheckIntervalMs,
-                consumers,
-                maxBytes);
-    }
-
-    public GroupCoordinatorSettings withConsumers(ConsumerGroupSettings changed) {
-        return new GroupCoordinatorSettings(
-                minSessionTimeoutMs,
-                maxSessionTimeoutMs,
-                initialRebalanceDelayMs,
-                maxSize,
-                offsetMetadataMaxBytes,
-                offsetsRetentionMs,
-                offsetsRetentionCheckIntervalMs,
-                changed,
-                maxBytes);
-    }
-
     /// Kafka stores a group in one record of `__consumer_offsets`, so operators raise that topic's
     /// `max.message.bytes` for large groups. The same setting raises the limit here; it never
     /// lowers it.
@@ -124,19 +98,6 @@ public record GroupCoordinatorSettings(
                 offsetsRetentionCheckIntervalMs,
                 consumers,
                 Math.clamp(bytes, DEFAULT_MAX_BYTES, ClassicGroupSettings.LARGEST_MAX_BYTES));
-    }
-
-    public GroupCoordinatorSettings withMaxSize(int members) {
-        return new GroupCoordinatorSettings(
-                minSessionTimeoutMs,
-                maxSessionTimeoutMs,
-                initialRebalanceDelayMs,
-                members,
-                offsetMetadataMaxBytes,
-                offsetsRetentionMs,
-                offsetsRetentionCheckIntervalMs,
-                consumers,
-                maxBytes);
     }
 
     public ClassicGroupSettings classic() {

@@ -36,90 +36,9 @@ public record NetConfig(
         connectionsPerIpOverrides = Map.copyOf(connectionsPerIpOverrides);
     }
 
-    /// Returns the defaults for one event loop.
-    public static NetConfig of(List<ListenerConfig> listeners) {
-        return new NetConfig(
-                listeners,
-                1,
-                100 * 1024 * 1024,
-                defaultQueuedRequestBytes(),
-                Integer.MAX_VALUE,
-                Integer.MAX_VALUE,
-                Map.of(),
-                600_000,
-                -1,
-                -1,
-                50,
-                RequestLimits.DEFAULTS);
-    }
-
     /// Returns a third of the direct memory, which leaves most of it for responses, but at least
     /// enough for several requests of typical size. Kafka's default is unlimited.
     public static long defaultQueuedRequestBytes() {
         return Math.max(16L * 1024 * 1024, PlatformDependent.estimateMaxDirectMemory() / 3);
-    }
-
-    public NetConfig withRequestBytesMax(int bytes) {
-        return new NetConfig(
-                listeners,
-                networkThreads,
-                bytes,
-                queuedRequestBytesMax,
-                connectionsMax,
-                connectionsPerIpMax,
-                connectionsPerIpOverrides,
-                idleMsMax,
-                sendBufferBytes,
-                receiveBufferBytes,
-                backlog,
-                requestLimits);
-    }
-
-    public NetConfig withQueuedRequestBytesMax(long bytes) {
-        return new NetConfig(
-                listeners,
-                networkThreads,
-                requestBytesMax,
-                bytes,
-                connectionsMax,
-                connectionsPerIpMax,
-                connectionsPerIpOverrides,
-                idleMsMax,
-                sendBufferBytes,
-                receiveBufferBytes,
-                backlog,
-                requestLimits);
-    }
-
-    public NetConfig withConnections(int max, int perIpMax, Map<String, Integer> perIpOverrides) {
-        return new NetConfig(
-                listeners,
-                networkThreads,
-                requestBytesMax,
-                queuedRequestBytesMax,
-                max,
-                perIpMax,
-                perIpOverrides,
-                idleMsMax,
-                sendBufferBytes,
-                receiveBufferBytes,
-                backlog,
-                requestLimits);
-    }
-
-    public NetConfig withIdleMsMax(long ms) {
-        return new NetConfig(
-                listeners,
-                networkThreads,
-                requestBytesMax,
-                queuedRequestBytesMax,
-                connectionsMax,
-                connectionsPerIpMax,
-                connectionsPerIpOverrides,
-                ms,
-                sendBufferBytes,
-                receiveBufferBytes,
-                backlog,
-                requestLimits);
     }
 }

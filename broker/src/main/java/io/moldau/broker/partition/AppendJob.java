@@ -74,12 +74,6 @@ public final class AppendJob {
         }
     }
 
-    /// @param acksAll whether each partition completes only once its records are committed
-    /// @param timeoutMs the maximum time to wait for the commit
-    public AppendJob(List<Item> items, boolean acksAll, int timeoutMs) {
-        this(items, new AppendOptions(acksAll, timeoutMs, false));
-    }
-
     public AppendJob(List<Item> items, AppendOptions options) {
         this.items = items;
         this.options = options;

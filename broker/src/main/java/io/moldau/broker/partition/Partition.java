@@ -168,14 +168,7 @@ public final class Partition implements MovableLog {
     /// committed. Must run on the shard thread.
     ///
     /// @param records one record batch; its base offset and leader epoch are overwritten in place
-    /// @param acksAll whether to wait until the records are committed
-    /// @param timeoutMs the maximum time to wait for the commit
-    public void append(
-            ByteBuffer records, boolean acksAll, int timeoutMs, Consumer<AppendResult> callback) {
-        append(records, new AppendOptions(acksAll, timeoutMs, false), callback);
-    }
-
-    void append(ByteBuffer records, AppendOptions options, Consumer<AppendResult> callback) {
+    public void append(ByteBuffer records, AppendOptions options, Consumer<AppendResult> callback) {
         if (!replica.isLeader()) {
             if (!awaitingLeadership.tryHold(records, options, callback)) {
                 callback.accept(notLeader());

@@ -25,9 +25,4 @@ public record ReplicationSettings(
         return new ReplicationSettings(
                 newLagTimeMaxMs, retryBackoffMs, requestTimeoutMs, leadershipWaitMs, tickMs);
     }
-
-    public ReplicationSettings withLeadershipWaitMs(long newLeadershipWaitMs) {
-        return new ReplicationSettings(
-                lagTimeMaxMs, retryBackoffMs, requestTimeoutMs, newLeadershipWaitMs, tickMs);
-    }
 }

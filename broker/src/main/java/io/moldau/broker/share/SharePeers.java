@@ -6,6 +6,7 @@ import io.grpc.ServerServiceDefinition;
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
 import io.moldau.broker.partition.AppendJob;
+import io.moldau.broker.partition.AppendOptions;
 import io.moldau.broker.partition.PartitionLookup;
 import io.moldau.broker.partition.ReplicaManager;
 import io.moldau.env.HostPort;
@@ -88,7 +89,9 @@ public final class SharePeers {
         if (lookup instanceof PartitionLookup.Unavailable(var error, _, _)) {
             return CompletableFuture.completedFuture(Optional.of(error.message()));
         }
-        return new AppendJob(List.of(new AppendJob.Item(lookup, batch)), true, APPEND_TIMEOUT_MS)
+        return new AppendJob(
+                        List.of(new AppendJob.Item(lookup, batch)),
+                        new AppendOptions(true, APPEND_TIMEOUT_MS, false))
                 .start()
                 .thenApply(items ->
                         items.getFirst().result() instanceof AppendResult.Rejected rejected

@@ -1,5 +1,7 @@
 package io.moldau.broker.group;
 
+import static io.moldau.broker.group.GroupSettingsVariants.withInitialRebalanceDelayMs;
+
 import io.moldau.broker.shard.Shards;
 import io.moldau.env.Clock;
 import java.util.ArrayList;
@@ -13,7 +15,7 @@ import org.apache.kafka.common.Uuid;
 /// of `__consumer_offsets` until it is fenced. The wall clock can be moved ahead.
 final class GroupCoordinatorFixture implements AutoCloseable {
     static final GroupCoordinatorSettings SETTINGS =
-            GroupCoordinatorSettings.defaults().withInitialRebalanceDelayMs(0);
+            withInitialRebalanceDelayMs(GroupCoordinatorSettings.defaults(), 0);
 
     /// A task can submit further tasks, up to this depth.
     private static final int TASK_DEPTH_MAX = 3;

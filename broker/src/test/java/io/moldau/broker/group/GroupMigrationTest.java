@@ -1,6 +1,8 @@
 package io.moldau.broker.group;
 
 import static io.moldau.broker.group.ClassicGroupClient.resultOf;
+import static io.moldau.broker.group.GroupSettingsVariants.withConsumers;
+import static io.moldau.broker.group.GroupSettingsVariants.withInitialRebalanceDelayMs;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -40,9 +42,8 @@ class GroupMigrationTest {
         var consumers =
                 new ConsumerGroupSettings(
                         45_000, 5_000, 0, Integer.MAX_VALUE, policy, Assignors.ALL);
-        return GroupCoordinatorSettings.defaults()
-                .withInitialRebalanceDelayMs(0)
-                .withConsumers(consumers);
+        return withConsumers(
+                withInitialRebalanceDelayMs(GroupCoordinatorSettings.defaults(), 0), consumers);
     }
 
     private void setPolicy(MigrationPolicy policy) {

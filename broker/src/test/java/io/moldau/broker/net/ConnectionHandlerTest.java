@@ -25,7 +25,7 @@ final class ConnectionHandlerTest {
                             new RequestRouter(
                                     List.of(StubRequestHandler.immediate(ApiKeys.METADATA)))),
                     budget,
-                    NetConfig.of(List.of()));
+                    NetConfigs.of(List.of()));
 
     @AfterEach
     void releaseResponses() {

@@ -1,5 +1,6 @@
 package io.moldau.broker.net;
 
+import static io.moldau.broker.net.NetConfigs.withIdleMsMax;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.broker.api.RequestContext;
@@ -54,7 +55,7 @@ final class ConnectionThrottleTest {
                                                             ApiKeys.METADATA,
                                                             (context, _) -> work(context))))),
                             new MemoryBudget(100_000),
-                            NetConfig.of(List.of()).withIdleMsMax(2_000))
+                            withIdleMsMax(NetConfigs.of(List.of()), 2_000))
                     .withQuotas(quotas());
 
     /// The thread time that has not yet been charged to the client's quota.

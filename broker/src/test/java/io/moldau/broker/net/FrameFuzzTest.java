@@ -1,5 +1,7 @@
 package io.moldau.broker.net;
 
+import static io.moldau.broker.net.NetConfigs.withIdleMsMax;
+import static io.moldau.broker.net.NetConfigs.withRequestBytesMax;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.broker.api.RequestHandler;
@@ -42,7 +44,7 @@ final class FrameFuzzTest {
     private final Deque<Runnable> shard = new ArrayDeque<>();
     private final RequestDecoder decoder = new RequestDecoder(router());
     private final NetConfig config =
-            NetConfig.of(List.of()).withRequestBytesMax(1024 * 1024).withIdleMsMax(-1);
+            withIdleMsMax(withRequestBytesMax(NetConfigs.of(List.of()), 1024 * 1024), -1);
 
     private int responses;
     private int closes;

@@ -74,7 +74,7 @@ class SocketServerAuthenticationTest {
         var listener =
                 new ListenerConfig(spec.name(), "127.0.0.1", 0, Integer.MAX_VALUE, () -> security);
         return SocketServerFixture.start(
-                _ -> NetConfig.of(List.of(listener)),
+                _ -> NetConfigs.of(List.of(listener)),
                 new SaslHandshakeHandler(),
                 new SaslAuthenticateHandler(),
                 new ApiVersionsHandler(

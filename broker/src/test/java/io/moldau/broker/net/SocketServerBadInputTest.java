@@ -2,6 +2,7 @@ package io.moldau.broker.net;
 
 import static io.moldau.broker.net.Frames.metadata;
 import static io.moldau.broker.net.Frames.withLength;
+import static io.moldau.broker.net.NetConfigs.withRequestBytesMax;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
@@ -83,7 +84,7 @@ final class SocketServerBadInputTest {
 
     private static SocketServerFixture start() {
         return SocketServerFixture.start(
-                config -> config.withRequestBytesMax(FRAME_BYTES_MAX),
+                config -> withRequestBytesMax(config, FRAME_BYTES_MAX),
                 StubRequestHandler.immediate(ApiKeys.METADATA),
                 StubRequestHandler.immediate(ApiKeys.PRODUCE));
     }

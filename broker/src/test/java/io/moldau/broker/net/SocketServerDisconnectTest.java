@@ -1,5 +1,6 @@
 package io.moldau.broker.net;
 
+import static io.moldau.broker.net.NetConfigs.withQueuedRequestBytesMax;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -137,7 +138,7 @@ class SocketServerDisconnectTest {
         int two = 2 * Frames.produce(0, 0, new byte[200]).length;
         try (var fixture =
                 SocketServerFixture.start(
-                        config -> config.withQueuedRequestBytesMax(two), produce())) {
+                        config -> withQueuedRequestBytesMax(config, two), produce())) {
             // when
             fixture.client().send(produceFrames(0)).close();
 

@@ -73,7 +73,7 @@ final class SocketServerFixture implements AutoCloseable {
     }
 
     static NetConfig loopback() {
-        return NetConfig.of(List.of(new ListenerConfig("PLAINTEXT", "127.0.0.1", 0)));
+        return NetConfigs.of(List.of(new ListenerConfig("PLAINTEXT", "127.0.0.1", 0)));
     }
 
     int port() {

@@ -2,6 +2,9 @@ package io.moldau.broker.net;
 
 import static io.moldau.broker.net.Frames.metadata;
 import static io.moldau.broker.net.Frames.produce;
+import static io.moldau.broker.net.NetConfigs.withConnections;
+import static io.moldau.broker.net.NetConfigs.withIdleMsMax;
+import static io.moldau.broker.net.NetConfigs.withQueuedRequestBytesMax;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -48,7 +51,7 @@ final class SocketServerLimitsTest {
         int requestBytes = 400_000;
         try (var broker =
                 SocketServerFixture.start(
-                        config -> config.withQueuedRequestBytesMax(1_000_000),
+                        config -> withQueuedRequestBytesMax(config, 1_000_000),
                         deferredProduceHandler)) {
             // given
             var clients = List.of(broker.client(), broker.client(), broker.client());
@@ -75,7 +78,7 @@ final class SocketServerLimitsTest {
     void acceptsARequestLargerThanTheBudgetWhenNoMemoryIsReserved() throws InterruptedException {
         try (var broker =
                 SocketServerFixture.start(
-                        config -> config.withQueuedRequestBytesMax(1_000),
+                        config -> withQueuedRequestBytesMax(config, 1_000),
                         deferredProduceHandler)) {
             // given
             var client = broker.client();
@@ -94,7 +97,7 @@ final class SocketServerLimitsTest {
     void reservesLittleMemoryForALengthPrefix() throws InterruptedException {
         try (var broker =
                 SocketServerFixture.start(
-                        config -> config.withQueuedRequestBytesMax(1_000_000),
+                        config -> withQueuedRequestBytesMax(config, 1_000_000),
                         deferredProduceHandler)) {
             // given
             var length = ByteBuffer.allocate(5).putInt(50_000_000).array();
@@ -119,7 +122,7 @@ final class SocketServerLimitsTest {
     void lengthPrefixesCannotExceedTheBudget() {
         try (var broker =
                 SocketServerFixture.start(
-                        config -> config.withQueuedRequestBytesMax(1_000_000),
+                        config -> withQueuedRequestBytesMax(config, 1_000_000),
                         deferredProduceHandler)) {
             // given
             var length = ByteBuffer.allocate(5).putInt(600_000).array();
@@ -145,7 +148,7 @@ final class SocketServerLimitsTest {
     void growingFramesDoNotDeadlock() throws InterruptedException {
         try (var broker =
                 SocketServerFixture.start(
-                        config -> config.withQueuedRequestBytesMax(1_000_000),
+                        config -> withQueuedRequestBytesMax(config, 1_000_000),
                         deferredProduceHandler)) {
             // given
             var clients = Stream.generate(broker::client).limit(4).toList();
@@ -192,7 +195,7 @@ final class SocketServerLimitsTest {
     void closesIdleConnectionsWithOrWithoutAPartialFrame() {
         try (var broker =
                 SocketServerFixture.start(
-                        config -> config.withIdleMsMax(100),
+                        config -> withIdleMsMax(config, 100),
                         StubRequestHandler.immediate(ApiKeys.METADATA))) {
             // given
             var idle = broker.client();
@@ -214,7 +217,7 @@ final class SocketServerLimitsTest {
                 new StubRequestHandler<MetadataRequestData, MetadataResponseData>(
                         ApiKeys.METADATA, (_, _) -> pending);
         try (var broker =
-                SocketServerFixture.start(config -> config.withIdleMsMax(50), metadataHandler)) {
+                SocketServerFixture.start(config -> withIdleMsMax(config, 50), metadataHandler)) {
             // given
             var client = broker.client();
             client.send(metadata(1));
@@ -233,7 +236,7 @@ final class SocketServerLimitsTest {
     void newConnectionsWaitAtTheConnectionLimit() {
         try (var broker =
                 SocketServerFixture.start(
-                        config -> config.withConnections(1, Integer.MAX_VALUE, Map.of()),
+                        config -> withConnections(config, 1, Integer.MAX_VALUE, Map.of()),
                         StubRequestHandler.immediate(ApiKeys.METADATA))) {
             // given
             var first = broker.client();
@@ -291,8 +294,8 @@ final class SocketServerLimitsTest {
         try (var broker =
                 SocketServerFixture.start(
                         config ->
-                                config.withConnections(
-                                        Integer.MAX_VALUE, 100, Map.of("127.0.0.1", 1)),
+                                withConnections(
+                                        config, Integer.MAX_VALUE, 100, Map.of("127.0.0.1", 1)),
                         StubRequestHandler.immediate(ApiKeys.METADATA))) {
             // given
             var first = broker.client();

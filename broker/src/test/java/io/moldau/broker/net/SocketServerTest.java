@@ -324,7 +324,7 @@ final class SocketServerTest {
             var taken = new ListenerConfig("INSIDE", "127.0.0.1", broker.port());
 
             // when, then
-            assertThatThrownBy(() -> SocketServerFixture.start(_ -> NetConfig.of(List.of(taken))))
+            assertThatThrownBy(() -> SocketServerFixture.start(_ -> NetConfigs.of(List.of(taken))))
                     .isInstanceOf(BindFailedException.class)
                     .hasMessageStartingWith(
                             "Listener INSIDE cannot bind 127.0.0.1:%s: the port is in use"
@@ -344,7 +344,7 @@ final class SocketServerTest {
                             return CompletableFuture.completedFuture(new MetadataResponseData());
                         });
         var config =
-                NetConfig.of(
+                NetConfigs.of(
                         List.of(
                                 new ListenerConfig("INSIDE", "127.0.0.1", 0),
                                 new ListenerConfig("OUTSIDE", "", 0)));

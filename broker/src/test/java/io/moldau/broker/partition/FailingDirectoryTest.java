@@ -64,7 +64,11 @@ class FailingDirectoryTest {
     private static Errors produce(Partition partition, String value) {
         var response = new CompletableFuture<AppendResult>();
         var batch = ReplicaManagerFixture.batch(value);
-        partition.shard().execute(() -> partition.append(batch, true, 1_000, response::complete));
+        partition
+                .shard()
+                .execute(() ->
+                        partition.append(
+                                batch, new AppendOptions(true, 1_000, false), response::complete));
         var result = response.orTimeout(20, TimeUnit.SECONDS).join();
         return result instanceof AppendResult.Rejected rejected ? rejected.error() : Errors.NONE;
     }

@@ -49,7 +49,11 @@ class GroupLagCalculatorTest {
             var batch = ReplicaManagerFixture.batch("x", "y", "z");
             partition
                     .shard()
-                    .execute(() -> partition.append(batch, true, 1_000, appended::complete));
+                    .execute(() ->
+                            partition.append(
+                                    batch,
+                                    new AppendOptions(true, 1_000, false),
+                                    appended::complete));
             appended.orTimeout(10, TimeUnit.SECONDS).join();
             var store = new InMemoryMetadataStore();
             var id = store.withTopic("t", 3); // This node does not lead the third partition.

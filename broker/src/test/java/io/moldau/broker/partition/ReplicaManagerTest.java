@@ -91,7 +91,11 @@ class ReplicaManagerTest {
 
         // when
         var batch = ReplicaManagerFixture.batch("a");
-        partition.shard().execute(() -> partition.append(batch, false, 1_000, response::complete));
+        partition
+                .shard()
+                .execute(() ->
+                        partition.append(
+                                batch, new AppendOptions(false, 1_000, false), response::complete));
 
         // then
         assertThat(AppendResponses.errorOf(response)).isEqualTo(Errors.NOT_LEADER_OR_FOLLOWER);

@@ -428,7 +428,11 @@ class ReplicationServiceTest {
         eventually(() -> assertThat(leader.hasPartition()).isFalse());
         var response = new CompletableFuture<AppendResult>();
         var batch = ReplicaManagerFixture.batch("late");
-        partition.shard().execute(() -> partition.append(batch, true, 1_000, response::complete));
+        partition
+                .shard()
+                .execute(() ->
+                        partition.append(
+                                batch, new AppendOptions(true, 1_000, false), response::complete));
 
         // then
         assertThat(errorOf(response)).isEqualTo(Errors.NOT_LEADER_OR_FOLLOWER);

@@ -119,7 +119,13 @@ final class ReplicationTestCluster implements AutoCloseable {
 
     /// Sets how long nodes that start after this call hold requests while they wait for leadership.
     void setLeadershipWaitMs(long ms) {
-        settings = settings.withLeadershipWaitMs(ms);
+        settings =
+                new ReplicationSettings(
+                        settings.lagTimeMaxMs(),
+                        settings.retryBackoffMs(),
+                        settings.requestTimeoutMs(),
+                        ms,
+                        settings.tickMs());
     }
 
     /// One incarnation of a node.
@@ -331,7 +337,11 @@ final class ReplicationTestCluster implements AutoCloseable {
             var response = new CompletableFuture<AppendResult>();
             partition
                     .shard()
-                    .execute(() -> partition.append(batch, acksAll, timeoutMs, response::complete));
+                    .execute(() ->
+                            partition.append(
+                                    batch,
+                                    new AppendOptions(acksAll, timeoutMs, false),
+                                    response::complete));
             return response;
         }
 

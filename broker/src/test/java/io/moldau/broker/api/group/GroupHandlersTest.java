@@ -1,6 +1,7 @@
 package io.moldau.broker.api.group;
 
 import static io.moldau.broker.api.HandlerFixture.metadata;
+import static io.moldau.broker.group.GroupSettingsVariants.withInitialRebalanceDelayMs;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.broker.api.AdminPolicies;
@@ -70,7 +71,7 @@ class GroupHandlersTest {
                     1,
                     shards,
                     store,
-                    GroupCoordinatorSettings.defaults().withInitialRebalanceDelayMs(0),
+                    withInitialRebalanceDelayMs(GroupCoordinatorSettings.defaults(), 0),
                     Clock.system());
     private Uuid topicId;
 

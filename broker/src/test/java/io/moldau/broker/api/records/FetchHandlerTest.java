@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.moldau.broker.api.RecordPayload;
 import io.moldau.broker.api.TestConnection;
+import io.moldau.broker.partition.AppendOptions;
 import io.moldau.broker.partition.ReplicaManagerFixture;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -371,8 +372,7 @@ class FetchHandlerTest {
                 .execute(() ->
                         partition.append(
                                 ReplicaManagerFixture.batch(values),
-                                false,
-                                1000,
+                                new AppendOptions(false, 1000, false),
                                 _ -> done.complete(null)));
         done.orTimeout(10, TimeUnit.SECONDS).join();
     }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.broker.api.RecordPayload;
 import io.moldau.broker.api.TestConnection;
+import io.moldau.broker.partition.AppendOptions;
 import io.moldau.broker.partition.ReplicaManagerFixture;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -187,7 +188,11 @@ class FetchLimitsPropertyTest {
         var done = new CompletableFuture<Void>();
         partition
                 .shard()
-                .execute(() -> partition.append(batch, false, 1000, _ -> done.complete(null)));
+                .execute(() ->
+                        partition.append(
+                                batch,
+                                new AppendOptions(false, 1000, false),
+                                _ -> done.complete(null)));
         done.orTimeout(10, TimeUnit.SECONDS).join();
     }
 

@@ -3,6 +3,7 @@ package io.moldau.broker.api.records;
 import static io.moldau.broker.api.HandlerFixture.call;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.moldau.broker.partition.AppendOptions;
 import io.moldau.broker.partition.ReplicaManagerFixture;
 import io.moldau.log.AppendResult;
 import java.nio.ByteBuffer;
@@ -99,7 +100,11 @@ class ListOffsetsHandlerTest {
     private void append(String topic, ByteBuffer batch) {
         var partition = fixture.partition(topic, 0);
         var appended = new CompletableFuture<AppendResult>();
-        partition.shard().execute(() -> partition.append(batch, false, 1000, appended::complete));
+        partition
+                .shard()
+                .execute(() ->
+                        partition.append(
+                                batch, new AppendOptions(false, 1000, false), appended::complete));
         assertThat(appended.orTimeout(10, TimeUnit.SECONDS).join())
                 .isInstanceOf(AppendResult.Appended.class);
     }

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.broker.api.NodeAddresses;
 import io.moldau.broker.api.cluster.LogDirs;
+import io.moldau.broker.partition.AppendOptions;
 import io.moldau.broker.partition.RecordDeletionResult;
 import io.moldau.broker.partition.ReplicaManagerFixture;
 import io.moldau.log.AppendResult;
@@ -290,7 +291,11 @@ class LogHandlersTest {
     private void append(String topic, ByteBuffer batch) {
         var partition = fixture.partition(topic, 0);
         var appended = new CompletableFuture<AppendResult>();
-        partition.shard().execute(() -> partition.append(batch, false, 1000, appended::complete));
+        partition
+                .shard()
+                .execute(() ->
+                        partition.append(
+                                batch, new AppendOptions(false, 1000, false), appended::complete));
         assertThat(appended.orTimeout(10, TimeUnit.SECONDS).join())
                 .isInstanceOf(AppendResult.Appended.class);
     }

@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.moldau.broker.api.RecordPayload;
 import io.moldau.broker.api.TestConnection;
+import io.moldau.broker.partition.AppendOptions;
 import io.moldau.broker.partition.ReplicaManagerFixture;
 import io.moldau.log.AppendMode;
 import io.moldau.log.AppendResult;
@@ -139,7 +140,9 @@ class ReadCommittedTest {
                 .shard()
                 .execute(() ->
                         partition.append(
-                                ReplicaManagerFixture.batch(value), false, 1000, done::complete));
+                                ReplicaManagerFixture.batch(value),
+                                new AppendOptions(false, 1000, false),
+                                done::complete));
         assertThat(done.orTimeout(10, TimeUnit.SECONDS).join())
                 .isInstanceOf(AppendResult.Appended.class);
     }

@@ -1,5 +1,7 @@
 package io.moldau.broker.group.classic;
 
+import static io.moldau.broker.group.GroupSettingsVariants.withInitialRebalanceDelayMs;
+
 import com.google.protobuf.ByteString;
 import io.moldau.broker.group.GroupCoordinatorSettings;
 import io.moldau.broker.group.classic.GroupEvent.Protocol;
@@ -42,7 +44,7 @@ public final class ClassicGroupFixture {
     /// Creates a group without an initial rebalance delay.
     static ClassicGroupFixture withoutInitialDelay() {
         return new ClassicGroupFixture(
-                GroupCoordinatorSettings.defaults().withInitialRebalanceDelayMs(0));
+                withInitialRebalanceDelayMs(GroupCoordinatorSettings.defaults(), 0));
     }
 
     /// Creates a consumer that subscribes to topic `t` and supports `range`.

@@ -1,5 +1,6 @@
 package io.moldau.broker.group.classic;
 
+import static io.moldau.broker.group.GroupSettingsVariants.withInitialRebalanceDelayMs;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.broker.group.GroupCoordinatorSettings;
@@ -83,7 +84,7 @@ class ClassicGroupPropertyTest {
         var model =
                 new Model(
                         new ClassicGroupFixture(
-                                delayed ? settings : settings.withInitialRebalanceDelayMs(0)));
+                                delayed ? settings : withInitialRebalanceDelayMs(settings, 0)));
 
         for (var step : steps) {
             model.apply(step);

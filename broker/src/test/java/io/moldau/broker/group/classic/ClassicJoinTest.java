@@ -1,5 +1,7 @@
 package io.moldau.broker.group.classic;
 
+import static io.moldau.broker.group.GroupSettingsVariants.withInitialRebalanceDelayMs;
+import static io.moldau.broker.group.GroupSettingsVariants.withMaxSize;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
@@ -175,9 +177,10 @@ class ClassicJoinTest {
             // given
             var small =
                     new ClassicGroupFixture(
-                            GroupCoordinatorSettings.defaults()
-                                    .withInitialRebalanceDelayMs(0)
-                                    .withMaxSize(1));
+                            withMaxSize(
+                                    withInitialRebalanceDelayMs(
+                                            GroupCoordinatorSettings.defaults(), 0),
+                                    1));
             var a = small.client("a");
             small.stable(a);
             var b = small.client("b");

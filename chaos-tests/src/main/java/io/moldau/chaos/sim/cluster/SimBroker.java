@@ -6,6 +6,7 @@ import io.moldau.broker.config.SettingSources;
 import io.moldau.broker.disk.DataDir;
 import io.moldau.broker.disk.DiskSpaceLevel;
 import io.moldau.broker.partition.AppendJob;
+import io.moldau.broker.partition.AppendOptions;
 import io.moldau.broker.partition.ClusterAccess;
 import io.moldau.broker.partition.Partition;
 import io.moldau.broker.partition.PartitionLookup;
@@ -327,7 +328,7 @@ public final class SimBroker implements ClusterAccess, ReplicationTransport {
         var item =
                 new AppendJob.Item(partitions.findLeader(topicPartitions.get(logIndex), -1), batch);
         var _ =
-                new AppendJob(List.of(item), acksAll, timeoutMs)
+                new AppendJob(List.of(item), new AppendOptions(acksAll, timeoutMs, true))
                         .start()
                         .thenAccept(items -> reply.accept(items.getFirst()));
         drive();
