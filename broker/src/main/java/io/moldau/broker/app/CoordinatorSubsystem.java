@@ -1,8 +1,6 @@
 package io.moldau.broker.app;
 
-import io.moldau.broker.admin.ExpiringOffsetsPage;
-import io.moldau.broker.admin.OffsetHistoryPage;
-import io.moldau.broker.admin.RebalanceHistoryPage;
+import io.moldau.broker.admin.DiagnosticPages;
 import io.moldau.broker.admin.Route;
 import io.moldau.broker.api.HandlerDependencies;
 import io.moldau.broker.api.RequestHandler;
@@ -139,13 +137,13 @@ record CoordinatorSubsystem(
     public List<Route> routes() {
         var quorum = node.quorum();
         return List.of(
-                RebalanceHistoryPage.route(
+                DiagnosticPages.rebalances(
                         node.nodeId(), group -> Subsystem.await(groups.rebalanceHistory(group))),
-                OffsetHistoryPage.route(
+                DiagnosticPages.offsetHistory(
                         node.nodeId(),
                         quorum::image,
                         group -> quorum.offsets().offsetHistory(group)),
-                ExpiringOffsetsPage.route(node.nodeId(), this::expiringOffsets));
+                DiagnosticPages.expiringOffsets(node.nodeId(), this::expiringOffsets));
     }
 
     private Map<String, Integer> memberCounts() {

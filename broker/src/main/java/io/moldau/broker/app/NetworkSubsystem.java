@@ -1,6 +1,6 @@
 package io.moldau.broker.app;
 
-import io.moldau.broker.admin.ClientPage;
+import io.moldau.broker.admin.DiagnosticPages;
 import io.moldau.broker.admin.Route;
 import io.moldau.broker.api.RequestRouter;
 import io.moldau.broker.config.BrokerConfig;
@@ -73,6 +73,6 @@ record NetworkSubsystem(
 
     @Override
     public List<Route> routes() {
-        return List.of(ClientPage.route(nodeId, server::clients, telemetry::summaries));
+        return List.of(DiagnosticPages.clients(nodeId, server::clients, telemetry::summaries));
     }
 }

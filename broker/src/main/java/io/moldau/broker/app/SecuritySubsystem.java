@@ -1,7 +1,6 @@
 package io.moldau.broker.app;
 
-import io.moldau.broker.admin.AclDenialsPage;
-import io.moldau.broker.admin.AdminUsersPage;
+import io.moldau.broker.admin.DiagnosticPages;
 import io.moldau.broker.admin.Route;
 import io.moldau.broker.api.HandlerDependencies;
 import io.moldau.broker.api.RequestHandler;
@@ -41,7 +40,7 @@ record SecuritySubsystem(
     @Override
     public List<Route> routes() {
         return List.of(
-                AdminUsersPage.route(() -> node.quorum().image().users().values()),
-                AclDenialsPage.route(node.nodeId(), authorization.denials()));
+                DiagnosticPages.adminUsers(() -> node.quorum().image().users().values()),
+                DiagnosticPages.denials(node.nodeId(), authorization.denials()));
     }
 }

@@ -1,7 +1,7 @@
 package io.moldau.broker.app;
 
+import io.moldau.broker.admin.DiagnosticPages;
 import io.moldau.broker.admin.Route;
-import io.moldau.broker.admin.SharePartitionsPage;
 import io.moldau.broker.api.Futures;
 import io.moldau.broker.api.HandlerDependencies;
 import io.moldau.broker.api.ReadableTopics;
@@ -115,9 +115,11 @@ record ShareSubsystem(
     @Override
     public List<Route> routes() {
         return List.of(
-                SharePartitionsPage.route(groupId -> {
-                    var group = node.quorum().image().shareGroups().group(groupId);
-                    return group == null ? List.of() : Subsystem.await(describe(group));
-                }));
+                DiagnosticPages.sharePartitions(
+                        node.nodeId(),
+                        groupId -> {
+                            var group = node.quorum().image().shareGroups().group(groupId);
+                            return group == null ? List.of() : Subsystem.await(describe(group));
+                        }));
     }
 }

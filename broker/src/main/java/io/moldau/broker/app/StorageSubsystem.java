@@ -1,7 +1,7 @@
 package io.moldau.broker.app;
 
+import io.moldau.broker.admin.DiagnosticPages;
 import io.moldau.broker.admin.Route;
-import io.moldau.broker.admin.SegmentPage;
 import io.moldau.broker.config.BrokerConfig;
 import io.moldau.broker.config.definition.BalancerSettingDefinitions;
 import io.moldau.broker.disk.DataDir;
@@ -237,7 +237,8 @@ final class StorageSubsystem implements Subsystem {
 
     @Override
     public List<Route> routes() {
-        return List.of(SegmentPage.route(node.nodeId(), node.quorum()::image, this::segments));
+        return List.of(
+                DiagnosticPages.segments(node.nodeId(), node.quorum()::image, this::segments));
     }
 
     private List<PartitionReport> segments(String topic) {

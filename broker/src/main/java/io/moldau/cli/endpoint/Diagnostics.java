@@ -7,6 +7,7 @@ import io.moldau.broker.admin.model.ClusterModel.NodeRequest;
 import io.moldau.broker.admin.model.GroupModel.GroupListRequest;
 import io.moldau.broker.admin.model.GroupModel.GroupOffset;
 import io.moldau.broker.admin.model.GroupModel.GroupRequest;
+import io.moldau.broker.admin.model.GroupModel.OffsetExpiry;
 import io.moldau.broker.admin.model.GroupModel.OffsetSnapshot;
 import io.moldau.broker.admin.model.GroupModel.Rebalance;
 import io.moldau.broker.admin.model.Page;
@@ -43,9 +44,6 @@ public final class Diagnostics {
 
     /// The nodes whose own endpoint failed, so that their metrics are read through another node.
     private final Set<Integer> indirectNodes = ConcurrentHashMap.newKeySet();
-
-    /// @param expiresInMs the time until the first of the offsets expires
-    public record OffsetExpiry(long offsets, long expiresInMs) {}
 
     /// The items of several nodes.
     ///
@@ -128,7 +126,7 @@ public final class Diagnostics {
                 () -> {
                     var detail = api.call(ApiRoutes.GROUP, new GroupRequest(group));
                     return Optional.ofNullable(detail.offsetsExpireInMs())
-                            .map(inMs -> new OffsetExpiry(detail.expiringOffsets(), inMs));
+                            .map(inMs -> new OffsetExpiry(group, detail.expiringOffsets(), inMs));
                 },
                 () -> List.of(coordinator),
                 pages -> pages.offsetExpiry(group));

@@ -9,6 +9,8 @@ import io.moldau.broker.access.AuthorizationRequest;
 import io.moldau.broker.access.AuthorizationResult;
 import io.moldau.broker.access.RecentDenials;
 import io.moldau.broker.access.Resource;
+import io.moldau.broker.admin.report.TopicReporter;
+import io.moldau.broker.admin.route.PageFormats;
 import io.moldau.broker.disk.DiskSpaceLevel;
 import io.moldau.broker.group.UpcomingOffsetExpiry;
 import io.moldau.broker.metrics.ClientTelemetryMetrics;
@@ -119,21 +121,21 @@ class AdminServerTest {
                                             () -> warnings)
                                     .routes());
             routes.add(MetricsPage.route(new NodeMetrics(this::metrics)));
-            routes.add(ClientPage.route(1, this::clients, this::clientMetricSummaries));
-            routes.add(AclDenialsPage.route(1, denials));
+            routes.add(DiagnosticPages.clients(1, this::clients, this::clientMetricSummaries));
+            routes.add(DiagnosticPages.denials(1, denials));
             routes.add(
-                    AdminUsersPage.route(() ->
+                    DiagnosticPages.adminUsers(() ->
                             List.of(
                                     new UserImage("eve\nroot", Map.of(), true),
                                     new UserImage("bob", Map.of(), false))));
             routes.add(
-                    RebalanceHistoryPage.route(
+                    DiagnosticPages.rebalances(
                             1,
                             group -> {
                                 requestedGroup = group;
                                 return List.of();
                             }));
-            routes.add(SegmentPage.route(1, this::image, _ -> List.of()));
+            routes.add(DiagnosticPages.segments(1, this::image, _ -> List.of()));
             return routes;
         }
 
@@ -329,8 +331,7 @@ class AdminServerTest {
         var empty = new LogSummary.Segment(100, 100, 0, 9_000, -1);
 
         // when
-        var page =
-                SegmentPage.of(
+        var segments = TopicReporter.segments(
                         3,
                         List.of(
                                 new PartitionReport(
@@ -348,7 +349,7 @@ class AdminServerTest {
                                                         "empty")))));
 
         // then
-        assertThat(page.lines().skip(1))
+        assertThat(PageFormats.SEGMENTS.write(3, segments).lines().skip(1))
                 .containsExactly(
                         "3\t1\tleader\t0\t100\t5000\t1000\t2000\t8000\tfalse\tdeleted\t12000\told\told",
                         "3\t1\tleader\t100\t100\t0\t\t\t\ttrue\tkept\t\tempty\tempty");

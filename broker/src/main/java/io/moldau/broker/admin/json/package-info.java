@@ -1,4 +1,4 @@
-/// Converts Java records to and from JSON, and describes them as JSON schemas.
+/// Converts Java records to and from JSON and tab-separated values, and derives JSON schemas.
 ///
 /// One [JsonType] drives the reader, the writer and the schema, so they cannot disagree. The
 /// conversion uses Jackson's streaming API, because `ObjectMapper` would load several hundred

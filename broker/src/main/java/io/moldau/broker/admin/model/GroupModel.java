@@ -106,28 +106,30 @@ public final class GroupModel {
     public record RebalanceCause(
             String type, String member, String client, String reason, String advice) {
         /// The types whose `kind` in earlier interfaces has another name.
-        private static final Map<String, String> TYPES_BY_KIND =
+        public static final Map<String, String> KINDS_BY_TYPE =
                 Map.of(
-                        "came_back",
                         "rejoined",
-                        "called_back",
+                        "came_back",
                         "rejoin_requested",
-                        "silent",
-                        "timed_out");
+                        "called_back",
+                        "timed_out",
+                        "silent");
 
         public static String typeOf(String kind) {
-            return TYPES_BY_KIND.getOrDefault(kind, kind);
+            return KINDS_BY_TYPE.keySet().stream()
+                    .filter(type -> KINDS_BY_TYPE.get(type).equals(kind))
+                    .findFirst()
+                    .orElse(kind);
         }
 
         /// Returns the type under its name in earlier interfaces.
         public String kind() {
-            return TYPES_BY_KIND.entrySet().stream()
-                    .filter(entry -> entry.getValue().equals(type))
-                    .map(Map.Entry::getKey)
-                    .findFirst()
-                    .orElse(type);
+            return KINDS_BY_TYPE.getOrDefault(type, type);
         }
     }
+
+    /// @param expiresInMs the time until the first of the offsets expires
+    public record OffsetExpiry(String group, long offsets, long expiresInMs) {}
 
     /// The committed offsets of a group at an earlier time.
     public record OffsetSnapshot(long atMs, List<PartitionOffset> offsets) {}

@@ -112,7 +112,7 @@ public final class GroupReporter {
         return new OffsetsReport(Stream.concat(committed, shared).toList());
     }
 
-    private static GroupOffset shareOffset(SharePartitionStatus status) {
+    public static GroupOffset shareOffset(SharePartitionStatus status) {
         var oldest = status.getOldest();
         var progress =
                 new ShareProgress(
@@ -143,11 +143,11 @@ public final class GroupReporter {
     public RebalancesReport rebalances(String group) {
         return new RebalancesReport(
                 NodeClient.await(coordinator.rebalanceHistory(group)).stream()
-                        .map(this::rebalance)
+                        .map(event -> rebalance(nodeId, event))
                         .toList());
     }
 
-    private Rebalance rebalance(RebalanceEvent event) {
+    public static Rebalance rebalance(int nodeId, RebalanceEvent event) {
         var reasons =
                 event.reasons().isEmpty()
                         ? List.of(

@@ -12,6 +12,7 @@ import io.moldau.broker.admin.model.ClusterModel.Traffic;
 import io.moldau.broker.disk.DataDir;
 import io.moldau.broker.disk.DiskSpaceLevel;
 import io.moldau.broker.metrics.DiskStats;
+import io.moldau.broker.net.ConnectedClient;
 import io.moldau.broker.net.SocketServer;
 import io.moldau.broker.partition.ReplicaManager;
 import io.moldau.broker.security.CertificateValidity;
@@ -102,11 +103,14 @@ public final class NodeReporter {
 
     /// @param clientMetrics a summary of each client's pushed metrics, by address
     public ClientsReport clients(Map<String, String> clientMetrics) {
-        return new ClientsReport(
-                server.clients().stream()
+        return new ClientsReport(clients(replicas.nodeId(), server.clients(), clientMetrics));
+    }
+
+    public static List<Client> clients(int nodeId, List<ConnectedClient> clients, Map<String, String> clientMetrics) {
+        return clients.stream()
                         .map(client ->
                                 new Client(
-                                        replicas.nodeId(),
+                                        nodeId,
                                         client.connection(),
                                         client.listener(),
                                         client.address(),
@@ -117,18 +121,21 @@ public final class NodeReporter {
                                         client.requests(),
                                         client.receivedBytes(),
                                         client.sentBytes(),
-                                        clientMetrics.get(client.address())))
-                        .toList());
+                                        clientMetrics.get(client.address()))).toList();
     }
 
     public DenialsReport denials(RecentDenials denials) {
-        return new DenialsReport(denials.latest().stream().map(this::denial).toList());
+        return new DenialsReport(denials(replicas.nodeId(), denials));
     }
 
-    private Denial denial(AuthorizationDenial denial) {
+    public static List<Denial> denials(int nodeId, RecentDenials denials) {
+        return denials.latest().stream().map(denial -> denial(nodeId, denial)).toList();
+    }
+
+    private static Denial denial(int nodeId, AuthorizationDenial denial) {
         var request = denial.authorizationRequest();
         return new Denial(
-                replicas.nodeId(),
+                nodeId,
                 denial.lastAtMs(),
                 denial.count(),
                 request.principal(),

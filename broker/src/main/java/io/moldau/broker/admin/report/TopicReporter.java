@@ -164,19 +164,24 @@ public final class TopicReporter {
 
     /// @param checkIntervalMs `log.retention.check.interval.ms`
     public SegmentsReport segments(String topic, long checkIntervalMs) {
-        return new SegmentsReport(
-                NodeClient.await(PartitionReport.of(replicas, topic, checkIntervalMs)).stream()
-                        .flatMap(partition ->
-                                partition.segments().stream()
-                                        .map(report -> segment(partition, report)))
-                        .toList());
+        var partitions = NodeClient.await(PartitionReport.of(replicas, topic, checkIntervalMs));
+        return new SegmentsReport(segments(replicas.nodeId(), partitions));
     }
 
-    private TopicSegment segment(PartitionReport partition, SegmentReport report) {
+    public static List<TopicSegment> segments(int nodeId, List<PartitionReport> partitions) {
+        return partitions.stream()
+                .flatMap(partition ->
+                        partition.segments().stream()
+                                .map(report -> segment(nodeId, partition, report)))
+                .toList();
+    }
+
+    private static TopicSegment segment(
+            int nodeId, PartitionReport partition, SegmentReport report) {
         var segment = report.segment();
         boolean isEmpty = segment.sizeBytes() == 0;
         return new TopicSegment(
-                replicas.nodeId(),
+                nodeId,
                 partition.partition(),
                 partition.leads(),
                 segment.baseOffset(),

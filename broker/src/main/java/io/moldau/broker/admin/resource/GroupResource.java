@@ -12,11 +12,9 @@ import io.moldau.broker.admin.model.GroupModel.GroupRequest;
 import io.moldau.broker.admin.model.GroupModel.GroupSummary;
 import io.moldau.broker.admin.model.GroupModel.GroupsRequest;
 import io.moldau.broker.admin.model.GroupModel.OffsetSnapshot;
-import io.moldau.broker.admin.model.GroupModel.PartitionOffset;
 import io.moldau.broker.admin.model.GroupModel.Rebalance;
-import io.moldau.broker.admin.model.GroupModel.RebalanceCause;
-import io.moldau.broker.admin.model.GroupModel.ShareProgress;
 import io.moldau.broker.admin.model.Page;
+import io.moldau.broker.admin.report.GroupFilter;
 import io.moldau.broker.admin.route.ApiException;
 import io.moldau.broker.admin.route.ApiRoutes;
 import io.moldau.metadata.FeatureLevel;
@@ -31,7 +29,6 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.message.DeleteGroupsRequestData;
 import org.apache.kafka.common.message.DeleteGroupsResponseData;
 import org.apache.kafka.common.protocol.Errors;
-import org.apache.kafka.common.resource.ResourceType;
 import org.jspecify.annotations.Nullable;
 
 /// Groups, and their offsets and history.
@@ -147,45 +144,12 @@ record GroupResource(GroupSummaries summaries) {
                                     null,
                                     null));
             var commit = call.cluster().offsets().get(id, name.topic(), name.partition());
-            offsets.add(
-                    new GroupOffset(
-                            name.topic(),
-                            name.partition(),
-                            lag.offset(),
-                            lag.endOffset(),
-                            lag.lagRecords(),
-                            lag.lagSeconds(),
-                            commit == null ? null : commit.commitTimestampMs(),
-                            lag.share() == null ? null : visible(call, id, lag.share())));
+            var committedAtMs = commit == null ? null : commit.commitTimestampMs();
+            offsets.add(new GroupFilter(call).offset(id, lag, committedAtMs));
         });
         return new Page<>(offsets, offsets.size(), reports.unavailable());
     }
 
-    private static ShareProgress visible(ApiCall call, String group, ShareProgress share) {
-        var error = share.deadLetterError();
-        return new ShareProgress(
-                share.acquired(),
-                share.awaitingRedelivery(),
-                share.awaitingDeadLetter(),
-                share.stalledMs(),
-                share.oldestState(),
-                share.oldestDeliveryCount(),
-                share.oldestMember(),
-                share.oldestRemainingMs(),
-                error == null ? null : call.visibleDeadLetterError(group, error));
-    }
-
-    private static RebalanceCause visible(ApiCall call, RebalanceCause cause) {
-        return new RebalanceCause(
-                cause.type(),
-                cause.member(),
-                cause.client(),
-                call.visibleRebalanceReason(cause.reason()),
-                cause.advice());
-    }
-
-    /// A rebalance names the partitions that moved. Those of topics that the user may not describe
-    /// are omitted.
     private static Page<Rebalance> rebalances(ApiCall call, GroupListRequest request) {
         var all =
                 call.query(
@@ -193,22 +157,7 @@ record GroupResource(GroupSummaries summaries) {
                                 NodeQueries.REBALANCES,
                                 new GroupRequest(request.group()))
                         .rebalances();
-        var visible =
-                all.stream()
-                        .map(each ->
-                                new Rebalance(
-                                        each.node(),
-                                        each.atMs(),
-                                        each.epoch(),
-                                        each.members(),
-                                        each.pausedMs(),
-                                        each.movedCount(),
-                                        call.visiblePartitions(each.moved()),
-                                        each.causes().stream()
-                                                .map(cause -> visible(call, cause))
-                                                .toList(),
-                                        each.moreCauses()))
-                        .toList();
+        var visible = all.stream().map(new GroupFilter(call)::rebalance).toList();
         return Pages.of(
                 Rebalance.class,
                 visible,
@@ -220,39 +169,9 @@ record GroupResource(GroupSummaries summaries) {
     static List<OffsetSnapshot> history(ApiCall call, String id) {
         var image = call.image();
         if (!image.supports(FeatureLevel.OFFSET_HISTORY)) {
-            throw ApiException.of(
-                    Errors.UNSUPPORTED_VERSION,
-                    "Offset history is not recorded until every node runs this version and 'moldau cluster upgrade finalize' has been run.");
+            throw ApiException.of(Errors.UNSUPPORTED_VERSION, GroupFilter.NO_HISTORY);
         }
-        var entries = call.cluster().offsets().offsetHistory(id);
-        var topics =
-                call.describable(
-                        ResourceType.TOPIC,
-                        entries.stream()
-                                .flatMap(entry -> entry.offsets().keySet().stream())
-                                .map(partition -> image.topicName(partition.topicId()))
-                                .filter(Objects::nonNull)
-                                .toList());
-        return entries.stream()
-                .map(entry ->
-                        new OffsetSnapshot(
-                                entry.timestampMs(),
-                                entry.offsets().entrySet().stream()
-                                        .filter(offset ->
-                                                topics.contains(
-                                                        image.topicName(offset.getKey().topicId())))
-                                        .map(offset ->
-                                                new PartitionOffset(
-                                                        image.topicName(offset.getKey().topicId()),
-                                                        offset.getKey().partition(),
-                                                        offset.getValue()))
-                                        .sorted(
-                                                Comparator.comparing(PartitionOffset::topic)
-                                                        .thenComparingInt(
-                                                                PartitionOffset::partition))
-                                        .toList()))
-                .filter(snapshot -> !snapshot.offsets().isEmpty())
-                .toList();
+        return new GroupFilter(call).history(call.cluster().offsets().offsetHistory(id), image);
     }
 
     private static void delete(ApiCall call, GroupRequest request) {

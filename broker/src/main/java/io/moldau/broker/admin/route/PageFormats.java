@@ -1,0 +1,42 @@
+package io.moldau.broker.admin.route;
+
+import io.moldau.broker.admin.json.TsvFormat;
+import io.moldau.broker.admin.model.AccessModel.Denial;
+import io.moldau.broker.admin.model.ClusterModel.Client;
+import io.moldau.broker.admin.model.GroupModel.GroupOffset;
+import io.moldau.broker.admin.model.GroupModel.OffsetExpiry;
+import io.moldau.broker.admin.model.GroupModel.OffsetSnapshot;
+import io.moldau.broker.admin.model.GroupModel.Rebalance;
+import io.moldau.broker.admin.model.GroupModel.RebalanceCause;
+import io.moldau.broker.admin.model.TopicModel.TopicSegment;
+import java.util.Map;
+
+/// The columns of the diagnostic pages, which are a public interface. A parameter `legacy` selects
+/// the column names of the path that earlier releases serve.
+public final class PageFormats {
+    public static final TsvFormat<Client> CLIENTS = new TsvFormat<>(Client.class, "node connection listener address principal clientId library version requests receivedBytes sentBytes tells=clientMetrics clientMetrics", Map.of());
+    public static final TsvFormat<TopicSegment> SEGMENTS = new TsvFormat<>(TopicSegment.class, "node partition role=leader baseOffset endOffset sizeBytes firstTimestampMs lastTimestampMs ageMs active next dueMs why=reason reason", Map.of("role", Map.of("true", "leader", "false", "follower")));
+    public static final TsvFormat<OffsetSnapshot> OFFSET_HISTORY = new TsvFormat<>(OffsetSnapshot.class, "node atMs topic partition offset", Map.of());
+    public static final TsvFormat<GroupOffset> SHARE_PARTITIONS = new TsvFormat<>(GroupOffset.class, "topic partition startOffset=offset lag=lagRecords acquired awaitingRedelivery awaitingDeadLetter stalledMs oldestState oldestDeliveryCount oldestMember oldestRemainingMs deadLetterError", Map.of());
+
+    private PageFormats() {}
+
+    public static TsvFormat<Denial> denials(boolean legacy) {
+        var header = legacy
+            ? "node lastAtMs times=count principal host clientId request operation resource=resourceType name=resourceName why=reason"
+            : "node lastAtMs count principal host clientId request operation resource=resourceType name=resourceName reason";
+        return new TsvFormat<>(Denial.class, header, Map.of());
+    }
+
+    public static TsvFormat<Rebalance> rebalances(boolean legacy) {
+        var header = legacy
+            ? "node atMs epoch members stoodStillMs=pausedMs movedCount moved moreCauses kind=type member client why=reason advice"
+            : "node atMs epoch members pausedMs movedCount moved moreCauses kind=type member client reason advice";
+        return new TsvFormat<>(Rebalance.class, header, Map.of("kind", RebalanceCause.KINDS_BY_TYPE));
+    }
+
+    public static TsvFormat<OffsetExpiry> expiringOffsets(boolean legacy) {
+        var header = legacy ? "node offsets leftMs=expiresInMs group" : "node offsets expiresInMs group";
+        return new TsvFormat<>(OffsetExpiry.class, header, Map.of());
+    }
+}
