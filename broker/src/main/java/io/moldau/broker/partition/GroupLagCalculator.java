@@ -3,6 +3,7 @@ package io.moldau.broker.partition;
 import io.moldau.broker.shard.Shard;
 import io.moldau.log.PartitionLog;
 import io.moldau.metadata.CommittedOffsets;
+import io.moldau.metadata.GroupLag;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

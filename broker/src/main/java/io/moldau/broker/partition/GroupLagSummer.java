@@ -2,6 +2,7 @@ package io.moldau.broker.partition;
 
 import io.moldau.broker.partition.GroupLags.TopicLag;
 import io.moldau.metadata.CommittedOffsets;
+import io.moldau.metadata.GroupLag;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;

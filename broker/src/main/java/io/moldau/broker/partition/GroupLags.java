@@ -1,5 +1,6 @@
 package io.moldau.broker.partition;
 
+import io.moldau.metadata.GroupLag;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

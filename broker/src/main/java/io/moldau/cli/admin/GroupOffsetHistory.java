@@ -1,11 +1,12 @@
 package io.moldau.cli.admin;
 
+import static io.moldau.cli.common.OffsetLookups.BY_NAME;
+
 import io.moldau.cli.common.CliException;
-import io.moldau.cli.common.OffsetTarget;
+import io.moldau.cli.common.OffsetArguments;
 import io.moldau.cli.endpoint.Diagnostics;
 import java.time.Instant;
 import java.util.Collection;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
@@ -23,9 +24,6 @@ record GroupOffsetHistory(SortedMap<Long, SortedMap<TopicPartition, Long>> entri
 
     /// The prefix of earlier releases, which is still accepted.
     private static final String LEGACY_TARGET_PREFIX = "was@";
-
-    private static final Comparator<TopicPartition> BY_NAME =
-            Comparator.comparing(TopicPartition::topic).thenComparingInt(TopicPartition::partition);
 
     static GroupOffsetHistory of(Diagnostics diagnostics, String group) throws Exception {
         var entries = new TreeMap<Long, SortedMap<TopicPartition, Long>>();
@@ -55,7 +53,7 @@ record GroupOffsetHistory(SortedMap<Long, SortedMap<TopicPartition, Long>> entri
         for (var prefix : List.of(TARGET_PREFIX, LEGACY_TARGET_PREFIX)) {
             if (resetTarget.startsWith(prefix)) {
                 return OptionalLong.of(
-                        OffsetTarget.timestamp(resetTarget.substring(prefix.length())));
+                        OffsetArguments.timestamp(resetTarget.substring(prefix.length())));
             }
         }
         return OptionalLong.empty();

@@ -1,11 +1,13 @@
 package io.moldau.cli.admin;
 
+import static io.moldau.cli.common.OffsetLookups.BY_NAME;
+
 import io.moldau.cli.common.AdminCommand;
 import io.moldau.cli.common.CliErrors;
 import io.moldau.cli.common.CliException;
 import io.moldau.cli.common.CommandGroup;
+import io.moldau.cli.common.OffsetArguments;
 import io.moldau.cli.common.OffsetLookups;
-import io.moldau.cli.common.OffsetTarget;
 import io.moldau.cli.endpoint.DiagnosticsCommand;
 import io.moldau.cli.text.Table;
 import java.util.ArrayList;
@@ -16,7 +18,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ExecutionException;
 import org.apache.kafka.clients.admin.Admin;
@@ -47,8 +48,6 @@ import picocli.CommandLine.Parameters;
             GroupsCommand.DeleteGroups.class
         })
 public final class GroupsCommand extends CommandGroup {
-    private static final Comparator<TopicPartition> BY_NAME =
-            Comparator.comparing(TopicPartition::topic).thenComparingInt(TopicPartition::partition);
 
     static Exception mapFailure(String group, Exception failure) {
         return switch (CliErrors.unwrap(failure)) {
@@ -136,20 +135,13 @@ public final class GroupsCommand extends CommandGroup {
         }
 
         private Table offsets(Admin admin, ConsumerGroupDescription group) throws Exception {
-            var committed =
-                    admin.listConsumerGroupOffsets(group.groupId())
-                            .partitionsToOffsetAndMetadata()
-                            .get();
+            var committed = OffsetLookups.committed(admin, group.groupId());
             var owners = new HashMap<TopicPartition, MemberDescription>();
             for (var member : group.members()) {
                 member.assignment().topicPartitions().forEach(owned -> owners.put(owned, member));
             }
             var partitions = new TreeSet<>(BY_NAME);
-            committed.forEach((partition, offset) -> {
-                if (offset != null) {
-                    partitions.add(partition);
-                }
-            });
+            partitions.addAll(committed.keySet());
             partitions.addAll(owners.keySet());
 
             var starts = OffsetLookups.startOffsets(admin, partitions);
@@ -165,43 +157,25 @@ public final class GroupsCommand extends CommandGroup {
                             "host",
                             "client",
                             "lagSeconds");
-            var unread = firstUnreadRecords(committed, starts, ends);
-            long nowMs = System.currentTimeMillis();
+            var lags = new LagReader(group.groupId(), committed, starts, ends);
+            lags.findUnreadRecords(client().properties(LagReader.SETTINGS));
             for (var partition : partitions) {
                 var offset = committed.get(partition);
                 var end = ends.get(partition);
                 var owner = owners.get(partition);
-                var first = unread.get(partition);
+
                 table.row(
                         partition.topic(),
                         partition.partition(),
                         offset == null ? null : offset.offset(),
                         end,
-                        first == null
-                                ? OffsetLookups.lag(offset, starts.get(partition), end)
-                                : Long.valueOf(first.lag(end)),
+                        lags.records(partition),
                         owner == null ? null : owner.consumerId(),
                         owner == null ? null : owner.host(),
                         owner == null ? null : owner.clientId(),
-                        first == null ? null : first.ageSeconds(nowMs));
+                        lags.seconds(partition));
             }
             return table;
-        }
-
-        private Map<TopicPartition, FirstUnreadRecords.FirstRecord> firstUnreadRecords(
-                Map<TopicPartition, OffsetAndMetadata> committed,
-                Map<TopicPartition, Long> starts,
-                Map<TopicPartition, Long> ends) {
-            var from = new HashMap<TopicPartition, Long>();
-            committed.forEach((partition, offset) -> {
-                if (offset != null
-                        && starts.containsKey(partition)
-                        && ends.containsKey(partition)) {
-                    from.put(partition, Math.max(offset.offset(), starts.get(partition)));
-                }
-            });
-            return FirstUnreadRecords.fetch(
-                    client().properties(FirstUnreadRecords.SETTINGS), from, ends);
         }
 
         private static Map<String, Object> asObject(
@@ -284,19 +258,11 @@ public final class GroupsCommand extends CommandGroup {
 
         @Override
         protected void run(Admin admin) throws Exception {
-            var committed = new TreeMap<TopicPartition, OffsetAndMetadata>(BY_NAME);
             boolean isShareGroup = ShareGroupReport.describe(admin, group).isPresent();
-            var current =
+            var committed =
                     isShareGroup
                             ? ShareGroupReport.startOffsets(admin, group)
-                            : admin.listConsumerGroupOffsets(group)
-                                    .partitionsToOffsetAndMetadata()
-                                    .get();
-            current.forEach((partition, offset) -> {
-                if (offset != null) {
-                    committed.put(partition, offset);
-                }
-            });
+                            : OffsetLookups.committed(admin, group);
             var targets = targets(admin, committed);
             var table = new Table("group", "topic", "partition", "currentOffset", "newOffset");
             targets.forEach((partition, offset) ->
@@ -332,7 +298,7 @@ public final class GroupsCommand extends CommandGroup {
                                 .at(historyMs.getAsLong(), selected);
                 return OffsetLookups.clampToLog(admin, entry);
             }
-            var target = OffsetTarget.parse(resetTarget);
+            var target = OffsetArguments.parse(resetTarget);
             var partitions = topics.isEmpty() ? committed.keySet() : selected;
             if (partitions.isEmpty()) {
                 throw CliException.failure(

@@ -1,12 +1,13 @@
 package io.moldau.cli.admin;
 
+import static io.moldau.cli.common.OffsetLookups.BY_NAME;
+
 import io.moldau.broker.admin.model.GroupModel.GroupOffset;
 import io.moldau.cli.common.CliErrors;
 import io.moldau.cli.common.CliException;
 import io.moldau.cli.common.CliSession;
 import io.moldau.cli.endpoint.Diagnostics;
 import io.moldau.cli.text.Table;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -30,8 +31,6 @@ import org.apache.kafka.common.errors.UnsupportedVersionException;
 /// The Kafka protocol has only the start offsets and the lag. The records in flight come from the
 /// admin endpoints, and are left out if those cannot be reached.
 final class ShareGroupReport {
-    private static final Comparator<TopicPartition> BY_NAME =
-            Comparator.comparing(TopicPartition::topic).thenComparingInt(TopicPartition::partition);
 
     private final ShareGroupDescription group;
     private final Map<TopicPartition, SharePartitionOffsetInfo> offsets;

@@ -1,9 +1,11 @@
 package io.moldau.cli.common;
 
+import io.moldau.broker.admin.model.OffsetTarget;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -14,7 +16,6 @@ import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
-import org.jspecify.annotations.Nullable;
 
 /// Looks up partitions and their offsets with the admin client, for lag and for offset resets.
 public final class OffsetLookups {
@@ -63,12 +64,16 @@ public final class OffsetLookups {
         return listOffsets(admin, partitions, OffsetSpec.earliest());
     }
 
-    /// Returns the lag without records that were already deleted, or null if an offset is unknown.
-    public static @Nullable Long lag(
-            @Nullable OffsetAndMetadata committed, @Nullable Long start, @Nullable Long end) {
-        return committed == null || start == null || end == null
-                ? null
-                : Math.max(0, end - Math.max(committed.offset(), start));
+    /// Returns the offsets that a consumer group has committed.
+    public static Map<TopicPartition, OffsetAndMetadata> committed(Admin admin, String group)
+            throws Exception {
+        var offsets =
+                new HashMap<>(
+                        admin.listConsumerGroupOffsets(group)
+                                .partitionsToOffsetAndMetadata()
+                                .get());
+        offsets.values().removeIf(Objects::isNull);
+        return offsets;
     }
 
     /// Returns the log end offset of each partition. Deleted partitions are omitted.
@@ -92,24 +97,17 @@ public final class OffsetLookups {
                         : Map.<TopicPartition, Long>of();
         var resolved = new TreeMap<TopicPartition, Long>(BY_NAME);
         for (var partition : partitions) {
-            if (!ends.containsKey(partition)) {
+            if (!starts.containsKey(partition) || !ends.containsKey(partition)) {
                 throw CliException.failure("There is no partition %s.".formatted(partition));
             }
-            long start = starts.get(partition);
-            long end = ends.get(partition);
-            long requested =
-                    switch (target) {
-                        case OffsetTarget.Earliest _ -> start;
-                        case OffsetTarget.Latest _ -> end;
-                        case OffsetTarget.At(var offset) -> offset;
-                        case OffsetTarget.Shift(var delta) ->
-                                committedOrEnd(committed.get(partition), end) + delta;
-                        case OffsetTarget.Since _ -> {
-                            long found = offsetsForTime.getOrDefault(partition, -1L);
-                            yield found < 0 ? end : found;
-                        }
-                    };
-            resolved.put(partition, Math.clamp(requested, start, end));
+            var current = committed.get(partition);
+            resolved.put(
+                    partition,
+                    target.resolve(
+                            starts.get(partition),
+                            ends.get(partition),
+                            current == null ? null : current.offset(),
+                            offsetsForTime.get(partition)));
         }
         return resolved;
     }
@@ -127,10 +125,6 @@ public final class OffsetLookups {
             }
         });
         return clamped;
-    }
-
-    private static long committedOrEnd(OffsetAndMetadata committed, long end) {
-        return committed == null ? end : committed.offset();
     }
 
     private static Map<TopicPartition, Long> listOffsets(

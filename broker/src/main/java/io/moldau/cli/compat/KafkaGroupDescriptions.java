@@ -7,10 +7,8 @@ import io.moldau.cli.text.TextOutput;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Function;
@@ -114,12 +112,7 @@ final class KafkaGroupDescriptions {
 
     /// The partitions of the members, largest assignment first, and then the unassigned ones.
     private List<OffsetRow> offsetRows(ConsumerGroupDescription group) throws Exception {
-        var committed =
-                new HashMap<>(
-                        admin.listConsumerGroupOffsets(group.groupId())
-                                .partitionsToOffsetAndMetadata()
-                                .get());
-        committed.values().removeIf(Objects::isNull);
+        var committed = OffsetLookups.committed(admin, group.groupId());
         var owners = new LinkedHashMap<TopicPartition, Optional<MemberDescription>>();
         group.members().stream()
                 .sorted(Comparator.comparingInt(member -> -partitionCount(member)))

@@ -1,9 +1,10 @@
 package io.moldau.cli.compat;
 
+import io.moldau.broker.admin.model.OffsetTarget;
 import io.moldau.cli.common.CliException;
 import io.moldau.cli.common.CliSession;
+import io.moldau.cli.common.OffsetArguments;
 import io.moldau.cli.common.OffsetLookups;
-import io.moldau.cli.common.OffsetTarget;
 import io.moldau.cli.text.PaddedColumns;
 import io.moldau.cli.text.TextOutput;
 import java.time.Duration;
@@ -14,7 +15,6 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.concurrent.ExecutionException;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
@@ -94,7 +94,7 @@ final class KafkaGroupOffsets {
             // As in Kafka, a time without a zone is UTC.
             var time = args.required("--to-datetime");
             return new OffsetTarget.Since(
-                    OffsetTarget.timestamp(
+                    OffsetArguments.timestamp(
                             time.matches(".*T[\\d:]+:\\d\\d:[\\d.]+") ? time + "Z" : time));
         }
         throw CliException.usage(
@@ -114,12 +114,7 @@ final class KafkaGroupOffsets {
     }
 
     private Map<TopicPartition, Long> reset(String group, OffsetTarget target) throws Exception {
-        var committed =
-                new HashMap<>(
-                        admin.listConsumerGroupOffsets(group)
-                                .partitionsToOffsetAndMetadata()
-                                .get());
-        committed.values().removeIf(Objects::isNull);
+        var committed = OffsetLookups.committed(admin, group);
         var partitions =
                 args.has("--topic")
                         ? OffsetLookups.selectPartitions(admin, args.values("--topic"))

@@ -1,11 +1,12 @@
 package io.moldau.cli.records;
 
+import io.moldau.broker.admin.model.OffsetTarget;
 import io.moldau.cli.common.AdminCommand;
 import io.moldau.cli.common.CliException;
 import io.moldau.cli.common.ClientOptions;
 import io.moldau.cli.common.ExitStatus;
 import io.moldau.cli.common.MoldauCommand;
-import io.moldau.cli.common.OffsetTarget;
+import io.moldau.cli.common.OffsetArguments;
 import io.moldau.cli.text.RecordFormat;
 import io.moldau.cli.text.RecordJson;
 import java.io.IOException;
@@ -119,7 +120,7 @@ public final class ConsumeCommand extends MoldauCommand {
                     .run(printer, count, exitAtEnd);
             return ExitStatus.OK;
         }
-        var target = OffsetTarget.parse(startPosition == null ? "beginning" : startPosition);
+        var target = OffsetArguments.parse(startPosition == null ? "beginning" : startPosition);
         var defaults = new HashMap<String, Object>();
         defaults.put("auto.offset.reset", "earliest");
         defaults.put("allow.auto.create.topics", "false");
@@ -244,18 +245,12 @@ public final class ConsumeCommand extends MoldauCommand {
         for (var partition : partitions) {
             long start = starts.get(partition);
             long end = ends.get(partition);
-            long offset =
-                    switch (target) {
-                        case OffsetTarget.Earliest _ -> start;
-                        case OffsetTarget.Latest _ -> end;
-                        case OffsetTarget.At(var requested) -> requested;
-                        case OffsetTarget.Shift(var delta) -> (delta < 0 ? end : start) + delta;
-                        case OffsetTarget.Since _ -> {
-                            var found = offsetsForTimes.get(partition);
-                            yield found == null ? end : found.offset();
-                        }
-                    };
-            consumer.seek(partition, Math.clamp(offset, start, end));
+            long origin =
+                    target instanceof OffsetTarget.Shift(var delta) && delta < 0 ? end : start;
+            var found = offsetsForTimes.get(partition);
+            consumer.seek(
+                    partition,
+                    target.resolve(start, end, origin, found == null ? null : found.offset()));
         }
     }
 

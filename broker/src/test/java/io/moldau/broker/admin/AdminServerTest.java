@@ -31,7 +31,6 @@ import io.moldau.broker.metrics.RequestMetrics;
 import io.moldau.broker.metrics.SecurityMetrics;
 import io.moldau.broker.metrics.TrafficMetrics;
 import io.moldau.broker.net.ConnectedClient;
-import io.moldau.broker.partition.GroupLag;
 import io.moldau.broker.partition.GroupLags;
 import io.moldau.broker.partition.PartitionReport;
 import io.moldau.broker.partition.PartitionStats;
@@ -43,6 +42,7 @@ import io.moldau.env.Clock;
 import io.moldau.log.LogSummary;
 import io.moldau.log.explain.SegmentReport;
 import io.moldau.metadata.ClusterImage;
+import io.moldau.metadata.GroupLag;
 import io.moldau.metadata.MetadataCommand;
 import io.moldau.metadata.NodeEndpoint;
 import io.moldau.metadata.UserImage;
@@ -331,7 +331,8 @@ class AdminServerTest {
         var empty = new LogSummary.Segment(100, 100, 0, 9_000, -1);
 
         // when
-        var segments = TopicReporter.segments(
+        var segments =
+                TopicReporter.segments(
                         3,
                         List.of(
                                 new PartitionReport(

@@ -8,6 +8,7 @@ import io.moldau.broker.admin.model.GroupModel.OffsetReset;
 import io.moldau.broker.admin.model.GroupModel.PartitionOffset;
 import io.moldau.broker.admin.model.GroupModel.ResetOffsetsRequest;
 import io.moldau.broker.admin.model.GroupModel.ResetTarget;
+import io.moldau.broker.admin.model.OffsetTarget;
 import io.moldau.broker.admin.route.ApiException;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -18,8 +19,12 @@ import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.message.AlterShareGroupOffsetsRequestData;
+import org.apache.kafka.common.message.AlterShareGroupOffsetsRequestData.AlterShareGroupOffsetsRequestPartition;
+import org.apache.kafka.common.message.AlterShareGroupOffsetsRequestData.AlterShareGroupOffsetsRequestTopic;
 import org.apache.kafka.common.message.AlterShareGroupOffsetsResponseData;
 import org.apache.kafka.common.message.OffsetCommitRequestData;
+import org.apache.kafka.common.message.OffsetCommitRequestData.OffsetCommitRequestPartition;
+import org.apache.kafka.common.message.OffsetCommitRequestData.OffsetCommitRequestTopic;
 import org.apache.kafka.common.message.OffsetCommitResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
@@ -80,31 +85,27 @@ final class OffsetResetter {
                 .map(partition -> {
                     long start = starts.get(partition);
                     long end = Math.max(start, ends.get(partition));
-                    long target =
-                            switch (request.to()) {
-                                case EARLIEST -> start;
-                                case LATEST -> end;
-                                case OFFSET -> ApiException.required(request.offset(), "offset");
-                                case SHIFT ->
-                                        shift(
-                                                current.getOrDefault(partition, end),
-                                                ApiException.required(request.offset(), "offset"));
-                                case TIME ->
-                                        byTime.get(partition) < 0 ? end : byTime.get(partition);
-                                case HISTORY -> history.get(partition);
-                            };
+                    var target = targetOf(request, history == null ? null : history.get(partition));
+                    var atTime = byTime == null ? null : byTime.get(partition);
                     return new OffsetChange(
                             partition.topic(),
                             partition.partition(),
                             current.get(partition),
-                            Math.clamp(target, start, end),
+                            target.resolve(start, end, current.get(partition), atTime),
                             end);
                 })
                 .toList();
     }
 
-    private static long shift(long offset, long distance) {
-        return offset + Math.min(distance, Long.MAX_VALUE - offset);
+    private static OffsetTarget targetOf(ResetOffsetsRequest request, @Nullable Long inHistory) {
+        return switch (request.to()) {
+            case EARLIEST -> new OffsetTarget.Earliest();
+            case LATEST -> new OffsetTarget.Latest();
+            case OFFSET -> new OffsetTarget.At(ApiException.required(request.offset(), "offset"));
+            case SHIFT -> new OffsetTarget.Shift(ApiException.required(request.offset(), "offset"));
+            case TIME -> new OffsetTarget.Since(request.timestampMs());
+            case HISTORY -> new OffsetTarget.At(inHistory);
+        };
     }
 
     private static List<TopicPartition> select(ApiCall call, ResetOffsetsRequest request) {
@@ -137,21 +138,17 @@ final class OffsetResetter {
     private static void commit(
             ApiCall call, String group, Map<String, List<OffsetChange>> byTopic) {
         var commit = new OffsetCommitRequestData().setGroupId(group);
-        byTopic.forEach((topic, changes) ->
-                commit.topics()
-                        .add(
-                                new OffsetCommitRequestData.OffsetCommitRequestTopic()
-                                        .setName(topic)
-                                        .setPartitions(
-                                                changes.stream()
-                                                        .map(change ->
-                                                                new OffsetCommitRequestData
-                                                                                .OffsetCommitRequestPartition()
-                                                                        .setPartitionIndex(
-                                                                                change.partition())
-                                                                        .setCommittedOffset(
-                                                                                change.after()))
-                                                        .toList())));
+        byTopic.forEach((name, changes) -> {
+            var topic = new OffsetCommitRequestTopic().setName(name);
+            for (var change : changes) {
+                var partition =
+                        new OffsetCommitRequestPartition()
+                                .setPartitionIndex(change.partition())
+                                .setCommittedOffset(change.after());
+                topic.partitions().add(partition);
+            }
+            commit.topics().add(topic);
+        });
         var response =
                 call.send(
                         StoredGroups.requireCoordinator(call, group),
@@ -167,22 +164,17 @@ final class OffsetResetter {
     private static void alterStartOffsets(
             ApiCall call, String group, Map<String, List<OffsetChange>> byTopic) {
         var alter = new AlterShareGroupOffsetsRequestData().setGroupId(group);
-        byTopic.forEach((topic, changes) ->
-                alter.topics()
-                        .add(
-                                new AlterShareGroupOffsetsRequestData
-                                                .AlterShareGroupOffsetsRequestTopic()
-                                        .setTopicName(topic)
-                                        .setPartitions(
-                                                changes.stream()
-                                                        .map(change ->
-                                                                new AlterShareGroupOffsetsRequestData
-                                                                                .AlterShareGroupOffsetsRequestPartition()
-                                                                        .setPartitionIndex(
-                                                                                change.partition())
-                                                                        .setStartOffset(
-                                                                                change.after()))
-                                                        .toList())));
+        byTopic.forEach((name, changes) -> {
+            var topic = new AlterShareGroupOffsetsRequestTopic().setTopicName(name);
+            for (var change : changes) {
+                var partition =
+                        new AlterShareGroupOffsetsRequestPartition()
+                                .setPartitionIndex(change.partition())
+                                .setStartOffset(change.after());
+                topic.partitions().add(partition);
+            }
+            alter.topics().add(topic);
+        });
         var response =
                 call.send(
                         StoredGroups.requireCoordinator(call, group),

@@ -1,33 +1,26 @@
 package io.moldau.cli.common;
 
+import io.moldau.broker.admin.model.OffsetTarget;
 import java.time.Instant;
 import java.time.LocalDateTime;
 import java.time.ZoneId;
 import java.time.format.DateTimeParseException;
 
-/// A position in a partition, as specified on the command line.
-public sealed interface OffsetTarget {
-    record Earliest() implements OffsetTarget {}
-
-    record Latest() implements OffsetTarget {}
-
-    record At(long offset) implements OffsetTarget {}
-
-    /// Relative to the committed offset, or to the log end offset if there is none.
-    record Shift(long delta) implements OffsetTarget {}
-
-    /// The first record whose timestamp is at least `timestampMs`.
-    record Since(long timestampMs) implements OffsetTarget {}
+/// Parses positions in a partition, as specified on the command line.
+public final class OffsetArguments {
+    private OffsetArguments() {}
 
     /// @throws CliException the text is not a valid position
-    static OffsetTarget parse(String text) {
+    public static OffsetTarget parse(String text) {
         return switch (text) {
-            case "earliest", "beginning" -> new Earliest();
-            case "latest", "end" -> new Latest();
-            case String time when time.startsWith("@") -> new Since(timestamp(time.substring(1)));
+            case "earliest", "beginning" -> new OffsetTarget.Earliest();
+            case "latest", "end" -> new OffsetTarget.Latest();
+            case String time when time.startsWith("@") ->
+                    new OffsetTarget.Since(timestamp(time.substring(1)));
             case String shift when shift.matches("[+-]\\d{1,18}") ->
-                    new Shift(Long.parseLong(shift));
-            case String offset when offset.matches("\\d{1,18}") -> new At(Long.parseLong(offset));
+                    new OffsetTarget.Shift(Long.parseLong(shift));
+            case String offset when offset.matches("\\d{1,18}") ->
+                    new OffsetTarget.At(Long.parseLong(offset));
             default ->
                     throw CliException.usage(
                             "%s is not a valid position; use beginning, end, an offset, +N, -N or @TIME."
@@ -35,7 +28,7 @@ public sealed interface OffsetTarget {
         };
     }
 
-    static long timestamp(String text) {
+    public static long timestamp(String text) {
         if (text.matches("\\d{1,18}")) {
             return Long.parseLong(text);
         }

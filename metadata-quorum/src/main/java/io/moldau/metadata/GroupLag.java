@@ -1,9 +1,9 @@
-package io.moldau.broker.partition;
+package io.moldau.metadata;
 
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.TopicPartition;
 
-/// The lag of a group on a partition that this node leads.
+/// The lag of a group on a partition, as the metrics, the admin API and the commands show it.
 ///
 /// Offsets before the next readable record do not count as lag. These are records that were deleted
 /// or compacted, and transaction markers.
@@ -35,7 +35,7 @@ public record GroupLag(
 
     /// Returns the lag at a later time. Valid only if the committed offset is unchanged and the log
     /// has only been appended to.
-    GroupLag at(long laterEnd, long laterMs) {
+    public GroupLag at(long laterEnd, long laterMs) {
         return new GroupLag(group, partition, committed, next, laterEnd, sinceMs, laterMs);
     }
 }

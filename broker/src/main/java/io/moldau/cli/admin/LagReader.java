@@ -1,0 +1,109 @@
+package io.moldau.cli.admin;
+
+import io.moldau.metadata.GroupLag;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Properties;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.serialization.ByteArrayDeserializer;
+import org.jspecify.annotations.Nullable;
+
+/// Finds a group's [GroupLag]s with the Kafka protocol alone. Offsets show neither the age of the
+/// first unread record nor whether it exists, so that record is fetched.
+final class LagReader {
+    /// One batch per partition is sufficient.
+    static final Map<String, ?> SETTINGS =
+            Map.of("max.partition.fetch.bytes", 1, "auto.offset.reset", "none");
+
+    private static final Duration POLL_TIMEOUT = Duration.ofMillis(200);
+    private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(5);
+
+    private final Map<TopicPartition, GroupLag> lags = new HashMap<>();
+
+    /// The partitions whose lag is only estimated from their offsets.
+    private final Set<TopicPartition> pending = new HashSet<>();
+
+    LagReader(
+            String group,
+            Map<TopicPartition, OffsetAndMetadata> committed,
+            Map<TopicPartition, Long> starts,
+            Map<TopicPartition, Long> ends) {
+        committed.forEach((partition, offset) -> {
+            if (starts.containsKey(partition) && ends.containsKey(partition)) {
+                long end = ends.get(partition);
+                long next = Math.min(end, Math.max(offset.offset(), starts.get(partition)));
+                lags.put(
+                        partition,
+                        new GroupLag(group, partition, offset.offset(), next, end, 0, 0));
+                if (next < end) {
+                    pending.add(partition);
+                }
+            }
+        });
+    }
+
+    /// Returns null if an offset is unknown.
+    @Nullable Long records(TopicPartition partition) {
+        return lags.containsKey(partition) ? lags.get(partition).records() : null;
+    }
+
+    /// Returns null if the first unread record is unknown.
+    @Nullable Long seconds(TopicPartition partition) {
+        var lag = lags.get(partition);
+        return lag == null || pending.contains(partition) ? null : (long) lag.seconds();
+    }
+
+    /// @param settings consumer settings; the consumer joins no group
+    void findUnreadRecords(Properties settings) {
+        if (pending.isEmpty()) {
+            return;
+        }
+        try (var consumer =
+                new KafkaConsumer<>(
+                        settings, new ByteArrayDeserializer(), new ByteArrayDeserializer())) {
+            consumer.assign(pending);
+            pending.forEach(partition -> consumer.seek(partition, lags.get(partition).next()));
+            long deadline = System.nanoTime() + TIMEOUT_NANOS;
+            while (!pending.isEmpty() && System.nanoTime() - deadline < 0) {
+                pollOnce(consumer);
+            }
+        } catch (KafkaException _) {
+            // The principal may not read the records, so the estimates remain.
+        }
+    }
+
+    private void pollOnce(KafkaConsumer<byte[], byte[]> consumer) {
+        var records = consumer.poll(POLL_TIMEOUT);
+        long nowMs = System.currentTimeMillis();
+        for (var partition : List.copyOf(pending)) {
+            var lag = lags.get(partition);
+            var first = records.records(partition).stream().findFirst();
+            if (first.isPresent() || consumer.position(partition) >= lag.end()) {
+                long next =
+                        Math.min(lag.end(), first.map(ConsumerRecord::offset).orElse(lag.end()));
+                long sinceMs = first.map(ConsumerRecord::timestamp).orElse(nowMs);
+                lags.put(
+                        partition,
+                        new GroupLag(
+                                lag.group(),
+                                partition,
+                                lag.committed(),
+                                next,
+                                lag.end(),
+                                sinceMs,
+                                nowMs));
+                pending.remove(partition);
+                consumer.pause(List.of(partition));
+            }
+        }
+    }
+}
