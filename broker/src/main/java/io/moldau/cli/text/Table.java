@@ -15,7 +15,6 @@ import org.jspecify.annotations.Nullable;
 /// Columns are named as in JSON (`currentOffset`); the text header is `CURRENT-OFFSET`. A missing
 /// value is `-` in text and `null` in JSON. Numbers are right-aligned.
 public final class Table {
-    private static final String GAP = "  ";
 
     private final List<String> columns;
     private final List<List<Object>> rows = new ArrayList<>();
@@ -77,26 +76,16 @@ public final class Table {
 
     /// @param headerStyle applies a style to the header line
     public String asText(UnaryOperator<String> headerStyle) {
-        int[] widths = new int[columns.size()];
-        var header = columns.stream().map(Table::title).toList();
-        widen(widths, header);
-        var lines = rows.stream().map(row -> row.stream().map(Table::cell).toList()).toList();
-        lines.forEach(line -> widen(widths, line));
-
+        var lines = new ArrayList<List<String>>();
+        lines.add(columns.stream().map(Table::title).toList());
+        rows.forEach(row -> lines.add(row.stream().map(Table::cell).toList()));
+        var layout = ColumnLayout.fitting(lines, _ -> 0, this::isNumeric);
         var text = new StringBuilder();
-        text.append(headerStyle.apply(line(header, widths))).append('\n');
-        lines.forEach(line -> text.append(line(line, widths)).append('\n'));
-        return text.toString();
-    }
-
-    private String line(List<String> cells, int[] widths) {
-        var line = new StringBuilder();
-        for (int i = 0; i < widths.length; i++) {
-            var padding = " ".repeat(widths[i] - width(cells.get(i)));
-            line.append(i == 0 ? "" : GAP);
-            line.append(isNumeric(i) ? padding + cells.get(i) : cells.get(i) + padding);
+        for (var cells : lines) {
+            var line = layout.line(cells).stripTrailing();
+            text.append(text.isEmpty() ? headerStyle.apply(line) : line).append('\n');
         }
-        return line.toString().stripTrailing();
+        return text.toString();
     }
 
     private boolean isNumeric(int column) {
@@ -104,16 +93,6 @@ public final class Table {
                 && rows.stream()
                         .allMatch(row ->
                                 row.get(column) == null || row.get(column) instanceof Number);
-    }
-
-    private static void widen(int[] widths, List<String> cells) {
-        for (int i = 0; i < widths.length; i++) {
-            widths[i] = Math.max(widths[i], width(cells.get(i)));
-        }
-    }
-
-    private static int width(String cell) {
-        return cell.codePointCount(0, cell.length());
     }
 
     /// Converts `currentOffset` to `CURRENT-OFFSET`.

@@ -1,11 +1,13 @@
 package io.moldau.cli.top;
 
+import io.moldau.cli.text.ColumnLayout;
 import io.moldau.cli.text.Table;
 import io.moldau.cli.top.ScreenLine.Style;
 import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.stream.IntStream;
 
 /// Renders the screen from a snapshot, the selected view and the terminal size.
 public final class TopScreen {
@@ -103,7 +105,7 @@ public final class TopScreen {
         if (!table.rows().isEmpty()) {
             lines.add(EMPTY);
             var rows = table.sorted(table.defaultSortColumn(), false).slice(0, rowsMax);
-            lines.addAll(TopTableRenderer.lines(rows, size.columns()));
+            lines.addAll(render(rows));
         }
     }
 
@@ -123,13 +125,36 @@ public final class TopScreen {
         int first =
                 Math.clamp(
                         (long) selected - height / 2, 0, Math.max(0, table.rows().size() - height));
-        var rows = TopTableRenderer.lines(table.slice(first, height), size.columns());
+        var rows = render(table.slice(first, height));
         for (int i = 0; i < rows.size(); i++) {
             lines.add(
                     i - 1 == selected - first
                             ? rows.get(i).withStyle(Style.SELECTED)
                             : rows.get(i));
         }
+    }
+
+    /// Returns the header and the rows, without the columns that do not fit.
+    private List<ScreenLine> render(TopTable table) {
+        var units = table.columns().stream().map(TopColumn::unit).toList();
+        var cells = new ArrayList<List<String>>();
+        cells.add(table.columns().stream().map(TopColumn::title).toList());
+        for (var row : table.rows()) {
+            cells.add(IntStream.range(0, units.size()).mapToObj(i -> shorten(units.get(i).text(row.get(i)))).toList());
+        }
+        var layout = ColumnLayout.fitting(cells, i -> units.get(i).widthMin(), i -> units.get(i) != ColumnUnit.TEXT).within(size.columns());
+        var rendered = new ArrayList<ScreenLine>();
+        for (var line : cells) {
+            var style = rendered.isEmpty() ? Style.HEADER : Style.PLAIN;
+            rendered.add(new ScreenLine(layout.line(line).stripTrailing(), style));
+        }
+        return rendered;
+    }
+
+    /// Limits a cell to half of the screen, so that a long name leaves room for the numbers.
+    private String shorten(String cell) {
+        int widthMax = Math.max(1, size.columns() / 2);
+        return ColumnLayout.widthOf(cell) <= widthMax ? cell : cell.substring(0, cell.offsetByCodePoints(0, widthMax - 1)) + "…";
     }
 
     private List<ScreenLine> fitToTerminal() {
