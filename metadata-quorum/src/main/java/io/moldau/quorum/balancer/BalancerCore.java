@@ -320,7 +320,7 @@ public final class BalancerCore {
         if (!preview || (settings.isEnabled(image) && !queue.isEmpty())) {
             return status;
         }
-        var previewed = Planner.plan(request(true, true));
+        var previewed = Planner.plan(request(/* automatic= */ true, /* stable= */ true));
         return builder.preview(status, previewed);
     }
 }

@@ -42,12 +42,12 @@ class PlannerScaleTest {
                         cluster.image,
                         cluster.loads(),
                         ModelCluster.THRESHOLDS,
-                        true,
-                        true,
-                        true,
-                        Set.of(),
-                        false,
-                        Set.of());
+                        /* automatic= */ true,
+                        /* movesLeaders= */ true,
+                        /* stable= */ true,
+                        /* overdueNodes= */ Set.of(),
+                        /* unregisteredOverdue= */ false,
+                        /* recentlyMoved= */ Set.of());
         var threads = ManagementFactory.getThreadMXBean();
 
         // when
