@@ -443,6 +443,7 @@ declare namespace Api {
     node: number | null;
     topic: string | null;
     group: string | null;
+    partitions: number | null;
   }
   interface Produced {
     topic: string;

@@ -1,6 +1,8 @@
 package io.moldau.broker.admin;
 
 import io.moldau.broker.access.RecentDenials;
+import io.moldau.broker.admin.cluster.ApiCall;
+import io.moldau.broker.admin.model.ClusterModel.Problem;
 import io.moldau.broker.admin.model.GroupModel.GroupOffset;
 import io.moldau.broker.admin.model.GroupModel.OffsetExpiry;
 import io.moldau.broker.admin.report.GroupFilter;
@@ -8,9 +10,9 @@ import io.moldau.broker.admin.report.GroupReporter;
 import io.moldau.broker.admin.report.NodeReporter;
 import io.moldau.broker.admin.report.TopicReporter;
 import io.moldau.broker.admin.route.ApiException;
-import io.moldau.broker.admin.route.ApiRoute;
 import io.moldau.broker.admin.route.ApiRoutes;
 import io.moldau.broker.admin.route.PageFormats;
+import io.moldau.broker.admin.route.Permission;
 import io.moldau.broker.group.UpcomingOffsetExpiry;
 import io.moldau.broker.group.history.RebalanceEvent;
 import io.moldau.broker.net.ConnectedClient;
@@ -31,89 +33,173 @@ import java.util.stream.Collectors;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.resource.ResourceType;
 
-/// The routes that show one node's records of the admin API in the [PageFormats]. The functions
-/// that supply the data may block.
+/// The routes that show records of the admin API in the [PageFormats]. The functions that supply
+/// the data may block.
 public final class DiagnosticPages {
     private DiagnosticPages() {}
 
+    public static Route problems(int nodeId, Function<ApiCall, List<Problem>> finder) {
+        return Route.of(
+                PageFormats.PROBLEMS_PATH,
+                Route.Access.API,
+                () -> ApiRoutes.OVERVIEW.permission(),
+                request -> {
+                    var problems = finder.apply((ApiCall) request.names());
+                    return AdminResponse.tabSeparated(PageFormats.PROBLEMS.write(nodeId, problems));
+                });
+    }
+
     /// @param metrics a summary of each client's pushed metrics, by address
-    public static Route clients(int nodeId, Supplier<List<ConnectedClient>> connected, Supplier<Map<String, String>> metrics) {
-        return page("/clients", () -> ApiRoutes.CLIENTS, _ -> PageFormats.CLIENTS.write(nodeId, NodeReporter.clients(nodeId, connected.get(), metrics.get())));
+    public static Route clients(
+            int nodeId,
+            Supplier<List<ConnectedClient>> connected,
+            Supplier<Map<String, String>> metrics) {
+        return page(
+                "/clients",
+                () -> ApiRoutes.CLIENTS.permission(),
+                _ ->
+                        PageFormats.CLIENTS.write(
+                                nodeId,
+                                NodeReporter.clients(nodeId, connected.get(), metrics.get())));
     }
 
     public static Route denials(int nodeId, RecentDenials denials) {
-        return page("/acl-denials", () -> ApiRoutes.DENIALS, request -> PageFormats.denials(request.usesAlias()).write(nodeId, NodeReporter.denials(nodeId, denials))).withAlias("/denials");
+        return page(
+                        "/acl-denials",
+                        () -> ApiRoutes.DENIALS.permission(),
+                        request ->
+                                PageFormats.denials(request.usesAlias())
+                                        .write(nodeId, NodeReporter.denials(nodeId, denials)))
+                .withAlias("/denials");
     }
 
     /// Lists the users that bypass ACLs, without a header.
     public static Route adminUsers(Supplier<Collection<UserImage>> users) {
-        return Route.of("/admins", Route.Access.LOCAL_DIAGNOSTIC, () -> ApiRoutes.USERS.permission(), _ -> {
-            var names = users.get().stream().filter(UserImage::admin).map(UserImage::name);
-            var lines = names.sorted().map(name -> ControlCharacters.replace(name) + "\n");
-            return AdminResponse.text(200, lines.collect(Collectors.joining()));
-        });
+        return Route.of(
+                "/admins",
+                Route.Access.LOCAL_DIAGNOSTIC,
+                () -> ApiRoutes.USERS.permission(),
+                _ -> {
+                    var names = users.get().stream().filter(UserImage::admin).map(UserImage::name);
+                    var lines = names.sorted().map(name -> ControlCharacters.replace(name) + "\n");
+                    return AdminResponse.text(200, lines.collect(Collectors.joining()));
+                });
     }
 
-    public static Route segments(int nodeId, Supplier<ClusterImage> image, Function<String, List<PartitionReport>> byTopic) {
-        Function<AdminRequest, AdminResponse> handler = request -> {
-            var topic = request.parameter("topic");
-            if (image.get().topic(topic) == null) {
-                return AdminResponse.line(404, "There is no topic %s.".formatted(topic));
-            }
-            var segments = TopicReporter.segments(nodeId, byTopic.apply(topic));
-            return AdminResponse.tabSeparated(PageFormats.SEGMENTS.write(nodeId, segments));
-        };
-        return Route.of("/segments", Route.Access.DIAGNOSTIC, () -> ApiRoutes.SEGMENTS.permission(), handler).expensive();
+    public static Route segments(
+            int nodeId,
+            Supplier<ClusterImage> image,
+            Function<String, List<PartitionReport>> byTopic) {
+        Function<AdminRequest, AdminResponse> handler =
+                request -> {
+                    var topic = request.parameter("topic");
+                    if (image.get().topic(topic) == null) {
+                        return AdminResponse.line(404, "There is no topic %s.".formatted(topic));
+                    }
+                    var segments = TopicReporter.segments(nodeId, byTopic.apply(topic));
+                    return AdminResponse.tabSeparated(PageFormats.SEGMENTS.write(nodeId, segments));
+                };
+        return Route.of(
+                        "/segments",
+                        Route.Access.DIAGNOSTIC,
+                        () -> ApiRoutes.SEGMENTS.permission(),
+                        handler)
+                .expensive();
     }
 
     public static Route expiringOffsets(int nodeId, Supplier<List<UpcomingOffsetExpiry>> expiring) {
-        Renderer renderer = request -> {
-            var all = expiring.get().stream().map(each -> new OffsetExpiry(each.groupId(), each.offsets(), each.expiresInMs())).toList();
-            var visible = request.names().describable(ResourceType.GROUP, all, OffsetExpiry::group);
-            return PageFormats.expiringOffsets(request.usesAlias()).write(nodeId, visible);
-        };
-        return page("/expiring-offsets", () -> ApiRoutes.GROUPS, renderer).withAlias("/expiring");
+        Renderer renderer =
+                request -> {
+                    var all =
+                            expiring.get().stream()
+                                    .map(each ->
+                                            new OffsetExpiry(
+                                                    each.groupId(),
+                                                    each.offsets(),
+                                                    each.expiresInMs()))
+                                    .toList();
+                    var visible =
+                            request.names()
+                                    .describable(ResourceType.GROUP, all, OffsetExpiry::group);
+                    return PageFormats.expiringOffsets(request.usesAlias()).write(nodeId, visible);
+                };
+        return page("/expiring-offsets", () -> ApiRoutes.GROUPS.permission(), renderer)
+                .withAlias("/expiring");
     }
 
     public static Route rebalances(int nodeId, Function<String, List<RebalanceEvent>> byGroup) {
-        Renderer renderer = request -> {
-            var visible = byGroup.apply(request.parameter("group")).stream().map(event -> GroupReporter.rebalance(nodeId, event)).map(new GroupFilter(request.names())::rebalance).toList();
-            return PageFormats.rebalances(request.usesAlias()).write(nodeId, visible);
-        };
-        return page("/groups/{group}/rebalances", () -> ApiRoutes.REBALANCES, renderer).withAlias("/groups");
+        Renderer renderer =
+                request -> {
+                    var visible =
+                            byGroup.apply(request.parameter("group")).stream()
+                                    .map(event -> GroupReporter.rebalance(nodeId, event))
+                                    .map(new GroupFilter(request.names())::rebalance)
+                                    .toList();
+                    return PageFormats.rebalances(request.usesAlias()).write(nodeId, visible);
+                };
+        return page("/groups/{group}/rebalances", () -> ApiRoutes.REBALANCES.permission(), renderer)
+                .withAlias("/groups");
     }
 
-    public static Route offsetHistory(int nodeId, Supplier<ClusterImage> image, Function<String, List<OffsetHistoryEntry>> byGroup) {
-        Renderer renderer = request -> {
-            var group = request.parameter("group");
-            if (!image.get().supports(FeatureLevel.OFFSET_HISTORY)) {
-                throw new ApiException(409, Errors.UNSUPPORTED_VERSION.name(), GroupFilter.NO_HISTORY);
-            }
-            var visible = new GroupFilter(request.names()).history(byGroup.apply(group), image.get());
-            return PageFormats.OFFSET_HISTORY.write(nodeId, visible);
-        };
-        return page("/groups/{group}/offset-history", () -> ApiRoutes.OFFSET_HISTORY, renderer).withAlias("/past");
+    public static Route offsetHistory(
+            int nodeId,
+            Supplier<ClusterImage> image,
+            Function<String, List<OffsetHistoryEntry>> byGroup) {
+        Renderer renderer =
+                request -> {
+                    var group = request.parameter("group");
+                    if (!image.get().supports(FeatureLevel.OFFSET_HISTORY)) {
+                        throw new ApiException(
+                                409, Errors.UNSUPPORTED_VERSION.name(), GroupFilter.NO_HISTORY);
+                    }
+                    var visible =
+                            new GroupFilter(request.names())
+                                    .history(byGroup.apply(group), image.get());
+                    return PageFormats.OFFSET_HISTORY.write(nodeId, visible);
+                };
+        return page(
+                        "/groups/{group}/offset-history",
+                        () -> ApiRoutes.OFFSET_HISTORY.permission(),
+                        renderer)
+                .withAlias("/past");
     }
 
     /// @param byGroup collects the share partitions from their leaders
-    public static Route sharePartitions(int nodeId, Function<String, List<SharePartitionStatus>> byGroup) {
-        Renderer renderer = request -> {
-            var group = request.parameter("group");
-            var filter = new GroupFilter(request.names());
-            var all = byGroup.apply(group).stream().map(GroupReporter::shareOffset).map(offset -> filter.offset(group, offset, null))
-                .sorted(Comparator.comparing(GroupOffset::topic).thenComparingInt(GroupOffset::partition)).toList();
-            var visible = request.names().describable(ResourceType.TOPIC, all, GroupOffset::topic);
-            return PageFormats.SHARE_PARTITIONS.write(nodeId, visible);
-        };
-        return page("/groups/{group}/share-partitions", () -> ApiRoutes.GROUP_OFFSETS, renderer);
+    public static Route sharePartitions(
+            int nodeId, Function<String, List<SharePartitionStatus>> byGroup) {
+        Renderer renderer =
+                request -> {
+                    var group = request.parameter("group");
+                    var filter = new GroupFilter(request.names());
+                    var all =
+                            byGroup.apply(group).stream()
+                                    .map(GroupReporter::shareOffset)
+                                    .map(offset -> filter.offset(group, offset, null))
+                                    .sorted(
+                                            Comparator.comparing(GroupOffset::topic)
+                                                    .thenComparingInt(GroupOffset::partition))
+                                    .toList();
+                    var visible =
+                            request.names()
+                                    .describable(ResourceType.TOPIC, all, GroupOffset::topic);
+                    return PageFormats.SHARE_PARTITIONS.write(nodeId, visible);
+                };
+        return page(
+                "/groups/{group}/share-partitions",
+                () -> ApiRoutes.GROUP_OFFSETS.permission(),
+                renderer);
     }
 
     private interface Renderer {
         String render(AdminRequest request);
     }
 
-    /// @param sameData the route of the API whose permission applies
-    private static Route page(String path, Supplier<ApiRoute<?, ?>> sameData, Renderer renderer) {
-        return Route.of(path, Route.Access.LOCAL_DIAGNOSTIC, () -> sameData.get().permission(), request -> AdminResponse.tabSeparated(renderer.render(request)));
+    /// @param permission that of the API's route for the same data
+    private static Route page(String path, Supplier<Permission> permission, Renderer renderer) {
+        return Route.of(
+                path,
+                Route.Access.LOCAL_DIAGNOSTIC,
+                permission,
+                request -> AdminResponse.tabSeparated(renderer.render(request)));
     }
 }

@@ -20,7 +20,10 @@ public final class Route {
         /// Every client, unless [RouteSecurity#protectsDiagnostics].
         DIAGNOSTIC,
         /// Clients on the node's machine, unless [RouteSecurity#protectsDiagnostics].
-        LOCAL_DIAGNOSTIC
+        LOCAL_DIAGNOSTIC,
+
+        /// The users of the admin API. [AdminRequest#names] is their `ApiCall`.
+        API
     }
 
     private final List<String> paths;

@@ -5,6 +5,7 @@ import com.sun.net.httpserver.HttpExchange;
 import io.moldau.broker.admin.cluster.Caller;
 import io.moldau.broker.admin.route.ApiException;
 import io.moldau.broker.admin.route.NameFilter;
+import io.moldau.broker.admin.route.PageFormats;
 import io.moldau.proto.admin.PageResponse;
 import java.net.URI;
 import java.net.URISyntaxException;
@@ -97,7 +98,8 @@ public final class RouteDispatcher {
 
     private AdminResponse dispatch(Caller caller, String target) {
         if (caller.principal().equals(KafkaPrincipal.ANONYMOUS)
-                && !security.checksPermissions()
+                && (security.protectsDiagnostics() || !target.equals(PageFormats.PROBLEMS_PATH))
+&& !security.checksPermissions()
                 && !caller.address().getAddress().isLoopbackAddress()) {
             return AdminResponse.line(
                     403,
@@ -122,12 +124,16 @@ public final class RouteDispatcher {
     private boolean requiresLogin(Route route) {
         return switch (route.access()) {
             case PUBLIC -> false;
+            case API -> true;
             case METRICS -> security.protectsMetrics();
             case DIAGNOSTIC, LOCAL_DIAGNOSTIC -> security.protectsDiagnostics();
         };
     }
 
     private static String loginAdvice(Route route) {
+if (route.access() == Route.Access.API) {
+return "";
+}
         return " This route needs the login of the admin API: send credentials, use the moldau command of the node's version, or set admin.%s.login.required=false on the node."
                 .formatted(route.access() == Route.Access.METRICS ? "metrics" : "diagnostics");
     }

@@ -4,6 +4,7 @@ import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpHandler;
 import io.moldau.broker.access.AuthorizationRequest;
 import io.moldau.broker.access.AuthorizationResult;
+import io.moldau.broker.admin.DiagnosticPages;
 import io.moldau.broker.admin.RouteDispatcher;
 import io.moldau.broker.admin.RouteSecurity;
 import io.moldau.broker.admin.auth.Authenticator;
@@ -15,16 +16,20 @@ import io.moldau.broker.admin.cluster.LocalNode;
 import io.moldau.broker.admin.cluster.LocalRequests;
 import io.moldau.broker.admin.cluster.NodeClient;
 import io.moldau.broker.admin.cluster.NodeQueries;
+import io.moldau.broker.admin.cluster.NodeQueries.GroupsReport;
 import io.moldau.broker.admin.cluster.NodeQueries.MetricsReport;
+import io.moldau.broker.admin.cluster.ReportCache;
 import io.moldau.broker.admin.report.GroupReporter;
 import io.moldau.broker.admin.report.NodeReporter;
 import io.moldau.broker.admin.report.TopicReporter;
 import io.moldau.broker.admin.resource.ApiDispatcher;
+import io.moldau.broker.admin.resource.ProblemFinder;
 import io.moldau.broker.admin.route.ApiException;
 import io.moldau.broker.api.RequestRouter;
 import io.moldau.broker.config.AdminSecurity;
 import io.moldau.broker.config.Authorizers;
 import io.moldau.broker.partition.GroupLagCalculator;
+import java.util.ArrayList;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
@@ -44,6 +49,7 @@ final class AdminApi implements RouteSecurity {
     private @Nullable HttpHandler dispatcher;
     private @Nullable Authenticator authenticator;
     private @Nullable NodeClient cluster;
+    private @Nullable ReportCache<GroupsReport> groups;
 
     /// A lock of its own, so that a probe does not wait while the API is created.
     private final Object routesLock = new Object();
@@ -94,7 +100,14 @@ final class AdminApi implements RouteSecurity {
     RouteDispatcher routes() {
         synchronized (routesLock) {
             if (routes == null) {
-                routes = new RouteDispatcher(node.nodeId(), monitoring.routes(), this);
+                var all = new ArrayList<>(monitoring.routes());
+                all.add(
+                        DiagnosticPages.problems(
+                                node.nodeId(),
+                                call ->
+                                        ProblemFinder.find(
+                                                call, node.quorum().status(), groups())));
+                routes = new RouteDispatcher(node.nodeId(), all, this);
             }
             return routes;
         }
@@ -155,6 +168,13 @@ final class AdminApi implements RouteSecurity {
         return cluster;
     }
 
+    private synchronized ReportCache<GroupsReport> groups() {
+        if (groups == null) {
+            groups = new ReportCache<>(cluster(), NodeQueries.GROUPS, node.clock());
+        }
+        return groups;
+    }
+
     private AuthorizationResult explain(AuthorizationRequest request) {
         return security.authorization()
                 .builtIn()
@@ -191,7 +211,12 @@ final class AdminApi implements RouteSecurity {
         var reporter =
                 new NodeReporter(coordinators.replicaManager(), network.server(), node.clock());
         local.serve(
-                NodeQueries.NODE, _ -> reporter.report(security.certificates(), health.stall()));
+                NodeQueries.NODE,
+                _ ->
+                        reporter.report(
+                                security.certificates(),
+                                health.stall(),
+                                (double) FileDescriptors.used() / FileDescriptors.limit()));
         local.serve(NodeQueries.CLIENTS, _ -> reporter.clients(network.telemetry().summaries()));
         local.serve(NodeQueries.DENIALS, _ -> reporter.denials(security.authorization().denials()));
         var metrics = monitoring.newMetrics();

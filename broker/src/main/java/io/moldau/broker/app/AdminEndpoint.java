@@ -6,6 +6,7 @@ import io.moldau.broker.admin.AllowedHosts;
 import io.moldau.broker.admin.ListenerHttps;
 import io.moldau.broker.admin.RouteDispatcher;
 import io.moldau.broker.admin.cluster.Caller;
+import io.moldau.broker.admin.route.PageFormats;
 import io.moldau.broker.api.RequestContext;
 import io.moldau.broker.api.cluster.PageRequestHandler;
 import io.moldau.broker.config.AdminSecurity;
@@ -79,7 +80,7 @@ final class AdminEndpoint implements AutoCloseable {
 
     /// Serves a page to a client of a Kafka listener, on a thread of its own.
     CompletableFuture<PageResponse> readPage(RequestContext client, String target) {
-        if (config.cluster().admin().isEmpty()) {
+        if (config.cluster().admin().isEmpty() && !target.equals(PageFormats.PROBLEMS_PATH)) {
             return PageRequestHandler.unavailable(
                     "The node has no diagnostic pages: its admin.listen is none.");
         }

@@ -21,7 +21,7 @@ final class AddingReplicas {
             throws ExecutionException, InterruptedException {
         if (topics.stream()
                 .flatMap(topic -> topic.partitions().stream())
-                .noneMatch(ClusterHealth::isUnderReplicated)) {
+                .noneMatch(ClusterState::isUnderReplicated)) {
             return topics;
         }
         try {

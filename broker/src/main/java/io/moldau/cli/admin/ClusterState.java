@@ -14,6 +14,7 @@ import org.apache.kafka.clients.admin.QuorumInfo;
 import org.apache.kafka.clients.admin.RaftVoterEndpoint;
 import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.common.Node;
+import org.apache.kafka.common.TopicPartitionInfo;
 
 /// A point-in-time description of the cluster's nodes, quorum and topics.
 ///
@@ -129,5 +130,9 @@ public record ClusterState(
     /// Returns the unfenced brokers other than `id`, which can receive its replicas.
     List<Node> liveBrokersExcept(int id) {
         return nodes.stream().filter(node -> node.id() != id && !node.isFenced()).toList();
+    }
+
+    static boolean isUnderReplicated(TopicPartitionInfo partition) {
+        return partition.isr().size() < partition.replicas().size();
     }
 }

@@ -1,5 +1,7 @@
 package io.moldau.cli.admin;
 
+import io.moldau.broker.admin.model.ProblemKind;
+import io.moldau.broker.admin.model.ProblemList;
 import io.moldau.metadata.CordonedLogDirs;
 import java.util.Collection;
 import java.util.List;
@@ -20,7 +22,7 @@ final class DiskStates {
     private static final Logger LOGGER = LoggerFactory.getLogger(DiskStates.class);
 
     /// The state of a node that is not fenced but does not respond.
-    static final String NO_RESPONSE = "no response";
+    private static final String NO_RESPONSE = "no response";
 
     private static final String FULL = "full";
     private static final int TIMEOUT_MS = 5_000;
@@ -53,9 +55,17 @@ final class DiskStates {
         return states;
     }
 
-    /// Returns true if a state that [#describe] returned names a full, failed or stalled directory.
-    static boolean isProblem(String state) {
-        return state.equals(FULL) || state.endsWith("offline") || state.endsWith("stalled");
+    /// Adds the problem that a result of [#describe] names, if any.
+    static void check(int node, String state, ProblemList problems) {
+        var name = "Node " + node;
+        if (state.equals(NO_RESPONSE)) {
+            problems.add(ProblemKind.NODE_UNAVAILABLE, node, name + " did not respond in time.");
+        } else if (state.equals(FULL)) {
+            problems.add(ProblemKind.DISK_FULL, node, name + " has a full data directory.");
+        } else if (state.endsWith("offline") || state.endsWith("stalled")) {
+            problems.add(
+                    ProblemKind.DISK_FAILED, node, name + " has a failed disk: " + state + ".");
+        }
     }
 
     static String of(Collection<LogDirDescription> directories) {

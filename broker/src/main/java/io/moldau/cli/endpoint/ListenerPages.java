@@ -1,5 +1,6 @@
 package io.moldau.cli.endpoint;
 
+import io.moldau.broker.admin.route.PageFormats;
 import io.moldau.broker.link.client.ClusterClient;
 import io.moldau.cli.common.CliException;
 import io.moldau.env.HostPort;
@@ -16,12 +17,12 @@ import org.apache.kafka.common.protocol.Errors;
 
 /// Reads the pages that require a login through a node's Kafka listener, which accepts every kind
 /// of credentials that the client can have. Thread-safe.
-final class ListenerPages {
+public final class ListenerPages {
     private final Admin admin;
     private final Properties clientProperties;
     private volatile boolean hasResponded;
 
-    ListenerPages(Admin admin, Properties clientProperties) {
+    public ListenerPages(Admin admin, Properties clientProperties) {
         this.admin = admin;
         this.clientProperties = clientProperties;
     }
@@ -32,11 +33,12 @@ final class ListenerPages {
     }
 
     /// @throws CliException if the node is unreachable or rejects the request
-    String read(int nodeId, String target) {
+    public String read(int nodeId, String target) {
         var payload = PageRequest.newBuilder().setTarget(target).build().toByteArray();
         var request = new EnvelopeRequestData().setRequestData(ByteBuffer.wrap(payload));
         try (var client = new ClusterClient(clientProperties)) {
             return bodyOf(
+                    target,
                     (EnvelopeResponseData) client.sendUnadvertised(addressOf(nodeId), request));
         } catch (IOException | ExecutionException failure) {
             throw CliException.failure(
@@ -57,7 +59,7 @@ final class ListenerPages {
                 .orElseThrow(() -> new IOException("it is not an active broker of this cluster"));
     }
 
-    private String bodyOf(EnvelopeResponseData envelope) throws IOException {
+    private String bodyOf(String target, EnvelopeResponseData envelope) throws IOException {
         if (envelope.errorCode() != Errors.NONE.code()) {
             throw new IOException(
                     "it responded with " + ClusterClient.describe(envelope.errorCode()));
@@ -69,6 +71,9 @@ final class ListenerPages {
         }
         hasResponded = true;
         var body = page.getBody().toStringUtf8();
+        if (page.getStatus() == 404 && target.equals(PageFormats.PROBLEMS_PATH)) {
+            throw new IOException("it runs an earlier version");
+        }
         if (page.getStatus() != 200) {
             throw CliException.failure(body.strip());
         }

@@ -1,5 +1,8 @@
 package io.moldau.cli.top;
 
+import io.moldau.broker.admin.model.ProblemKind;
+import io.moldau.broker.admin.model.ProblemList;
+import io.moldau.cli.admin.ProblemReader;
 import io.moldau.cli.common.CliErrors;
 import io.moldau.cli.common.CliException;
 import io.moldau.cli.endpoint.Diagnostics;
@@ -15,10 +18,12 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.DescribeClusterOptions;
 import org.apache.kafka.common.Node;
+import org.jspecify.annotations.Nullable;
 
 /// Scrapes the metrics of all nodes concurrently, so that an unresponsive node does not delay the
 /// others.
@@ -30,8 +35,12 @@ final class ClusterMetricsScraper implements AutoCloseable {
     private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
 
     private final AtomicLong slowestMs = new AtomicLong();
+    private final ProblemReader problemReader;
+    private @Nullable Future<ProblemReader.Result> problemRead;
+    private ProblemReader.@Nullable Result problems;
 
-    ClusterMetricsScraper(Admin admin, Diagnostics diagnostics) {
+    ClusterMetricsScraper(Admin admin, Diagnostics diagnostics, ProblemReader problemReader) {
+        this.problemReader = problemReader;
         this.admin = admin;
         this.diagnostics = diagnostics;
     }
@@ -52,7 +61,27 @@ final class ClusterMetricsScraper implements AutoCloseable {
         for (int i = 0; i < nodes.size(); i++) {
             scrapes.add(resultOf(nodes.get(i), futures.get(i)));
         }
-        return new ClusterScrape(nowNanos, LocalTime.now(ZoneId.systemDefault()), scrapes);
+        return new ClusterScrape(
+                nowNanos, LocalTime.now(ZoneId.systemDefault()), scrapes, awaitProblems());
+    }
+
+    /// Returns the previous list while a read is slow, as it is when a node does not respond.
+    private ProblemReader.Result awaitProblems() throws InterruptedException {
+        if (problemRead == null) {
+            problemRead = threads.submit(problemReader::read);
+        }
+        try {
+            problems = problems == null ? problemRead.get() : problemRead.get(1, TimeUnit.SECONDS);
+        } catch (TimeoutException _) {
+            return problems;
+        } catch (ExecutionException failure) {
+            var reason = CliErrors.toCliException(failure).getMessage();
+            var unknown = new ProblemList();
+            unknown.add(ProblemKind.NODE_UNAVAILABLE, null, "Cannot list the problems: " + reason);
+            problems = new ProblemReader.Result(unknown.build(all -> all), "");
+        }
+        problemRead = null;
+        return problems;
     }
 
     /// Returns the longest response time of a node in the last scrape.

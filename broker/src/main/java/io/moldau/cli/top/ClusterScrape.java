@@ -1,5 +1,6 @@
 package io.moldau.cli.top;
 
+import io.moldau.cli.admin.ProblemReader;
 import java.time.LocalTime;
 import java.util.HashMap;
 import java.util.List;
@@ -7,7 +8,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /// The result of scraping all nodes at one time.
-public record ClusterScrape(long atNanos, LocalTime time, List<NodeScrape> nodes) {
+public record ClusterScrape(
+        long atNanos, LocalTime time, List<NodeScrape> nodes, ProblemReader.Result problems) {
     List<ScrapedMetrics> allMetrics() {
         return nodes.stream().map(NodeScrape::metrics).filter(metrics -> metrics != null).toList();
     }
@@ -29,9 +31,5 @@ public record ClusterScrape(long atNanos, LocalTime time, List<NodeScrape> nodes
                         metrics.series(name)
                                 .forEach((labels, v) -> merged.merge(labels, v, Math::max)));
         return merged;
-    }
-
-    double sum(String name) {
-        return allMetrics().stream().mapToDouble(metrics -> metrics.sum(name)).sum();
     }
 }

@@ -1,8 +1,10 @@
 package io.moldau.cli.top;
 
+import io.moldau.cli.admin.ProblemReader;
 import io.moldau.cli.common.CliException;
 import io.moldau.cli.endpoint.DiagnosticsCommand;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.clients.admin.Admin;
@@ -40,7 +42,8 @@ public final class TopCommand extends DiagnosticsCommand {
             throw CliException.usage("--seconds must be greater than 0.");
         }
         long pauseMs = Math.max(1, (long) (seconds * MS_PER_SECOND));
-        try (var scraper = new ClusterMetricsScraper(admin, diagnostics(admin))) {
+        var problems = new ProblemReader(admin, client().properties(Map.of()));
+        try (var scraper = new ClusterMetricsScraper(admin, diagnostics(admin), problems)) {
             var first = scraper.scrape();
             requireResponse(first);
             boolean interactive = session().terminal() && !once && !asJson();
@@ -53,6 +56,9 @@ public final class TopCommand extends DiagnosticsCommand {
                 }
             } else if (asJson()) {
                 printJson(snapshot.asObject());
+                if (!snapshot.omission().isEmpty()) {
+                    session().err().println("moldau: " + snapshot.omission());
+                }
             } else {
                 session().out().print(TopScreen.text(snapshot));
             }

@@ -68,7 +68,9 @@ public final class TopScreen {
                                         count(TopSection.TOPICS, "topic"),
                                         count(TopSection.GROUPS, "group")),
                         Style.PLAIN));
-        if (problems.isEmpty()) {
+        if (!snapshot.omission().isEmpty()) {
+            lines.add(new ScreenLine(snapshot.omission(), Style.DIM));
+        } else if (problems.isEmpty()) {
             lines.add(new ScreenLine("No problems detected.", Style.DIM));
         }
         int shown = problems.size() <= problemsMax ? problems.size() : problemsMax - 1;
@@ -140,9 +142,17 @@ public final class TopScreen {
         var cells = new ArrayList<List<String>>();
         cells.add(table.columns().stream().map(TopColumn::title).toList());
         for (var row : table.rows()) {
-            cells.add(IntStream.range(0, units.size()).mapToObj(i -> shorten(units.get(i).text(row.get(i)))).toList());
+            cells.add(
+                    IntStream.range(0, units.size())
+                            .mapToObj(i -> shorten(units.get(i).text(row.get(i))))
+                            .toList());
         }
-        var layout = ColumnLayout.fitting(cells, i -> units.get(i).widthMin(), i -> units.get(i) != ColumnUnit.TEXT).within(size.columns());
+        var layout =
+                ColumnLayout.fitting(
+                                cells,
+                                i -> units.get(i).widthMin(),
+                                i -> units.get(i) != ColumnUnit.TEXT)
+                        .within(size.columns());
         var rendered = new ArrayList<ScreenLine>();
         for (var line : cells) {
             var style = rendered.isEmpty() ? Style.HEADER : Style.PLAIN;
@@ -154,7 +164,9 @@ public final class TopScreen {
     /// Limits a cell to half of the screen, so that a long name leaves room for the numbers.
     private String shorten(String cell) {
         int widthMax = Math.max(1, size.columns() / 2);
-        return ColumnLayout.widthOf(cell) <= widthMax ? cell : cell.substring(0, cell.offsetByCodePoints(0, widthMax - 1)) + "…";
+        return ColumnLayout.widthOf(cell) <= widthMax
+                ? cell
+                : cell.substring(0, cell.offsetByCodePoints(0, widthMax - 1)) + "…";
     }
 
     private List<ScreenLine> fitToTerminal() {

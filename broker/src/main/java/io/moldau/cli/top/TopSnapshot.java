@@ -1,10 +1,14 @@
 package io.moldau.cli.top;
 
+import io.moldau.broker.admin.model.ClusterModel.Problem;
+import io.moldau.cli.text.Table;
 import java.time.LocalTime;
 import java.util.EnumMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Stream;
 
 /// The tables and problems that are derived from two consecutive scrapes.
 public final class TopSnapshot {
@@ -20,7 +24,7 @@ public final class TopSnapshot {
         lags = TopPartitionLag.all(rates);
         problems =
                 staleReason.isEmpty()
-                        ? ClusterProblems.of(rates.later(), lags)
+                        ? messagesOf(rates.later())
                         : List.of("The data is stale: " + staleReason);
         tables.put(TopSection.NODES, TopNodeTable.of(rates));
         tables.put(TopSection.REQUESTS, TopRequestTable.of(rates));
@@ -44,6 +48,20 @@ public final class TopSnapshot {
 
     List<String> problems() {
         return problems;
+    }
+
+    /// Returns the cluster's problems, followed by the failures of the scrape.
+    private static List<String> messagesOf(ClusterScrape scrape) {
+        return Stream.concat(
+                        scrape.problems().problems().stream().map(Problem::message),
+                        scrape.nodes().stream().map(NodeScrape::error).filter(Objects::nonNull))
+                .map(Table::printable)
+                .toList();
+    }
+
+    /// Says which problems were not checked; may be empty.
+    String omission() {
+        return Table.printable(rates.later().problems().omission());
     }
 
     TopTable table(TopSection section) {

@@ -49,6 +49,7 @@ class AdminRoutesTest {
         "/livez, ok",
         "/readyz, ok",
         "/clients, clientId",
+        "/problems, severity",
         "/acl-denials, count",
         "/denials, times",
         "/expiring-offsets, expiresInMs",

@@ -1,10 +1,13 @@
 package io.moldau.cli.top;
 
+import io.moldau.broker.admin.model.ProblemList;
+import io.moldau.cli.admin.ProblemReader;
 import java.time.LocalTime;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import org.apache.kafka.common.TopicPartition;
 
 /// Builds two scrapes of a fictitious cluster, two seconds apart.
 final class ScrapeFixture {
@@ -12,6 +15,7 @@ final class ScrapeFixture {
 
     private final List<NodeScrape> before = new ArrayList<>();
     private final List<NodeScrape> now = new ArrayList<>();
+    private final ProblemList problems = new ProblemList();
 
     /// @param before the node's metrics in the first scrape, with ' for double quotes
     ScrapeFixture node(int id, String before, String now) {
@@ -25,8 +29,14 @@ final class ScrapeFixture {
         return node(id, unchanged, unchanged);
     }
 
+    ScrapeFixture outOfSync(String topic) {
+        problems.addUnderReplicated(new TopicPartition(topic, 0), 2, 1);
+        return this;
+    }
+
     ScrapeFixture fencedNode(int id) {
         var fenced = new NodeScrape(id, address(id), false, null, null);
+        problems.addFenced(id);
         before.add(fenced);
         now.add(fenced);
         return this;
@@ -52,10 +62,11 @@ final class ScrapeFixture {
     }
 
     TopSnapshot snapshot() {
+        var result = new ProblemReader.Result(problems.build(all -> all), "");
         var time = LocalTime.of(6, 28, 30);
         return TopSnapshot.between(
-                new ClusterScrape(0, time.minusSeconds(2), before),
-                new ClusterScrape(INTERVAL_NANOS, time, now));
+                new ClusterScrape(0, time.minusSeconds(2), before, result),
+                new ClusterScrape(INTERVAL_NANOS, time, now, result));
     }
 
     /// Returns the row of a section that has this name.

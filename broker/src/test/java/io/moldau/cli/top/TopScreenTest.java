@@ -57,6 +57,7 @@ class TopScreenTest {
                                 kafka_consumergroup_lag_seconds{consumergroup='billing',partition='0',topic='orders'} 1.5
                                 """)
                 .fencedNode(2)
+                .outOfSync("orders")
                 .snapshot();
     }
 
@@ -70,8 +71,8 @@ class TopScreenTest {
                 .isEqualTo(
                         """
                         06:28:30  2 nodes, 1 topic, 1 group
-                        ! 1 partition has an out-of-sync replica
-                        ! Node 2 is fenced
+                        ! Node 2 is fenced.
+                        ! 1 partition has an out-of-sync replica (orders-0).
 
                         NODE  ADDRESS     STATUS       REQUESTS         IN        OUT    CPU
                            1  node1:9092  controller       20/s     3 KB/s      0 B/s   25 %
@@ -99,7 +100,7 @@ class TopScreenTest {
     @Test
     void printsAllColumnsWithoutATerminal() {
         assertThat(TopScreen.text(snapshot()))
-                .startsWith("06:28:30  2 nodes, 1 topic, 1 group\n! 1 partition has an out-of-sync")
+                .startsWith("06:28:30  2 nodes, 1 topic, 1 group\n! Node 2 is fenced.")
                 .contains("DISK FREE")
                 .doesNotContain("q quit");
     }
@@ -171,5 +172,13 @@ class TopScreenTest {
 
         assertThat(TopScreen.lines(snapshot, TopView.of(TopSection.GROUPS), SIZE))
                 .anyMatch(line -> line.text().matches("g+…  .* 7"));
+    }
+
+    @Test
+    void showsAFailedScrapeAfterTheProblems() {
+        var snapshot =
+                new ScrapeFixture().unreachableNode(1, "No metrics.").fencedNode(2).snapshot();
+
+        assertThat(snapshot.problems()).containsExactly("Node 2 is fenced.", "No metrics.");
     }
 }

@@ -34,6 +34,7 @@ class UnusedConsoleIT {
                     "route.Permission",
                     "route.ApiException",
                     "cluster.AdminNodesService",
+                    "cluster.ApiCall",
                     "cluster.LocalNode",
                     "auth.LoginPolicy",
                     "json.JsonType");

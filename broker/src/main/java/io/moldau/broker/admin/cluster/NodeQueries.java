@@ -52,12 +52,16 @@ public final class NodeQueries {
 
     /// @param certificateDaysLeft that of the certificate that expires first
     /// @param stall describes the disk that the node is waiting for; null if there is none
+    /// @param busy the fraction of time in which the shard threads were not idle
+    /// @param limitUsage the used fraction of the open files or connections, whichever is higher
     public record NodeReport(
             int connections,
             List<Disk> disks,
             @Nullable Traffic traffic,
             @Nullable Long certificateDaysLeft,
-            @Nullable String stall) {}
+            @Nullable String stall,
+            @Nullable Double busy,
+            @Nullable Double limitUsage) {}
 
     /// @param gzipBase64 the Prometheus text, which can exceed the size of a message
     public record MetricsReport(String gzipBase64) {

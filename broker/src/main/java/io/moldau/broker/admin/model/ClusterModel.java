@@ -30,15 +30,16 @@ public final class ClusterModel {
         WARNING
     }
 
-    /// @param kind a stable identifier, such as `offline_partitions`
+    /// @param kind a [ProblemKind], such as `offline_partitions`
     /// @param node the affected node, if there is one; likewise `topic` and `group`
+    /// @param partitions the number of affected partitions
     public record Problem(
             Severity severity,
             String kind,
             String message,
             @Nullable Integer node,
             @Nullable String topic,
-            @Nullable String group) {}
+            @Nullable String group, @Nullable Integer partitions) {}
 
     public enum NodeState {
         ACTIVE,

@@ -32,7 +32,7 @@ public final class NodeReporter {
     private final SocketServer server;
     private final RateSampler<Counters> sampler;
 
-    private record Counters(TrafficStats traffic, Map<ApiKeys, RequestTimes.ApiStats> times) {}
+    private record Counters(TrafficStats traffic, Map<ApiKeys, RequestTimes.ApiStats> times, long busyNanos) {}
 
     public NodeReporter(ReplicaManager replicas, SocketServer server, Clock clock) {
         this.replicas = replicas;
@@ -42,20 +42,23 @@ public final class NodeReporter {
                         () ->
                                 new Counters(
                                         replicas.traffic().snapshot().all(),
-                                        server.requestTimes().snapshot()),
+                                        server.requestTimes().snapshot(), (long) replicas.shards().busyNanos()),
                         clock);
     }
 
-    public NodeReport report(List<CertificateValidity> certificates, Optional<String> stall) {
+    /// @param fileUsage the used fraction of the limit of open files
+    public NodeReport report(List<CertificateValidity> certificates, Optional<String> stall, double fileUsage) {
+var interval = sampler.sample();
+double connectionUsage = (double) server.connectionCount() / Math.max(1, server.connectionsMax());
         return new NodeReport(
                 server.connectionCount(),
                 replicas.logManager().directories().stream().map(NodeReporter::disk).toList(),
-                sampler.sample().map(NodeReporter::traffic).orElse(null),
+                interval.map(NodeReporter::traffic).orElse(null),
                 certificates.stream()
                         .map(CertificateValidity::daysLeft)
                         .min(Long::compare)
                         .orElse(null),
-                stall.orElse(null));
+                stall.orElse(null), interval.map(samples -> samples.rate(Counters::busyNanos) / 1e9).orElse(null), Math.max(fileUsage, connectionUsage));
     }
 
     private static Disk disk(DataDir directory) {

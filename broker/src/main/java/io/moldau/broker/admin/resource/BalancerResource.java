@@ -7,6 +7,7 @@ import io.moldau.broker.admin.model.ClusterModel.BalancerSummary;
 import io.moldau.broker.admin.model.ClusterModel.BlockedMove;
 import io.moldau.broker.admin.route.ApiException;
 import io.moldau.broker.admin.route.ApiRoutes;
+import io.moldau.broker.api.Futures;
 import io.moldau.metadata.balancer.BalancerStatus;
 import io.moldau.metadata.codec.BalancerStatusCodec;
 import io.moldau.proto.balancer.BalancerChange;
@@ -14,12 +15,17 @@ import io.moldau.proto.balancer.BalancerRequest;
 import io.moldau.proto.balancer.BalancerResponse;
 import io.moldau.proto.balancer.DescribeRequest;
 import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.message.EnvelopeRequestData;
 import org.apache.kafka.common.message.EnvelopeResponseData;
 import org.apache.kafka.common.protocol.Errors;
 
 /// The balancer. Its requests are those of `moldau balance`, in an Envelope.
 final class BalancerResource {
+    private static final long BLOCKED_MOVES_TIMEOUT_S = 3;
+
     private BalancerResource() {}
 
     static void register(ApiHandlers handlers) {
@@ -35,14 +41,23 @@ final class BalancerResource {
                                                         .setSetPaused(request.paused()))));
     }
 
+    /// Returns none if the controller does not respond soon.
+    static List<BalancerStatus.Blocked> blockedMoves(ApiCall call) {
+        return CompletableFuture.supplyAsync(
+                        () -> status(call).blocked(), Futures.BACKGROUND_EXECUTOR)
+                .orTimeout(BLOCKED_MOVES_TIMEOUT_S, TimeUnit.SECONDS)
+                .exceptionally(_ -> List.of())
+                .join();
+    }
+
+    private static BalancerStatus status(ApiCall call) {
+        var request =
+                BalancerRequest.newBuilder().setDescribe(DescribeRequest.getDefaultInstance());
+        return BalancerStatusCodec.decode(send(call, request).getStatus());
+    }
+
     private static BalancerSummary describe(ApiCall call) {
-        var status =
-                BalancerStatusCodec.decode(
-                        send(
-                                        call,
-                                        BalancerRequest.newBuilder()
-                                                .setDescribe(DescribeRequest.getDefaultInstance()))
-                                .getStatus());
+        var status = status(call);
         var progress = status.progress();
         var draining =
                 status.nodes().stream()

@@ -104,7 +104,7 @@ record ClusterResource(Supplier<QuorumStatus> quorum, GroupSummaries groups, Clo
                 userTopics.size(),
                 userTopics.stream().mapToInt(topic -> topic.partitions().size()).sum(),
                 allGroups.size(),
-                ProblemFinder.find(call, reports, allGroups, links(image)),
+                ProblemFinder.find(call, quorum.get(), reports, allGroups),
                 nodes,
                 reports.unavailable());
     }
@@ -191,7 +191,7 @@ record ClusterResource(Supplier<QuorumStatus> quorum, GroupSummaries groups, Clo
                 sizes.unavailable());
     }
 
-    private static List<LinkSummary> links(ClusterImage image) {
+    static List<LinkSummary> links(ClusterImage image) {
         return image.links().links().values().stream()
                 .map(link -> summary(link, image.links().topicsOf(link.getName())))
                 .toList();

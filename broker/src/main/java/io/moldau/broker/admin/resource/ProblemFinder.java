@@ -1,221 +1,112 @@
 package io.moldau.broker.admin.resource;
 
 import io.moldau.broker.admin.cluster.ApiCall;
+import io.moldau.broker.admin.cluster.NodeQueries;
+import io.moldau.broker.admin.cluster.NodeQueries.GroupsReport;
 import io.moldau.broker.admin.cluster.NodeQueries.NodeReport;
 import io.moldau.broker.admin.cluster.NodeResults;
-import io.moldau.broker.admin.model.ClusterModel.Disk;
-import io.moldau.broker.admin.model.ClusterModel.LinkSummary;
+import io.moldau.broker.admin.cluster.ReportCache;
 import io.moldau.broker.admin.model.ClusterModel.Problem;
-import io.moldau.broker.admin.model.ClusterModel.Severity;
 import io.moldau.broker.admin.model.GroupModel.GroupSummary;
-import io.moldau.log.explain.UnitFormat;
+import io.moldau.broker.admin.model.ProblemKind;
+import io.moldau.broker.admin.model.ProblemList;
+import io.moldau.broker.admin.route.ApiException;
 import io.moldau.metadata.ClusterImage;
+import io.moldau.metadata.FeatureLevel;
 import io.moldau.metadata.PartitionImage;
 import io.moldau.metadata.decision.PartitionRules;
-import java.util.ArrayList;
-import java.util.Comparator;
+import io.moldau.quorum.QuorumStatus;
+import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.TreeMap;
-import org.apache.kafka.common.internals.Topic;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.resource.ResourceType;
-import org.jspecify.annotations.Nullable;
 
-/// Finds the cluster's current problems. The thresholds are those of `moldau generate alerts`. A
-/// problem names only topics and groups that the user may describe.
-final class ProblemFinder {
-    private static final long CERTIFICATE_DAYS_MIN = 30;
-    private static final int GROUPS_MAX = 10;
-    private static final int NAMES_MAX = 3;
+/// Fills the [ProblemList] from this node's metadata and the reports of all nodes. A problem names
+/// only topics and groups that the user may describe.
+public final class ProblemFinder {
+    private ProblemFinder() {}
 
-    private final ApiCall call;
-    private final List<Problem> problems = new ArrayList<>();
-
-    private ProblemFinder(ApiCall call) {
-        this.call = call;
+    /// Returns the problems of the overview, for the commands.
+    ///
+    /// @throws ApiException if the feature level does not allow the reports of other nodes
+    public static List<Problem> find(
+            ApiCall call, QuorumStatus quorum, ReportCache<GroupsReport> groups) {
+        if (!call.image().supports(FeatureLevel.ADMIN_API)) {
+            throw new ApiException(
+                    409,
+                    Errors.UNSUPPORTED_VERSION.name(),
+                    "The nodes do not report their problems until 'moldau cluster upgrade finalize' has been run.");
+        }
+        var nodes = call.queryAll(NodeQueries.NODE);
+        return find(call, quorum, nodes, new GroupSummaries(groups).list(call, null).items());
     }
 
-    /// Returns the problems, the most severe first.
     static List<Problem> find(
             ApiCall call,
+            QuorumStatus quorum,
             NodeResults<NodeReport> nodes,
-            List<GroupSummary> groups,
-            List<LinkSummary> links) {
-        var finder = new ProblemFinder(call);
-        finder.checkNodes(nodes);
-        finder.checkPartitions();
-        finder.checkGroups(groups);
-        links.stream()
-                .filter(link -> link.problem() != null)
-                .forEach(link ->
-                        finder.add(
-                                Severity.WARNING,
-                                "link_failing",
-                                null,
-                                "Link %s: %s".formatted(link.name(), link.problem())));
-        return finder.problems.stream().sorted(Comparator.comparing(Problem::severity)).toList();
+            List<GroupSummary> groups) {
+        var image = call.image();
+        var problems = new ProblemList();
+        checkNodes(image, nodes, problems);
+        checkPartitions(image, problems);
+        // Without a majority, the metadata still names the last controller.
+        if (quorum.leaderId() < 0 || image.controllerId() == ClusterImage.NO_CONTROLLER) {
+            problems.addNoController();
+        } else {
+            problems.checkRestores(() -> BalancerResource.blockedMoves(call));
+        }
+        problems.checkGroups(groups);
+        ClusterResource.links(image).forEach(problems::checkLink);
+        return problems.build(
+                all -> call.describable(ResourceType.TOPIC, all, TopicPartition::topic));
     }
 
-    private void add(Severity severity, String kind, @Nullable Integer node, String message) {
-        problems.add(new Problem(severity, kind, message, node, null, null));
-    }
-
-    private void checkNodes(NodeResults<NodeReport> nodes) {
-        if (call.image().controllerId() == ClusterImage.NO_CONTROLLER) {
-            add(
-                    Severity.CRITICAL,
-                    "no_controller",
-                    null,
-                    "There is no active controller: the metadata cannot be changed, and this node's copy may be outdated.");
+    private static void checkNodes(
+            ClusterImage image, NodeResults<NodeReport> reports, ProblemList problems) {
+        var explained = new HashSet<Integer>();
+        for (var node : new TreeMap<>(image.nodes()).values()) {
+            if (node.fenced()) {
+                problems.addFenced(node.id());
+                explained.add(node.id());
+            }
+            for (var text : node.describeImpairments()) {
+                problems.add(ProblemKind.NODE_IMPAIRED, node.id(), text);
+                explained.add(node.id());
+            }
         }
-        for (var node : call.image().nodes().values()) {
-            node.describeImpairments()
-                    .forEach(text -> add(Severity.CRITICAL, "node_impaired", node.id(), text));
+        for (var node : reports.unavailable()) {
+            if (!explained.contains(node.node())) {
+                problems.add(ProblemKind.NODE_UNAVAILABLE, node.node(), node.reason());
+            }
         }
-        for (var node : nodes.unavailable()) {
-            var registered = call.image().node(node.node());
-            boolean isFenced = registered != null && registered.fenced();
-            add(
-                    isFenced ? Severity.CRITICAL : Severity.WARNING,
-                    isFenced ? "node_fenced" : "node_unavailable",
-                    node.node(),
-                    isFenced ? "Node %s is fenced.".formatted(node.node()) : node.reason());
-        }
-        nodes.byNode()
+        reports.byNode()
                 .forEach((id, report) -> {
-                    checkStall(id, report.stall());
-                    report.disks().forEach(disk -> checkDisk(id, disk));
-                    var days = report.certificateDaysLeft();
-                    if (days != null && days < 0) {
-                        add(
-                                Severity.CRITICAL,
-                                "certificate_expiring",
-                                id,
-                                "A certificate of node %s has expired.".formatted(id));
-                    } else if (days != null && days < CERTIFICATE_DAYS_MIN) {
-                        add(
-                                Severity.WARNING,
-                                "certificate_expiring",
-                                id,
-                                "A certificate of node %s expires in %s."
-                                        .formatted(id, days == 1 ? "1 day" : days + " days"));
+                    // A single node has no impairments, and stalled metadata hides them.
+                    if (report.stall() != null && image.node(id).describeImpairments().isEmpty()) {
+                        problems.add(ProblemKind.NODE_IMPAIRED, id, report.stall());
                     }
+                    report.disks().forEach(disk -> problems.checkDisk(id, disk));
+                    problems.checkCertificate(id, report.certificateDaysLeft());
+                    problems.checkLoad(id, report.busy(), report.limitUsage());
                 });
     }
 
-    /// A single node has no impairments, and one with stalled metadata does not see its own.
-    private void checkStall(int id, @Nullable String stall) {
-        var node = call.image().node(id);
-        if (stall != null && (node == null || node.describeImpairments().isEmpty())) {
-            add(Severity.CRITICAL, "node_impaired", id, stall);
-        }
-    }
-
-    private void checkDisk(int node, Disk disk) {
-        var left =
-                "Node %s has %s left on %s"
-                        .formatted(
-                                node,
-                                UnitFormat.size(Math.max(0, disk.freeBytes())),
-                                disk.directory());
-        if (!disk.online()) {
-            add(
-                    Severity.CRITICAL,
-                    "disk_failed",
-                    node,
-                    "Node %s: %s".formatted(node, disk.problem()));
-        } else if (disk.full()) {
-            add(Severity.CRITICAL, "disk_full", node, left + ": produce requests are rejected.");
-        } else if (disk.freeBytes() < ProblemThresholds.DISK_FREE_FACTOR * disk.minFreeBytes()) {
-            add(Severity.WARNING, "disk_filling", node, left + ".");
-        }
-    }
-
-    private void checkPartitions() {
-        var offline = new TreeMap<String, Integer>();
-        var underMinIsr = new TreeMap<String, Integer>();
-        var underReplicated = new TreeMap<String, Integer>();
-        for (var topic : call.image().topics()) {
-            for (var partition : topic.partitions()) {
+    private static void checkPartitions(ClusterImage image, ProblemList problems) {
+        for (var topic : image.topics()) {
+            for (int index = 0; index < topic.partitions().size(); index++) {
+                var partition = topic.partitions().get(index);
                 if (partition.leader() == PartitionImage.NO_LEADER) {
-                    offline.merge(topic.name(), 1, Integer::sum);
+                    problems.addOffline(new TopicPartition(topic.name(), index));
                 } else if (partition.isUnderReplicated()) {
-                    boolean isUnderMin =
-                            partition.isr().size()
-                                    < PartitionRules.of(topic.name(), call.image()).minIsr();
-                    (isUnderMin ? underMinIsr : underReplicated)
-                            .merge(topic.name(), 1, Integer::sum);
+                    problems.addUnderReplicated(
+                            new TopicPartition(topic.name(), index),
+                            partition.isr().size(),
+                            PartitionRules.of(topic.name(), image).minIsr());
                 }
             }
         }
-        addPartitions(
-                Severity.CRITICAL,
-                "offline_partitions",
-                offline,
-                "no leader and cannot be written or read");
-        addPartitions(
-                Severity.CRITICAL,
-                "under_min_isr",
-                underMinIsr,
-                "too few in-sync replicas for acks=all");
-        addPartitions(
-                Severity.WARNING, "under_replicated", underReplicated, "an out-of-sync replica");
-    }
-
-    private void addPartitions(
-            Severity severity, String kind, Map<String, Integer> byTopic, String condition) {
-        int count = byTopic.values().stream().mapToInt(Integer::intValue).sum();
-        if (count == 0) {
-            return;
-        }
-        var topics =
-                call.describable(ResourceType.TOPIC, byTopic.keySet(), name -> name).stream()
-                        .sorted(Comparator.comparing(Topic::isInternal))
-                        .toList();
-        var names =
-                String.join(", ", topics.subList(0, Math.min(NAMES_MAX, topics.size())))
-                        + (topics.size() > NAMES_MAX
-                                ? " and %s more".formatted(topics.size() - NAMES_MAX)
-                                : "");
-        var message =
-                "%s %s%s."
-                        .formatted(
-                                count == 1 ? "1 partition has" : count + " partitions have",
-                                condition,
-                                topics.isEmpty() ? "" : " (" + names + ")");
-        problems.add(
-                new Problem(
-                        severity,
-                        kind,
-                        message,
-                        null,
-                        topics.size() == 1 ? topics.getFirst() : null,
-                        null));
-    }
-
-    /// The lag of a group without members is expected.
-    private void checkGroups(List<GroupSummary> groups) {
-        groups.stream()
-                .filter(group ->
-                        group.members() != null
-                                && group.members() > 0
-                                && group.lagSeconds() != null
-                                && group.lagSeconds() > ProblemThresholds.LAG_SECONDS_MAX)
-                .sorted(Comparator.comparing(GroupSummary::lagSeconds).reversed())
-                .limit(GROUPS_MAX)
-                .forEach(group ->
-                        problems.add(
-                                new Problem(
-                                        Severity.WARNING,
-                                        "group_lagging",
-                                        "Group %s is %s behind."
-                                                .formatted(
-                                                        group.id(),
-                                                        UnitFormat.duration(
-                                                                Math.round(group.lagSeconds())
-                                                                        * 1000)),
-                                        null,
-                                        null,
-                                        group.id())));
     }
 }

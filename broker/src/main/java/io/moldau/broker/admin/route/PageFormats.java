@@ -3,6 +3,7 @@ package io.moldau.broker.admin.route;
 import io.moldau.broker.admin.json.TsvFormat;
 import io.moldau.broker.admin.model.AccessModel.Denial;
 import io.moldau.broker.admin.model.ClusterModel.Client;
+import io.moldau.broker.admin.model.ClusterModel.Problem;
 import io.moldau.broker.admin.model.GroupModel.GroupOffset;
 import io.moldau.broker.admin.model.GroupModel.OffsetExpiry;
 import io.moldau.broker.admin.model.GroupModel.OffsetSnapshot;
@@ -14,6 +15,11 @@ import java.util.Map;
 /// The columns of the diagnostic pages, which are a public interface. A parameter `legacy` selects
 /// the column names of the path that earlier releases serve.
 public final class PageFormats {
+    /// Kafka listeners serve this page even without an admin endpoint or an authorizer, because
+    /// `moldau cluster health` needs neither.
+    public static final String PROBLEMS_PATH = "/problems";
+
+    public static final TsvFormat<Problem> PROBLEMS = new TsvFormat<>(Problem.class, "severity kind node topic group partitions message", Map.of());
     public static final TsvFormat<Client> CLIENTS = new TsvFormat<>(Client.class, "node connection listener address principal clientId library version requests receivedBytes sentBytes tells=clientMetrics clientMetrics", Map.of());
     public static final TsvFormat<TopicSegment> SEGMENTS = new TsvFormat<>(TopicSegment.class, "node partition role=leader baseOffset endOffset sizeBytes firstTimestampMs lastTimestampMs ageMs active next dueMs why=reason reason", Map.of("role", Map.of("true", "leader", "false", "follower")));
     public static final TsvFormat<OffsetSnapshot> OFFSET_HISTORY = new TsvFormat<>(OffsetSnapshot.class, "node atMs topic partition offset", Map.of());

@@ -6,6 +6,7 @@ import io.moldau.broker.api.security.SaltedPasswords;
 import io.moldau.broker.app.BrokerNode;
 import io.moldau.broker.config.BrokerConfig;
 import io.moldau.broker.config.SettingSources;
+import io.moldau.broker.security.TestCertificateAuthority;
 import io.moldau.env.Clock;
 import io.moldau.env.FreePorts;
 import io.moldau.metadata.UserImage;
@@ -192,5 +193,18 @@ public final class ApiNodes implements AutoCloseable {
                 node.closeAbruptly();
             }
         }
+    }
+
+    /// Returns settings with a second listener, whose certificate expires within two days.
+    public static Map<String, String> expiringCertificate(Path home) throws Exception {
+        var keys = new TestCertificateAuthority(home.resolve("ca")).pem("node");
+        return new HashMap<>(
+                Map.of(
+                        "listeners",
+                        "PLAINTEXT://127.0.0.1:0,SSL://127.0.0.1:0",
+                        "ssl.keystore.type",
+                        "PEM",
+                        "ssl.keystore.location",
+                        keys.toString()));
     }
 }

@@ -1,0 +1,62 @@
+package io.moldau.broker.admin.model;
+
+import io.moldau.broker.admin.model.ClusterModel.Problem;
+import io.moldau.broker.admin.model.ClusterModel.Severity;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/// The kinds of problems, the most severe first. The names and the checks are a public interface.
+public enum ProblemKind {
+    NO_CONTROLLER(Severity.CRITICAL, Health.UNAVAILABLE, "controller"),
+    OFFLINE_PARTITIONS(Severity.CRITICAL, Health.UNAVAILABLE, "offline-partitions"),
+    UNDER_MIN_ISR(Severity.CRITICAL, Health.UNAVAILABLE, "under-min-isr-partitions"),
+    NODE_FENCED(Severity.CRITICAL, Health.DEGRADED, "fenced-nodes"),
+    NODE_IMPAIRED(Severity.CRITICAL, Health.DEGRADED, "impaired-nodes"),
+    DISK_FAILED(Severity.CRITICAL, Health.DEGRADED, "disks"),
+    DISK_FULL(Severity.CRITICAL, Health.DEGRADED, "disks"),
+    NODE_UNAVAILABLE(Severity.WARNING, Health.DEGRADED, "unresponsive-nodes"),
+    UNDER_REPLICATED(Severity.WARNING, Health.DEGRADED, "under-replicated-partitions"),
+    RESTORE_BLOCKED(Severity.WARNING, Health.DEGRADED, "blocked-restores"),
+    DISK_FILLING(Severity.WARNING, Health.HEALTHY, "filling-disks"),
+    CERTIFICATE_EXPIRING(Severity.WARNING, Health.HEALTHY, "certificates"),
+    LINK_FAILING(Severity.WARNING, Health.HEALTHY, "links"),
+    NODE_BUSY(Severity.WARNING, Health.HEALTHY, "busy-nodes"),
+    NODE_NEAR_LIMIT(Severity.WARNING, Health.HEALTHY, "node-limits"),
+    GROUP_LAGGING(Severity.WARNING, Health.HEALTHY, "lagging-groups");
+
+    /// The state of a cluster, in order of severity.
+    public enum Health {
+        HEALTHY,
+
+        /// Serves all requests, but has lost redundancy or capacity.
+        DEGRADED,
+
+        /// Rejects some reads or writes.
+        UNAVAILABLE
+    }
+
+    public final Severity severity;
+
+    /// The state of a cluster that has only this problem.
+    public final Health health;
+
+    /// The name in the output of `moldau cluster health`.
+    public final String check;
+
+    ProblemKind(Severity severity, Health health, String check) {
+        this.severity = severity;
+        this.health = health;
+        this.check = check;
+    }
+
+    /// Returns the value of [Problem#kind].
+    public String id() {
+        return name().toLowerCase(Locale.ROOT);
+    }
+
+    /// Returns empty for a kind of a later release.
+    public static Optional<ProblemKind> of(Problem problem) {
+        return Stream.of(values()).filter(kind -> kind.id().equals(problem.kind())).findFirst();
+    }
+}

@@ -1,0 +1,200 @@
+package io.moldau.broker.admin.model;
+
+import static io.moldau.broker.admin.model.ProblemKind.CERTIFICATE_EXPIRING;
+import static io.moldau.broker.admin.model.ProblemKind.DISK_FAILED;
+import static io.moldau.broker.admin.model.ProblemKind.DISK_FILLING;
+import static io.moldau.broker.admin.model.ProblemKind.DISK_FULL;
+import static io.moldau.broker.admin.model.ProblemKind.GROUP_LAGGING;
+import static io.moldau.broker.admin.model.ProblemKind.LINK_FAILING;
+import static io.moldau.broker.admin.model.ProblemKind.NODE_BUSY;
+import static io.moldau.broker.admin.model.ProblemKind.NODE_FENCED;
+import static io.moldau.broker.admin.model.ProblemKind.NODE_NEAR_LIMIT;
+import static io.moldau.broker.admin.model.ProblemKind.NO_CONTROLLER;
+import static io.moldau.broker.admin.model.ProblemKind.OFFLINE_PARTITIONS;
+import static io.moldau.broker.admin.model.ProblemKind.RESTORE_BLOCKED;
+import static io.moldau.broker.admin.model.ProblemKind.UNDER_MIN_ISR;
+import static io.moldau.broker.admin.model.ProblemKind.UNDER_REPLICATED;
+
+import io.moldau.broker.admin.model.ClusterModel.Disk;
+import io.moldau.broker.admin.model.ClusterModel.LinkSummary;
+import io.moldau.broker.admin.model.ClusterModel.Problem;
+import io.moldau.broker.admin.model.ClusterModel.Severity;
+import io.moldau.broker.admin.model.GroupModel.GroupSummary;
+import io.moldau.broker.text.NameLists;
+import io.moldau.log.explain.UnitFormat;
+import io.moldau.metadata.MoveReason;
+import io.moldau.metadata.balancer.BalancerStatus;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.internals.Topic;
+import org.jspecify.annotations.Nullable;
+
+/// Decides what is a problem of a cluster, and describes it. The thresholds are those of `moldau
+/// generate alerts`, but they apply immediately.
+public final class ProblemList {
+    /// A disk is filling if its free space is below this multiple of `disk.min.free.bytes`.
+    private static final int DISK_FREE_FACTOR = 3;
+
+    private static final long CERTIFICATE_DAYS_MIN = 30;
+    private static final double BUSY_MAX = 0.7;
+    private static final double LIMIT_USAGE_MAX = 0.8;
+    private static final long LAG_SECONDS_MAX = 600;
+    private static final int GROUPS_MAX = 10;
+
+    private final List<Problem> problems = new ArrayList<>();
+    private final Map<Condition, List<TopicPartition>> partitions = new LinkedHashMap<>();
+
+    /// @param text follows "2 partitions have"
+    private record Condition(ProblemKind kind, String text) {}
+
+    public void add(ProblemKind kind, @Nullable Integer node, String message) {
+        problems.add(new Problem(kind.severity, kind.id(), message, node, null, null, null));
+    }
+
+    public void addNoController() {
+        add(
+                NO_CONTROLLER,
+                null,
+                "There is no active controller, so no leader can be elected, no offset can be committed, and the metadata may be outdated: start a majority of the voters.");
+    }
+
+    public void addFenced(int node) {
+        add(NODE_FENCED, node, "Node %s is fenced.".formatted(node));
+    }
+
+    public void addOffline(TopicPartition partition) {
+        addPartition(OFFLINE_PARTITIONS, "no leader and cannot be written or read", partition);
+    }
+
+    public void addUnderReplicated(TopicPartition partition, int inSync, int minIsr) {
+        if (inSync < minIsr) {
+            addPartition(UNDER_MIN_ISR, "too few in-sync replicas for acks=all", partition);
+        } else {
+            addPartition(UNDER_REPLICATED, "an out-of-sync replica", partition);
+        }
+    }
+
+    /// Call this after the partitions have been added. The moves are read only if one has a
+    /// problem.
+    public void checkRestores(Supplier<List<BalancerStatus.Blocked>> blockedMoves) {
+        if (partitions.isEmpty()) {
+            return;
+        }
+        for (var move : blockedMoves.get()) {
+            if (move.reason() == MoveReason.RESTORE) {
+                addPartition(
+                        RESTORE_BLOCKED,
+                        "a replica that cannot be restored: " + move.cause(),
+                        new TopicPartition(move.topic(), move.partition()));
+            }
+        }
+    }
+
+    private void addPartition(ProblemKind kind, String text, TopicPartition partition) {
+        partitions
+                .computeIfAbsent(new Condition(kind, text), _ -> new ArrayList<>())
+                .add(partition);
+    }
+
+    public void checkDisk(int node, Disk disk) {
+        var free = UnitFormat.size(Math.max(0, disk.freeBytes()));
+        var left = "Node %s has %s left on %s".formatted(node, free, disk.directory());
+        if (!disk.online()) {
+            add(DISK_FAILED, node, "Node %s: %s".formatted(node, disk.problem()));
+        } else if (disk.full()) {
+            add(DISK_FULL, node, left + ": produce requests are rejected.");
+        } else if (disk.freeBytes() < DISK_FREE_FACTOR * disk.minFreeBytes()) {
+            add(DISK_FILLING, node, left + ".");
+        }
+    }
+
+    public void checkCertificate(int node, @Nullable Long daysLeft) {
+        if (daysLeft == null || daysLeft >= CERTIFICATE_DAYS_MIN) {
+            return;
+        }
+        var left = daysLeft == 1 ? "1 day" : daysLeft + " days";
+        var message =
+                "A certificate of node %s %s."
+                        .formatted(node, daysLeft < 0 ? "has expired" : "expires in " + left);
+        var severity = daysLeft < 0 ? Severity.CRITICAL : CERTIFICATE_EXPIRING.severity;
+        problems.add(
+                new Problem(severity, CERTIFICATE_EXPIRING.id(), message, node, null, null, null));
+    }
+
+    /// Both values are fractions, and null if they are unknown.
+    public void checkLoad(int node, @Nullable Double busy, @Nullable Double limitUsage) {
+        var name = "Node " + node;
+        if (busy != null && busy > BUSY_MAX) {
+            add(NODE_BUSY, node, name + " is busy: the shard threads have little idle time.");
+        }
+        if (limitUsage != null && limitUsage > LIMIT_USAGE_MAX) {
+            add(
+                    NODE_NEAR_LIMIT,
+                    node,
+                    name + " is close to its limit of open files or connections.");
+        }
+    }
+
+    public void checkLink(LinkSummary link) {
+        if (link.problem() != null) {
+            add(LINK_FAILING, null, "Link %s: %s".formatted(link.name(), link.problem()));
+        }
+    }
+
+    /// The lag of a group without members is expected.
+    public void checkGroups(List<GroupSummary> groups) {
+        groups.stream()
+                .filter(group -> group.members() != null && group.members() > 0)
+                .filter(group -> group.lagSeconds() != null && group.lagSeconds() > LAG_SECONDS_MAX)
+                .sorted(Comparator.comparing(GroupSummary::lagSeconds).reversed())
+                .limit(GROUPS_MAX)
+                .forEach(group -> problems.add(describeLag(group)));
+    }
+
+    private static Problem describeLag(GroupSummary group) {
+        var lag = UnitFormat.duration(Math.round(group.lagSeconds()) * 1000);
+        var message = "Group %s is %s behind.".formatted(group.id(), lag);
+        return new Problem(
+                GROUP_LAGGING.severity, GROUP_LAGGING.id(), message, null, null, group.id(), null);
+    }
+
+    /// Returns the problems, the most severe first.
+    ///
+    /// @param visible selects the partitions that a message may name
+    public List<Problem> build(UnaryOperator<List<TopicPartition>> visible) {
+        var all = new ArrayList<>(problems);
+        partitions.forEach((condition, affected) ->
+                all.add(describe(condition, affected.size(), visible.apply(affected))));
+        all.sort(
+                Comparator.comparing(Problem::severity)
+                        .thenComparing(problem -> ProblemKind.of(problem).orElseThrow()));
+        return all;
+    }
+
+    private static Problem describe(Condition condition, int count, List<TopicPartition> visible) {
+        var order =
+                Comparator.comparing((TopicPartition each) -> Topic.isInternal(each.topic()))
+                        .thenComparing(TopicPartition::topic)
+                        .thenComparingInt(TopicPartition::partition);
+        var names = visible.stream().sorted(order).map(TopicPartition::toString).toList();
+        var subject = count == 1 ? "1 partition has " : count + " partitions have ";
+        var end = names.isEmpty() ? "." : " (%s).".formatted(NameLists.abbreviate(names));
+        var topics = visible.stream().map(TopicPartition::topic).distinct().toList();
+        var topic = topics.size() == 1 ? topics.getFirst() : null;
+        var kind = condition.kind();
+        return new Problem(
+                kind.severity,
+                kind.id(),
+                subject + condition.text() + end,
+                null,
+                topic,
+                null,
+                count);
+    }
+}

@@ -1,0 +1,147 @@
+package io.moldau.cli.admin;
+
+import io.moldau.broker.admin.model.ClusterModel.Problem;
+import io.moldau.broker.admin.model.ProblemKind;
+import io.moldau.broker.admin.model.ProblemList;
+import io.moldau.broker.admin.route.PageFormats;
+import io.moldau.cli.balance.BalancerClient;
+import io.moldau.cli.common.CliException;
+import io.moldau.cli.endpoint.ListenerPages;
+import io.moldau.metadata.FeatureLevel;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Properties;
+import java.util.concurrent.ExecutionException;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.DescribeMetadataQuorumOptions;
+import org.apache.kafka.clients.admin.TopicDescription;
+import org.apache.kafka.common.Node;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.config.TopicConfig;
+import org.apache.kafka.common.errors.RetriableException;
+import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
+
+/// Reads the cluster's problems from a node, through its Kafka listener. If the node has no list,
+/// as with Kafka and earlier releases, it fills a [ProblemList] with what the Kafka protocol shows.
+///
+/// @param settings those of `admin`
+public record ProblemReader(Admin admin, Properties settings) {
+    private static final int TIMEOUT_MS = 5_000;
+    private static final long RETRY_BACKOFF_MS = 500;
+
+    /// @param omission says what was not checked and why; empty if there is nothing to say
+    public record Result(List<Problem> problems, String omission) {}
+
+    public Result read() throws Exception {
+        int controller = findController();
+        if (controller < 0) {
+            var problems = new ProblemList();
+            problems.addNoController();
+            return new Result(problems.build(all -> all), "");
+        }
+        try {
+            return new Result(fromNode(controller), "");
+        } catch (CliException unavailable) {
+            return new Result(
+                    fromProtocol(),
+                    "Certificates, links, lag, load and free space were not checked. "
+                            + unavailable.getMessage());
+        }
+    }
+
+    /// Without a controller, the brokers still describe the partitions as they last knew them.
+    private int findController() throws Exception {
+        try {
+            var options = new DescribeMetadataQuorumOptions().timeoutMs(TIMEOUT_MS);
+            return admin.describeMetadataQuorum(options).quorumInfo().get().leaderId();
+        } catch (ExecutionException failure) {
+            if (failure.getCause() instanceof RetriableException) {
+                return -1;
+            }
+            throw failure;
+        }
+    }
+
+    /// Prefers the controller, which has just responded and has the latest metadata.
+    private List<Problem> fromNode(int controller) throws Exception {
+        var features = admin.describeFeatures().featureMetadata().get().supportedFeatures();
+        var levels = features.get(FeatureLevel.FEATURE_NAME);
+        if (levels == null || !FeatureLevel.IMPAIRMENTS.isIn(levels.maxVersion())) {
+            throw CliException.failure("The cluster runs Kafka or an earlier version of Moldau.");
+        }
+        var brokers = admin.describeCluster().nodes().get().stream().map(Node::id).toList();
+        int node =
+                brokers.isEmpty() || brokers.contains(controller) ? controller : brokers.getFirst();
+        var page = new ListenerPages(admin, settings).read(node, PageFormats.PROBLEMS_PATH);
+        return PageFormats.PROBLEMS.read(page.lines().toList());
+    }
+
+    /// Returns the problems that the Kafka protocol shows.
+    public List<Problem> fromProtocol() throws Exception {
+        while (true) {
+            try (var balancer = new BalancerClient(settings)) {
+                var cluster = ClusterState.describe(admin);
+                var problems = new ProblemList();
+                checkNodes(cluster, balancer, problems);
+                checkPartitions(AddingReplicas.removeFrom(cluster.topics(), admin), problems);
+                problems.checkRestores(balancer::blockedMoves);
+                return problems.build(all -> all);
+            } catch (ExecutionException failure) {
+                if (!(failure.getCause() instanceof UnknownTopicOrPartitionException)) {
+                    throw failure;
+                }
+                Thread.sleep(RETRY_BACKOFF_MS); // A topic was deleted after it had been listed.
+            }
+        }
+    }
+
+    private void checkNodes(ClusterState cluster, BalancerClient balancer, ProblemList problems)
+            throws InterruptedException {
+        var live = new HashSet<Integer>();
+        for (var node : cluster.allNodes()) {
+            if (node.isFenced()) {
+                problems.addFenced(node.id());
+            } else if (cluster.isBroker(node.id())) {
+                live.add(node.id());
+            }
+        }
+        for (var impairment : balancer.impairments()) {
+            problems.add(ProblemKind.NODE_IMPAIRED, impairment.getNodeId(), impairment.getText());
+            live.remove(impairment.getNodeId()); // It may not respond.
+        }
+        DiskStates.describe(admin, live)
+                .forEach((id, state) -> DiskStates.check(id, state, problems));
+    }
+
+    private void checkPartitions(Collection<TopicDescription> topics, ProblemList problems)
+            throws Exception {
+        var degraded =
+                topics.stream()
+                        .filter(topic ->
+                                topic.partitions().stream()
+                                        .anyMatch(ClusterState::isUnderReplicated))
+                        .map(ProblemReader::resourceOf)
+                        .toList();
+        var configs = admin.describeConfigs(degraded).all().get();
+        for (var topic : topics) {
+            for (var partition : topic.partitions()) {
+                var name = new TopicPartition(topic.name(), partition.partition());
+                if (partition.leader() == null || partition.leader().id() < 0) {
+                    problems.addOffline(name);
+                } else if (ClusterState.isUnderReplicated(partition)) {
+                    var minIsr =
+                            configs.get(resourceOf(topic))
+                                    .get(TopicConfig.MIN_IN_SYNC_REPLICAS_CONFIG);
+                    problems.addUnderReplicated(
+                            name, partition.isr().size(), Integer.parseInt(minIsr.value()));
+                }
+            }
+        }
+    }
+
+    private static ConfigResource resourceOf(TopicDescription topic) {
+        return new ConfigResource(ConfigResource.Type.TOPIC, topic.name());
+    }
+}

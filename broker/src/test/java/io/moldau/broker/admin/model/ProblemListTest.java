@@ -1,0 +1,72 @@
+package io.moldau.broker.admin.model;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.moldau.broker.admin.model.ClusterModel.Disk;
+import io.moldau.broker.admin.model.ClusterModel.Problem;
+import io.moldau.broker.admin.model.GroupModel.GroupSummary;
+import java.util.List;
+import org.apache.kafka.common.TopicPartition;
+import org.junit.jupiter.api.Test;
+
+class ProblemListTest {
+    private final ProblemList problems = new ProblemList();
+
+    private static Disk disk(boolean online, boolean full, long freeBytes) {
+        return new Disk("/data", online, full, null, freeBytes, 1_000, "The disk has failed.");
+    }
+
+    private static GroupSummary group(int members, double lagSeconds) {
+        return new GroupSummary("billing", "classic", "Stable", 1, members, 1, 9L, lagSeconds);
+    }
+
+    @Test
+    void reportsNothingWithinTheThresholds() {
+        problems.checkDisk(1, disk(true, false, 3_000));
+        problems.checkCertificate(1, 30L);
+        problems.checkLoad(1, 0.7, 0.8);
+        problems.checkLoad(2, null, null);
+        problems.checkGroups(List.of(group(1, 600), group(0, 1_200)));
+
+        assertThat(problems.build(all -> all)).isEmpty();
+    }
+
+    @Test
+    void listsTheMostSevereFirst() {
+        problems.checkGroups(List.of(group(1, 1_200)));
+        problems.checkLoad(1, 0.9, 0.9);
+        problems.checkCertificate(1, 1L);
+        problems.checkCertificate(2, -1L);
+        problems.checkDisk(1, disk(true, false, 2_048));
+        problems.checkDisk(2, disk(true, true, 0));
+        problems.checkDisk(3, disk(false, false, 0));
+        problems.addUnderReplicated(new TopicPartition("orders", 10), 2, 2);
+        problems.addUnderReplicated(new TopicPartition("orders", 2), 2, 2);
+        problems.addUnderReplicated(new TopicPartition("orders", 0), 1, 2);
+
+        assertThat(problems.build(all -> all))
+                .extracting(Problem::message)
+                .containsExactly(
+                        "1 partition has too few in-sync replicas for acks=all (orders-0).",
+                        "Node 3: The disk has failed.",
+                        "Node 2 has 0 B left on /data: produce requests are rejected.",
+                        "A certificate of node 2 has expired.",
+                        "2 partitions have an out-of-sync replica (orders-2, orders-10).",
+                        "Node 1 has 2 KB left on /data.",
+                        "A certificate of node 1 expires in 1 day.",
+                        "Node 1 is busy: the shard threads have little idle time.",
+                        "Node 1 is close to its limit of open files or connections.",
+                        "Group billing is 20 min behind.");
+    }
+
+    @Test
+    void countsHiddenPartitionsWithoutNamingThem() {
+        problems.addOffline(new TopicPartition("secret", 0));
+
+        assertThat(problems.build(_ -> List.of()))
+                .singleElement()
+                .returns(1, Problem::partitions)
+                .asString()
+                .doesNotContain("secret");
+    }
+}

@@ -1,0 +1,46 @@
+package io.moldau.cli.admin;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.moldau.broker.admin.model.ProblemList;
+import io.moldau.broker.admin.resource.ApiNodes;
+import io.moldau.cli.MonitoredNodeFixture;
+import java.nio.file.Path;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class HealthCommandTest {
+    @Test
+    void countsTheNodesOfACheckInOneRow() {
+        var problems = new ProblemList();
+        problems.addFenced(2);
+        problems.addFenced(3);
+
+        assertThat(HealthCommand.tableOf(problems.build(all -> all)).asObjects())
+                .containsExactly(
+                        Map.of(
+                                "status",
+                                "degraded",
+                                "check",
+                                "fenced-nodes",
+                                "count",
+                                2,
+                                "message",
+                                "Node 2 is fenced. Node 3 is fenced."));
+    }
+
+    @Test
+    void aWarningLeavesTheClusterHealthyAndNeedsNoAdminEndpoint(@TempDir Path directory)
+            throws Exception {
+        var settings = ApiNodes.expiringCertificate(directory);
+        settings.put("admin.listen", "none");
+        try (var nodes = new ApiNodes(directory, 1, settings)) {
+            assertThat(
+                            MonitoredNodeFixture.outputOf(
+                                    "cluster", "health", "--wait", "60", "-b", nodes.bootstrap()))
+                    .startsWith("The cluster is healthy.")
+                    .containsPattern("warning +certificates +1 +A certificate of node 1 expires");
+        }
+    }
+}
