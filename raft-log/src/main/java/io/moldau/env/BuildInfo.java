@@ -8,6 +8,11 @@ import java.util.Objects;
 
 /// The version and the commit of this executable.
 public final class BuildInfo {
+    /// The read-only config entries in which a node reports its build.
+    public static final String VERSION_ENTRY = "build.version";
+
+    public static final String COMMIT_ENTRY = "build.commit";
+
     private BuildInfo() {}
 
     /// Returns the version in the jar's manifest, or `development` outside the executable.

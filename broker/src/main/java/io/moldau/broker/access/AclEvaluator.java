@@ -18,7 +18,7 @@ import org.apache.kafka.common.resource.ResourceType;
 ///
 /// Only the patterns that can match the resource name are looked up: the literal name, the wildcard
 /// `*`, and each prefix of the name.
-final class AclEvaluator {
+public final class AclEvaluator {
     private static final String WILDCARD = ResourcePattern.WILDCARD_RESOURCE;
     private static final String WILDCARD_PRINCIPAL = "User:*";
 
@@ -26,12 +26,12 @@ final class AclEvaluator {
     private final boolean allowIfNoAclFound;
 
     /// @param allowIfNoAclFound whether access to a resource without ACLs is allowed
-    AclEvaluator(Acls acls, boolean allowIfNoAclFound) {
+    public AclEvaluator(Acls acls, boolean allowIfNoAclFound) {
         this.acls = acls;
         this.allowIfNoAclFound = allowIfNoAclFound;
     }
 
-    AuthorizationResult evaluate(AuthorizationRequest request) {
+    public AuthorizationResult evaluate(AuthorizationRequest request) {
         boolean hasAcls = false;
         AclBinding allowAcl = null;
         for (var pattern : patterns(request.resource())) {

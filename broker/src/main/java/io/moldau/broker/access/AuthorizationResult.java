@@ -35,4 +35,19 @@ public sealed interface AuthorizationResult {
             case Denied _, NoMatchingAllow _, PluginFailed _ -> false;
         };
     }
+
+    /// Returns a short explanation of the result.
+    default String reason() {
+        return switch (this) {
+            case Denied(var acl) ->
+                    "an ACL denies %s to %s"
+                            .formatted(acl.entry().operation(), acl.entry().principal());
+            case NoMatchingAllow _ -> "no ACL allows the operation";
+            case NoAcls _ -> "the resource has no ACLs";
+            case ByPlugin(var allows) ->
+                    "the authorizer plug-in %s it".formatted(allows ? "allows" : "denies");
+            case PluginFailed(var failure) -> "the authorizer plug-in failed: " + failure;
+            case Allowed _, SuperUser _ -> "the operation is allowed";
+        };
+    }
 }

@@ -47,7 +47,7 @@ public final class RecentDenials {
                     .addKeyValue("operation", authorizationRequest.operation())
                     .addKeyValue("resource", authorizationRequest.resource().type())
                     .addKeyValue("name", authorizationRequest.resource().name())
-                    .addKeyValue("reason", reason(result))
+                    .addKeyValue("reason", result.reason())
                     .log("access denied");
         }
     }
@@ -77,23 +77,6 @@ public final class RecentDenials {
             loggedThisMinute = 0;
         }
         return ++loggedThisMinute <= LOGGED_PER_MINUTE_MAX;
-    }
-
-    /// Returns a short explanation of the result.
-    public static String reason(AuthorizationResult result) {
-        return switch (result) {
-            case AuthorizationResult.Denied(var acl) ->
-                    "an ACL denies %s to %s"
-                            .formatted(acl.entry().operation(), acl.entry().principal());
-            case AuthorizationResult.NoMatchingAllow _ -> "no ACL allows the operation";
-            case AuthorizationResult.NoAcls _ -> "the resource has no ACLs";
-            case AuthorizationResult.ByPlugin(var allows) ->
-                    "the authorizer plug-in %s it".formatted(allows ? "allows" : "denies");
-            case AuthorizationResult.PluginFailed(var failure) ->
-                    "the authorizer plug-in failed: " + failure;
-            case AuthorizationResult.Allowed _, AuthorizationResult.SuperUser _ ->
-                    "the operation is allowed";
-        };
     }
 
     /// Returns the denials, most recent first.

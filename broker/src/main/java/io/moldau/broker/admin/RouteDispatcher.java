@@ -23,10 +23,6 @@ import org.slf4j.LoggerFactory;
 /// responses, which may wait for a partition's thread, are computed one at a time. The methods
 /// block, and are thread-safe.
 public final class RouteDispatcher {
-    /// In the response to a client that is not authenticated, the id of the node whose Kafka
-    /// listeners also serve the page.
-    public static final String NODE_HEADER = "X-Moldau-Node";
-
     private static final Logger LOGGER = LoggerFactory.getLogger(RouteDispatcher.class);
 
     private final int nodeId;
@@ -91,7 +87,7 @@ public final class RouteDispatcher {
             caller = security.authenticate(exchange);
         } catch (ApiException rejected) {
             return rejection(rejected, loginAdvice(route))
-                    .withHeader(NODE_HEADER, Integer.toString(nodeId));
+                    .withHeader(PageFormats.NODE_HEADER, Integer.toString(nodeId));
         }
         return handleAs(caller, match, uri, accept).withHeader("Cache-Control", "no-store");
     }
@@ -99,7 +95,7 @@ public final class RouteDispatcher {
     private AdminResponse dispatch(Caller caller, String target) {
         if (caller.principal().equals(KafkaPrincipal.ANONYMOUS)
                 && (security.protectsDiagnostics() || !target.equals(PageFormats.PROBLEMS_PATH))
-&& !security.checksPermissions()
+                && !security.checksPermissions()
                 && !caller.address().getAddress().isLoopbackAddress()) {
             return AdminResponse.line(
                     403,
@@ -131,9 +127,9 @@ public final class RouteDispatcher {
     }
 
     private static String loginAdvice(Route route) {
-if (route.access() == Route.Access.API) {
-return "";
-}
+        if (route.access() == Route.Access.API) {
+            return "";
+        }
         return " This route needs the login of the admin API: send credentials, use the moldau command of the node's version, or set admin.%s.login.required=false on the node."
                 .formatted(route.access() == Route.Access.METRICS ? "metrics" : "diagnostics");
     }

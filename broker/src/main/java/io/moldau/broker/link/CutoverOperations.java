@@ -1,6 +1,6 @@
 package io.moldau.broker.link;
 
-import static io.moldau.broker.link.common.LinkContext.summary;
+import static io.moldau.broker.text.NameLists.summary;
 
 import com.google.re2j.Pattern;
 import com.google.re2j.PatternSyntaxException;

@@ -2,7 +2,6 @@ package io.moldau.cli.admin;
 
 import io.moldau.broker.access.AuthorizationRequest;
 import io.moldau.broker.access.AuthorizationResult;
-import io.moldau.broker.access.RecentDenials;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.resource.PatternType;
 import org.apache.kafka.common.resource.ResourcePattern;
@@ -39,7 +38,7 @@ record AclExplanation(AuthorizationRequest request, AuthorizationResult result) 
                             ? "the resource has no ACLs, and allow.everyone.if.no.acl.found=true"
                             : "the resource has no ACLs";
             case AuthorizationResult.ByPlugin _, AuthorizationResult.PluginFailed _ ->
-                    RecentDenials.reason(result);
+                    result.reason();
             case AuthorizationResult.NoMatchingAllow _ ->
                     "the resource has ACLs, but none allows this operation";
         };

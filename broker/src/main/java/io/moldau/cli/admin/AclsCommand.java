@@ -1,9 +1,9 @@
 package io.moldau.cli.admin;
 
+import io.moldau.broker.access.AclEvaluator;
 import io.moldau.broker.access.AclValidation;
 import io.moldau.broker.access.AuthorizationRequest;
 import io.moldau.broker.access.AuthorizationResult;
-import io.moldau.broker.access.BuiltInAuthorizer;
 import io.moldau.broker.access.HostPattern;
 import io.moldau.broker.config.Authorizers;
 import io.moldau.broker.config.SuperUsers;
@@ -20,6 +20,7 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Function;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.common.Node;
@@ -202,7 +203,7 @@ public final class AclsCommand extends CommandGroup {
                 var request =
                         new AuthorizationRequest(
                                 options.principal(), options.host(), operation, options.resource());
-                var result = authorizer.authorize(request);
+                var result = authorizer.apply(request);
                 if (asJson()) {
                     objects.add(asObject(request, result));
                 } else {
@@ -236,8 +237,9 @@ public final class AclsCommand extends CommandGroup {
             return object;
         }
 
-        /// Builds a local instance of the nodes' authorizer from the cluster's ACLs and settings.
-        private BuiltInAuthorizer authorizer(Admin admin) throws Exception {
+        /// Predicts the nodes' decisions from the cluster's ACLs and settings.
+        private Function<AuthorizationRequest, AuthorizationResult> authorizer(Admin admin)
+                throws Exception {
             var node = admin.describeCluster().nodes().get().iterator().next();
             var settings = settings(admin, node);
             var className = value(settings, Authorizers.SETTING);
@@ -250,14 +252,15 @@ public final class AclsCommand extends CommandGroup {
             for (var acl : admin.describeAcls(AclBindingFilter.ANY).values().get()) {
                 acls = acls.plus(acl);
             }
-            var all = acls;
-            warnOfOtherHosts(all);
+            warnOfOtherHosts(acls);
             var superUsers = new HashSet<>(SuperUsers.parse(value(settings, SuperUsers.SETTING)));
             superUsers.addAll(adminUsers(admin));
-            return new BuiltInAuthorizer(
-                    () -> all,
-                    superUsers::contains,
-                    Boolean.parseBoolean(value(settings, "allow.everyone.if.no.acl.found")));
+            var allowsEveryone = value(settings, "allow.everyone.if.no.acl.found");
+            var evaluator = new AclEvaluator(acls, Boolean.parseBoolean(allowsEveryone));
+            return request ->
+                    superUsers.contains(request.principal())
+                            ? new AuthorizationResult.SuperUser()
+                            : evaluator.evaluate(request);
         }
 
         /// An ACL for some of the requested hosts can change the result for those hosts.

@@ -1,6 +1,6 @@
 package io.moldau.cli.admin;
 
-import io.moldau.broker.api.config.BuildConfigEntries;
+import io.moldau.env.BuildInfo;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -17,12 +17,12 @@ import org.jspecify.annotations.Nullable;
 record NodeVersions(Map<Integer, Config> configs) {
     /// Returns the distinct versions, separated by commas; null if no node reports one.
     @Nullable String versions() {
-        return distinct(BuildConfigEntries.VERSION);
+        return distinct(BuildInfo.VERSION_ENTRY);
     }
 
     /// Returns the distinct commits, separated by commas; null if no node reports one.
     @Nullable String commits() {
-        return distinct(BuildConfigEntries.COMMIT);
+        return distinct(BuildInfo.COMMIT_ENTRY);
     }
 
     private @Nullable String distinct(String name) {
@@ -59,9 +59,9 @@ record NodeVersions(Map<Integer, Config> configs) {
     }
 
     private static String buildOf(Config config) {
-        var version = valueOf(config, BuildConfigEntries.VERSION);
+        var version = valueOf(config, BuildInfo.VERSION_ENTRY);
         return version == null
                 ? "a version before 0.2.0"
-                : "%s (%s)".formatted(version, valueOf(config, BuildConfigEntries.COMMIT));
+                : "%s (%s)".formatted(version, valueOf(config, BuildInfo.COMMIT_ENTRY));
     }
 }

@@ -1,9 +1,9 @@
 package io.moldau.cli.admin;
 
-import io.moldau.broker.group.streams.TaskProgress;
 import io.moldau.cli.common.CliSession;
 import io.moldau.cli.text.Table;
 import io.moldau.metadata.streams.TaskId;
+import io.moldau.metadata.streams.TaskLag;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -212,7 +212,7 @@ record StreamsGroupReport(
             var target = targets.getOrDefault(task, owner);
             if (!target.equals(owner)) {
                 var lag =
-                        TaskProgress.lag(
+                        TaskLag.of(
                                 offsetOf(task, target.taskOffsets()),
                                 offsetOf(task, target.taskEndOffsets()));
                 boolean isWarmingUp = tasks(target.assignment().warmupTasks()).contains(task);

@@ -1,6 +1,6 @@
 package io.moldau.cli.admin;
 
-import static io.moldau.broker.api.cluster.ClusterFeatures.MOLDAU_VERSION;
+import static io.moldau.metadata.FeatureLevel.FEATURE_NAME;
 
 import io.moldau.cli.common.AdminCommand;
 import io.moldau.cli.common.CliException;
@@ -84,7 +84,7 @@ final class UpgradeCommand extends CommandGroup {
             }
             var update = new FeatureUpdate((short) level, UpgradeType.UPGRADE);
             try {
-                admin.updateFeatures(Map.of(MOLDAU_VERSION, update), new UpdateFeaturesOptions())
+                admin.updateFeatures(Map.of(FEATURE_NAME, update), new UpdateFeaturesOptions())
                         .all()
                         .get();
             } catch (ExecutionException failure) {
@@ -113,12 +113,12 @@ final class UpgradeCommand extends CommandGroup {
     }
 
     private static int supportedLevel(FeatureMetadata features) {
-        var range = features.supportedFeatures().get(MOLDAU_VERSION);
+        var range = features.supportedFeatures().get(FEATURE_NAME);
         return range == null ? FeatureLevel.INITIAL.number() : range.maxVersion();
     }
 
     private static int finalizedLevel(FeatureMetadata features) {
-        var level = features.finalizedFeatures().get(MOLDAU_VERSION);
+        var level = features.finalizedFeatures().get(FEATURE_NAME);
         return level == null ? FeatureLevel.INITIAL.number() : level.maxVersionLevel();
     }
 }

@@ -1,6 +1,6 @@
 package io.moldau.cli.balance;
 
-import static io.moldau.broker.api.cluster.ClusterFeatures.MOLDAU_VERSION;
+import static io.moldau.metadata.FeatureLevel.FEATURE_NAME;
 
 import io.moldau.broker.link.client.ClusterClient;
 import io.moldau.cli.common.CliException;
@@ -117,7 +117,7 @@ public final class BalancerClient implements AutoCloseable {
 
     private Optional<BalancerResponse> sendOnce(BalancerRequest request) throws IOException {
         var broker = client.anyBroker();
-        var feature = client.versionsOf(broker).supportedFeatures().find(MOLDAU_VERSION);
+        var feature = client.versionsOf(broker).supportedFeatures().find(FEATURE_NAME);
         var required =
                 request.hasDescribeImpairments() ? FeatureLevel.IMPAIRMENTS : FeatureLevel.BALANCER;
         if (feature == null || !required.isIn(feature.maxVersion())) {

@@ -2,8 +2,8 @@ package io.moldau.cli.endpoint;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.moldau.broker.admin.RouteDispatcher;
 import io.moldau.broker.admin.route.ApiRoutes;
+import io.moldau.broker.admin.route.PageFormats;
 import io.moldau.cli.common.CliException;
 import java.io.IOException;
 import java.net.HttpURLConnection;
@@ -76,7 +76,7 @@ final class EndpointHttp {
                         status,
                         "application/json".equals(connection.getContentType()),
                         clusterId == null ? null : URLDecoder.decode(clusterId, UTF_8),
-                        connection.getHeaderFieldInt(RouteDispatcher.NODE_HEADER, -1),
+                        connection.getHeaderFieldInt(PageFormats.NODE_HEADER, -1),
                         stream == null ? "" : new String(stream.readAllBytes(), UTF_8));
             }
         } catch (SSLException failure) {

@@ -1,6 +1,6 @@
 package io.moldau.cli.link;
 
-import static io.moldau.broker.api.cluster.ClusterFeatures.MOLDAU_VERSION;
+import static io.moldau.metadata.FeatureLevel.FEATURE_NAME;
 
 import io.moldau.broker.link.client.ClusterClient;
 import io.moldau.cli.common.CliException;
@@ -104,7 +104,7 @@ final class LinkClient implements AutoCloseable {
     }
 
     private LinkResponse sendTo(HostPort broker, LinkRequest.Builder request) throws IOException {
-        var feature = client.versionsOf(broker).supportedFeatures().find(MOLDAU_VERSION);
+        var feature = client.versionsOf(broker).supportedFeatures().find(FEATURE_NAME);
         if (feature == null) {
             throw CliException.failure(
                     "%s is not a Moldau node. -b names the Moldau cluster, and --from the source."

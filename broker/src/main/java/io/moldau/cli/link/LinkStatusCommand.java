@@ -1,7 +1,7 @@
 package io.moldau.cli.link;
 
 import io.moldau.broker.link.common.CopyDefects;
-import io.moldau.broker.link.common.LinkContext;
+import io.moldau.broker.text.NameLists;
 import io.moldau.cli.common.CliException;
 import io.moldau.cli.common.ProgressLine;
 import io.moldau.cli.text.Table;
@@ -197,7 +197,7 @@ final class LinkStatusCommand extends NamedLinkCommand {
         partitionsByProblem.forEach((problem, partitions) ->
                 problems.add(
                         "%s: %s. The link retries."
-                                .formatted(LinkContext.summary(partitions), problem)));
+                                .formatted(NameLists.summary(partitions), problem)));
         return problems;
     }
 

@@ -1,6 +1,6 @@
 package io.moldau.cli.link;
 
-import io.moldau.broker.link.common.LinkContext;
+import io.moldau.broker.text.NameLists;
 import io.moldau.metadata.Links;
 import io.moldau.proto.link.Link;
 import io.moldau.proto.link.LinkedTopic;
@@ -66,7 +66,7 @@ record LinkSummary(Link link, List<LinkedTopic> topics, long nowMs) {
                 ? Optional.empty()
                 : Optional.of(
                         "The source may still deny writes to %s, and the link keeps trying to allow them."
-                                .formatted(LinkContext.summary(names)));
+                                .formatted(NameLists.summary(names)));
     }
 
     private boolean any(Predicate<LinkedTopic> condition) {

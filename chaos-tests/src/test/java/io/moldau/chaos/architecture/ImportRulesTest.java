@@ -137,6 +137,40 @@ class ImportRulesTest {
     }
 
     @Test
+    void recordsOfTheAdminApiImportNoServerCode() {
+        noClasses()
+                .that()
+                .resideInAnyPackage("..admin.model", "..admin.json")
+                .should()
+                .dependOnClassesThat()
+                .haveNameMatching("io\\.moldau\\.(quorum|broker\\.(?!text|admin\\.(model|json))).*")
+                .check(classes);
+    }
+
+    /// The exceptions are clients, values and pure functions that the server also uses.
+    @Test
+    void remoteCommandsImportNoServerCode() {
+        var shared =
+                String.join(
+                        "|",
+                        "(text|admin.model|admin.json|admin.route).\\w+",
+                        "access.(AclEvaluator|AclValidation|HostPattern|Resource)",
+                        "access.(AuthorizationRequest|AuthorizationResult)",
+                        "config.(Authorizers|ConfigProviders|InvalidSettingException|SuperUsers)",
+                        "link.(client.ClusterClient|client.RemoteMetadata|common.CopyDefects)",
+                        "link.compare.(Acceptance|Comparisons|Findings|Verdict)",
+                        "share.DeadLetterHeaders");
+
+        noClasses()
+                .that()
+                .haveNameMatching("io\\.moldau\\.cli\\.(?!node|dev|aot|Main).*")
+                .should()
+                .dependOnClassesThat()
+                .haveNameMatching("io\\.moldau\\.broker\\.(?!(" + shared + ")\\b).*")
+                .check(classes);
+    }
+
+    @Test
     void packagesFormNoCycle() {
         slices().matching("io.moldau.(**)").should().beFreeOfCycles().check(classes);
     }

@@ -1,6 +1,5 @@
 package io.moldau.broker.admin.model;
 
-import io.moldau.broker.link.compare.Verdict;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -39,7 +38,8 @@ public final class ClusterModel {
             String message,
             @Nullable Integer node,
             @Nullable String topic,
-            @Nullable String group, @Nullable Integer partitions) {}
+            @Nullable String group,
+            @Nullable Integer partitions) {}
 
     public enum NodeState {
         ACTIVE,
@@ -146,10 +146,18 @@ public final class ClusterModel {
     /// @param topics the number of topics that were selected
     public record LinkComparison(long timeMs, int topics, List<LinkCheck> checks) {}
 
+    /// `UNCHECKED` means that no difference was found, but some items could not be read.
+    public enum CheckResult {
+        EQUAL,
+        DIFFERENT,
+        UNCHECKED,
+        SKIPPED
+    }
+
     /// @param accepted whether the operator has accepted the findings
     public record LinkCheck(
             String subject,
-            Verdict result,
+            CheckResult result,
             boolean accepted,
             long compared,
             List<String> findings) {}

@@ -32,7 +32,8 @@ public final class NodeReporter {
     private final SocketServer server;
     private final RateSampler<Counters> sampler;
 
-    private record Counters(TrafficStats traffic, Map<ApiKeys, RequestTimes.ApiStats> times, long busyNanos) {}
+    private record Counters(
+            TrafficStats traffic, Map<ApiKeys, RequestTimes.ApiStats> times, long busyNanos) {}
 
     public NodeReporter(ReplicaManager replicas, SocketServer server, Clock clock) {
         this.replicas = replicas;
@@ -42,14 +43,17 @@ public final class NodeReporter {
                         () ->
                                 new Counters(
                                         replicas.traffic().snapshot().all(),
-                                        server.requestTimes().snapshot(), (long) replicas.shards().busyNanos()),
+                                        server.requestTimes().snapshot(),
+                                        (long) replicas.shards().busyNanos()),
                         clock);
     }
 
     /// @param fileUsage the used fraction of the limit of open files
-    public NodeReport report(List<CertificateValidity> certificates, Optional<String> stall, double fileUsage) {
-var interval = sampler.sample();
-double connectionUsage = (double) server.connectionCount() / Math.max(1, server.connectionsMax());
+    public NodeReport report(
+            List<CertificateValidity> certificates, Optional<String> stall, double fileUsage) {
+        var interval = sampler.sample();
+        double connectionUsage =
+                (double) server.connectionCount() / Math.max(1, server.connectionsMax());
         return new NodeReport(
                 server.connectionCount(),
                 replicas.logManager().directories().stream().map(NodeReporter::disk).toList(),
@@ -58,7 +62,9 @@ double connectionUsage = (double) server.connectionCount() / Math.max(1, server.
                         .map(CertificateValidity::daysLeft)
                         .min(Long::compare)
                         .orElse(null),
-                stall.orElse(null), interval.map(samples -> samples.rate(Counters::busyNanos) / 1e9).orElse(null), Math.max(fileUsage, connectionUsage));
+                stall.orElse(null),
+                interval.map(samples -> samples.rate(Counters::busyNanos) / 1e9).orElse(null),
+                Math.max(fileUsage, connectionUsage));
     }
 
     private static Disk disk(DataDir directory) {
@@ -109,22 +115,24 @@ double connectionUsage = (double) server.connectionCount() / Math.max(1, server.
         return new ClientsReport(clients(replicas.nodeId(), server.clients(), clientMetrics));
     }
 
-    public static List<Client> clients(int nodeId, List<ConnectedClient> clients, Map<String, String> clientMetrics) {
+    public static List<Client> clients(
+            int nodeId, List<ConnectedClient> clients, Map<String, String> clientMetrics) {
         return clients.stream()
-                        .map(client ->
-                                new Client(
-                                        nodeId,
-                                        client.connection(),
-                                        client.listener(),
-                                        client.address(),
-                                        client.principal(),
-                                        client.clientId(),
-                                        client.library(),
-                                        client.version(),
-                                        client.requests(),
-                                        client.receivedBytes(),
-                                        client.sentBytes(),
-                                        clientMetrics.get(client.address()))).toList();
+                .map(client ->
+                        new Client(
+                                nodeId,
+                                client.connection(),
+                                client.listener(),
+                                client.address(),
+                                client.principal(),
+                                client.clientId(),
+                                client.library(),
+                                client.version(),
+                                client.requests(),
+                                client.receivedBytes(),
+                                client.sentBytes(),
+                                clientMetrics.get(client.address())))
+                .toList();
     }
 
     public DenialsReport denials(RecentDenials denials) {
@@ -148,6 +156,6 @@ double connectionUsage = (double) server.connectionCount() / Math.max(1, server.
                 request.operation(),
                 request.resource().type(),
                 request.resource().name(),
-                RecentDenials.reason(denial.result()));
+                denial.result().reason());
     }
 }

@@ -2,7 +2,6 @@ package io.moldau.broker.admin.resource;
 
 import io.moldau.broker.access.AuthorizationRequest;
 import io.moldau.broker.access.AuthorizationResult;
-import io.moldau.broker.access.RecentDenials;
 import io.moldau.broker.access.Resource;
 import io.moldau.broker.admin.cluster.ApiCall;
 import io.moldau.broker.admin.cluster.NodeQueries;
@@ -167,7 +166,7 @@ record AclResource(Function<AuthorizationRequest, AuthorizationResult> explainer
                             true,
                             "the resource has no ACLs, and allow.everyone.if.no.acl.found=true",
                             null);
-            default -> new AclDecision(result.isAllowed(), RecentDenials.reason(result), null);
+            default -> new AclDecision(result.isAllowed(), result.reason(), null);
         };
     }
 

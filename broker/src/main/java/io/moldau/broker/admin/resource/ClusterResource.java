@@ -4,6 +4,7 @@ import io.moldau.broker.admin.cluster.ApiCall;
 import io.moldau.broker.admin.cluster.NodeQueries;
 import io.moldau.broker.admin.cluster.NodeQueries.ClientsReport;
 import io.moldau.broker.admin.cluster.NodeQueries.NodeReport;
+import io.moldau.broker.admin.model.ClusterModel.CheckResult;
 import io.moldau.broker.admin.model.ClusterModel.Client;
 import io.moldau.broker.admin.model.ClusterModel.LinkCheck;
 import io.moldau.broker.admin.model.ClusterModel.LinkComparison;
@@ -234,12 +235,21 @@ record ClusterResource(Supplier<QuorumStatus> quorum, GroupSummaries groups, Clo
                         .map(check ->
                                 new LinkCheck(
                                         Comparisons.nameOf(check.getSubject()),
-                                        Verdict.of(check),
+                                        resultOf(Verdict.of(check)),
                                         check.getAccepted(),
                                         check.getCompared(),
                                         Comparisons.findingsOf(check)))
                         .toList();
         return new LinkComparison(comparison.getTimeMs(), comparison.getTopics(), checks);
+    }
+
+    private static CheckResult resultOf(Verdict verdict) {
+        return switch (verdict) {
+            case EQUAL -> CheckResult.EQUAL;
+            case DIFFERENT -> CheckResult.DIFFERENT;
+            case UNCHECKED -> CheckResult.UNCHECKED;
+            case SKIPPED -> CheckResult.SKIPPED;
+        };
     }
 
     private static LinkState stateOf(Link link, List<LinkedTopic> topics) {

@@ -7,13 +7,16 @@ import org.apache.kafka.common.requests.DescribeConfigsResponse.ConfigType;
 
 /// Reports the version and the commit of a node as read-only config entries.
 public final class BuildConfigEntries {
-    public static final String VERSION = "build.version";
-    public static final String COMMIT = "build.commit";
-
     static final List<ConfigEntry> ALL =
             List.of(
-                    entry(COMMIT, BuildInfo.commit(), "The commit that this node was built from."),
-                    entry(VERSION, BuildInfo.version(), "The version of Moldau on this node."));
+                    entry(
+                            BuildInfo.COMMIT_ENTRY,
+                            BuildInfo.commit(),
+                            "The commit that this node was built from."),
+                    entry(
+                            BuildInfo.VERSION_ENTRY,
+                            BuildInfo.version(),
+                            "The version of Moldau on this node."));
 
     private BuildConfigEntries() {}
 

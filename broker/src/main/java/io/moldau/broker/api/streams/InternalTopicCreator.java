@@ -3,7 +3,7 @@ package io.moldau.broker.api.streams;
 import io.moldau.broker.api.RequestContext;
 import io.moldau.broker.api.RequestFailure;
 import io.moldau.broker.api.RequestHandler;
-import io.moldau.broker.group.streams.GroupStatus;
+import io.moldau.broker.text.NameLists;
 import io.moldau.env.RateLimitedLogger;
 import io.moldau.metadata.streams.Topology.InternalTopic;
 import java.util.ArrayList;
@@ -110,7 +110,7 @@ final class InternalTopicCreator {
         if (!failures.isEmpty()) {
             FAILURES.event(groupId)
                     .addKeyValue("group", groupId)
-                    .addKeyValue("reason", GroupStatus.summarize(failures))
+                    .addKeyValue("reason", NameLists.abbreviate(failures))
                     .log("internal topics of a streams group could not be created");
         }
     }

@@ -8,6 +8,7 @@ import io.moldau.broker.group.streams.EndpointPartitions;
 import io.moldau.broker.group.streams.GroupStatus;
 import io.moldau.broker.group.streams.StreamsHeartbeat;
 import io.moldau.broker.group.streams.StreamsHeartbeatResult;
+import io.moldau.broker.text.NameLists;
 import io.moldau.metadata.streams.MemberTasks;
 import io.moldau.metadata.streams.TaskId;
 import java.util.List;
@@ -149,7 +150,7 @@ final class StreamsGroupHeartbeatHandler
                                 ? "%s Their creation failed: %s."
                                         .formatted(
                                                 status.detail(),
-                                                GroupStatus.summarize(creationFailures))
+                                                NameLists.abbreviate(creationFailures))
                                 : status.detail());
     }
 

@@ -3,6 +3,7 @@ package io.moldau.broker.group.streams;
 import static io.moldau.broker.group.streams.StreamsHeartbeatResult.rejected;
 
 import io.moldau.broker.group.history.RebalanceReason.Kind;
+import io.moldau.broker.text.NameLists;
 import io.moldau.metadata.streams.MemberMetadata;
 import io.moldau.metadata.streams.MemberTasks;
 import io.moldau.metadata.streams.Topology;
@@ -429,7 +430,7 @@ final class StreamsHeartbeatProcessor {
                     new GroupStatus(
                             Status.MISSING_CLIENT_TAGS,
                             "Standby tasks are placed by client tags that the member lacks: %s. Set client.tag.NAME in the application."
-                                    .formatted(GroupStatus.summarize(missingTags))));
+                                    .formatted(NameLists.abbreviate(missingTags))));
         }
         return statuses;
     }

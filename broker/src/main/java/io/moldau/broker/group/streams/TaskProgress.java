@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNullElse;
 
 import io.moldau.metadata.streams.MemberTasks;
 import io.moldau.metadata.streams.TaskId;
+import io.moldau.metadata.streams.TaskLag;
 import java.util.Collections;
 import java.util.Map;
 import java.util.OptionalLong;
@@ -13,7 +14,6 @@ import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /// The latest report of a member about its tasks and their changelog offsets. It is not saved: a
 /// new coordinator requests it again.
@@ -88,17 +88,6 @@ public record TaskProgress(
 
     /// Returns the number of changelog offsets that the member has not restored yet.
     public OptionalLong lag(TaskId task) {
-        return lag(offsets.get(task), endOffsets.get(task));
-    }
-
-    /// Returns the lag for two reported sums, or empty if either is absent or unknown.
-    public static OptionalLong lag(@Nullable Long offset, @Nullable Long endOffset) {
-        return isKnown(offset) && isKnown(endOffset)
-                ? OptionalLong.of(Math.max(0, endOffset - offset))
-                : OptionalLong.empty();
-    }
-
-    private static boolean isKnown(@Nullable Long sum) {
-        return sum != null && sum >= 0 && sum != Long.MAX_VALUE;
+        return TaskLag.of(offsets.get(task), endOffsets.get(task));
     }
 }

@@ -1,5 +1,6 @@
 package io.moldau.broker.group.streams;
 
+import io.moldau.broker.text.NameLists;
 import io.moldau.metadata.streams.Topology;
 import io.moldau.metadata.streams.Topology.InternalTopic;
 import io.moldau.metadata.streams.Topology.Subtopology;
@@ -62,7 +63,7 @@ final class TopologyResolver {
             return unusable(
                     Status.MISSING_SOURCE_TOPICS,
                     "Source topics are missing: %s."
-                            .formatted(GroupStatus.summarize(missingSources)));
+                            .formatted(NameLists.abbreviate(missingSources)));
         }
         required.putAll(repartitionCounts(topology, this::countOf));
         var mismatch = copartitionAll().or(this::countTasks).or(this::existingTopicMismatch);
@@ -81,7 +82,7 @@ final class TopologyResolver {
                         : new GroupStatus(
                                 Status.MISSING_INTERNAL_TOPICS,
                                 "Internal topics are missing: %s."
-                                        .formatted(GroupStatus.summarize(missing.keySet())));
+                                        .formatted(NameLists.abbreviate(missing.keySet())));
         return new ResolvedTopology(
                 topology, existing, taskCounts, problem, List.copyOf(missing.values()));
     }
@@ -170,7 +171,7 @@ final class TopologyResolver {
                             .toList();
             return Optional.of(
                     "Joined topics must have the same number of partitions, but %s."
-                            .formatted(GroupStatus.summarize(counts)));
+                            .formatted(NameLists.abbreviate(counts)));
         }
         int count =
                 given.isEmpty()

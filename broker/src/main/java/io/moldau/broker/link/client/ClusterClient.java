@@ -306,8 +306,7 @@ public final class ClusterClient implements AutoCloseable {
                 switch (closed.state()) {
                     case AUTHENTICATION_FAILED ->
                             "authentication with %s failed: %s"
-                                    .formatted(
-                                            broker, SourceConfig.rootMessage(closed.exception()));
+                                    .formatted(broker, rootMessage(closed.exception()));
                     case AUTHENTICATE ->
                             "%s closed the connection during authentication; check security.protocol"
                                     .formatted(broker);
@@ -338,5 +337,15 @@ public final class ClusterClient implements AutoCloseable {
     public void close() {
         selector.close();
         metrics.close();
+    }
+
+    static String rootMessage(Throwable failure) {
+        var root = failure;
+        while (root.getCause() != null) {
+            root = root.getCause();
+        }
+        return root.getMessage() == null || root.getMessage().isBlank()
+                ? root.getClass().getSimpleName()
+                : root.getMessage().strip().replaceAll("\\.$", "");
     }
 }

@@ -79,7 +79,8 @@ public final class SourceConfig {
             return factory.get();
         } catch (KafkaException | IllegalArgumentException | SecurityException e) {
             // The cause is omitted, because it may quote the credentials.
-            throw new IOException("the client settings cannot be used: " + redact(rootMessage(e)));
+            throw new IOException(
+                    "the client settings cannot be used: " + redact(ClusterClient.rootMessage(e)));
         }
     }
 
@@ -105,17 +106,7 @@ public final class SourceConfig {
     public String describe(Throwable failure) {
         return failure instanceof IOException && failure.getMessage() != null
                 ? failure.getMessage()
-                : redact(rootMessage(failure));
-    }
-
-    static String rootMessage(Throwable failure) {
-        var root = failure;
-        while (root.getCause() != null) {
-            root = root.getCause();
-        }
-        return root.getMessage() == null || root.getMessage().isBlank()
-                ? root.getClass().getSimpleName()
-                : root.getMessage().strip().replaceAll("\\.$", "");
+                : redact(ClusterClient.rootMessage(failure));
     }
 
     /// Removes every word of a secret setting, because a syntax error may quote any of them.

@@ -1,5 +1,6 @@
 package io.moldau.broker.link.common;
 
+import io.moldau.broker.text.NameLists;
 import io.moldau.proto.link.LinkedTopic;
 import io.moldau.proto.link.Progress;
 import java.util.ArrayList;
@@ -34,7 +35,7 @@ public final class CopyDefects {
         if (!compacted.isEmpty()) {
             notices.add(
                     "These compacted topics fell behind by more than delete.retention.ms, and may keep deleted keys or aborted records: %s. One that is not promoted yet can be deleted here to copy it again."
-                            .formatted(LinkContext.summary(compacted)));
+                            .formatted(NameLists.summary(compacted)));
         }
         return notices;
     }

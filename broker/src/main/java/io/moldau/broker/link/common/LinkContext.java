@@ -42,7 +42,6 @@ public record LinkContext(
             "upgrade every node, then run 'moldau cluster upgrade finalize'";
 
     private static final Logger LOGGER = LoggerFactory.getLogger(LinkContext.class);
-    private static final int NAMES_SHOWN_MAX = 5;
 
     public ClusterImage image() {
         return store.image();
@@ -129,12 +128,5 @@ public record LinkContext(
                     .addKeyValue("reason", reason)
                     .log("linked topic failed");
         }
-    }
-
-    /// Lists the first few names, for a message.
-    public static String summary(Collection<?> names) {
-        var shown = names.stream().map(Object::toString).sorted().limit(NAMES_SHOWN_MAX).toList();
-        int more = names.size() - shown.size();
-        return String.join(", ", shown) + (more > 0 ? " and %s more".formatted(more) : "");
     }
 }

@@ -1,6 +1,6 @@
 package io.moldau.broker.link.sync;
 
-import static io.moldau.broker.link.common.LinkContext.summary;
+import static io.moldau.broker.text.NameLists.summary;
 
 import io.moldau.broker.link.client.SourceConfig;
 import io.moldau.broker.link.common.LinkContext;
