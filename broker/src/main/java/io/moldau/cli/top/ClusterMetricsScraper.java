@@ -30,6 +30,9 @@ import org.jspecify.annotations.Nullable;
 final class ClusterMetricsScraper implements AutoCloseable {
     private static final int RESPONSE_TIMEOUT_MS = 3_000;
 
+    /// A node creates its metrics when they are first read.
+    private static final int FIRST_RESPONSE_TIMEOUT_MS = 10_000;
+
     private final Admin admin;
     private final Diagnostics diagnostics;
     private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
@@ -46,17 +49,15 @@ final class ClusterMetricsScraper implements AutoCloseable {
     }
 
     ClusterScrape scrape() throws Exception {
-        var options =
-                new DescribeClusterOptions()
-                        .includeFencedBrokers(true)
-                        .timeoutMs(RESPONSE_TIMEOUT_MS);
+        int timeoutMs = problems == null ? FIRST_RESPONSE_TIMEOUT_MS : RESPONSE_TIMEOUT_MS;
+        var options = new DescribeClusterOptions().includeFencedBrokers(true).timeoutMs(timeoutMs);
         var nodes = new ArrayList<>(admin.describeCluster(options).nodes().get());
         nodes.sort(Comparator.comparingInt(Node::id));
         long nowNanos = System.nanoTime();
         slowestMs.set(0);
         List<Callable<NodeScrape>> tasks =
                 nodes.stream().map(node -> (Callable<NodeScrape>) () -> scrapeNode(node)).toList();
-        var futures = threads.invokeAll(tasks, RESPONSE_TIMEOUT_MS, TimeUnit.MILLISECONDS);
+        var futures = threads.invokeAll(tasks, timeoutMs, TimeUnit.MILLISECONDS);
         var scrapes = new ArrayList<NodeScrape>();
         for (int i = 0; i < nodes.size(); i++) {
             scrapes.add(resultOf(nodes.get(i), futures.get(i)));
