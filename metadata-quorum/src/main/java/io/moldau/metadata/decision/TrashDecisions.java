@@ -176,10 +176,11 @@ final class TrashDecisions {
                     || (current != null
                             && current.open() != null
                             && current.producer().equals(decided.producer()))) {
+                // The user may lack the permission to see the transactional ID.
                 return new Rejected(
                         Errors.CONCURRENT_TRANSACTIONS,
-                        "Topic '%s' cannot be restored during a transaction of '%s', which wrote to it. Retry, or stop that producer first."
-                                .formatted(trashed.name(), decided.transactionalId()));
+                        "Topic '%s' cannot be restored during a transaction of the producer with ID %s, which wrote to it. Retry, or stop that producer first."
+                                .formatted(trashed.name(), decided.producer().producerId()));
             }
         }
         return null;

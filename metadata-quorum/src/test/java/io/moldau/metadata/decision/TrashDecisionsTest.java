@@ -272,6 +272,7 @@ class TrashDecisionsTest {
                         4));
 
         assertThat(error(RESTORE)).isEqualTo(Errors.CONCURRENT_TRANSACTIONS);
+        assertThat(apply(RESTORE).toString()).doesNotContain(TRANSACTIONAL_ID);
     }
 
     @Test
