@@ -34,7 +34,7 @@ public final class AccessSettingsValidator {
         if (plugin.isPresent()) {
             validateAuthorizer(config.plugins(), plugin.get());
             validateEarlyStartListeners(config);
-        } else if (config.find(Authorizers.SETTING).isPresent()) {
+        } else if (Authorizers.isEnabled(config)) {
             validateSuperUsers(config.getString(SuperUsers.SETTING));
         }
         config.find(TOPIC_POLICY)

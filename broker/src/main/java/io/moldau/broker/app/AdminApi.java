@@ -121,7 +121,7 @@ final class AdminApi implements RouteSecurity {
 
     @Override
     public boolean checksPermissions() {
-        return node.config().find(Authorizers.SETTING).filter(name -> !name.isBlank()).isPresent();
+        return Authorizers.isEnabled(node.config());
     }
 
     @Override
@@ -181,7 +181,7 @@ final class AdminApi implements RouteSecurity {
                 .orElseThrow(() ->
                         ApiException.of(
                                 Errors.SECURITY_DISABLED,
-                                node.config().find(Authorizers.SETTING).isPresent()
+                                checksPermissions()
                                         ? "This node uses an authorizer plug-in, whose decisions cannot be predicted from ACLs."
                                         : "This node has no authorizer, so it allows all operations."))
                 .authorize(request);

@@ -56,7 +56,7 @@ final class AuthorizationSetup {
         var config = settings.current();
         BooleanSupplier autoCreatesTopics =
                 () -> settings.current().getBoolean("auto.create.topics.enable");
-        boolean isEnforced = config.find(Authorizers.SETTING).isPresent();
+        boolean isEnforced = Authorizers.isEnabled(config);
         if (plugin.isPresent()) {
             var protocols =
                     config.listeners().stream()

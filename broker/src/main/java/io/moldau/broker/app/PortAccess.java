@@ -82,7 +82,7 @@ public record PortAccess(String name, HostPort address, String access) {
     }
 
     private static String authorization(BrokerConfig config) {
-        if (config.find(Authorizers.SETTING).isEmpty()) {
+        if (!Authorizers.isEnabled(config)) {
             return "no authorizer, so everything is allowed";
         }
         return Authorizers.plugin(config)

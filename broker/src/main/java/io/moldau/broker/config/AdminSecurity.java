@@ -70,7 +70,7 @@ public record AdminSecurity(
 
     /// Whether this node, or any other, has an authorizer.
     public static boolean hasAuthorizer(BrokerConfig config, ClusterImage image) {
-        return config.find(Authorizers.SETTING).isPresent()
+        return Authorizers.isEnabled(config)
                 || CommonSettings.anyNodeHasAuthorizer(image);
     }
 

@@ -16,6 +16,11 @@ public final class Authorizers {
 
     private Authorizers() {}
 
+    /// Whether the node with these settings has an authorizer, built in or as a plug-in.
+    public static boolean isEnabled(BrokerConfig config) {
+        return config.find(SETTING).isPresent();
+    }
+
     public static boolean isPlugin(String className) {
         return !className.isBlank() && !BUILT_IN.contains(className.strip());
     }

@@ -20,13 +20,7 @@ import org.apache.kafka.common.acl.AclBinding;
 record AccessComparison(Scope scope) {
     void compareAcls(Findings findings) throws LinkException {
         var there = SourceAccess.acls(scope.link(), scope.source());
-        boolean isEnforced =
-                scope.link()
-                        .settings()
-                        .get()
-                        .find(Authorizers.SETTING)
-                        .filter(name -> !name.isBlank())
-                        .isPresent();
+        boolean isEnforced = Authorizers.isEnabled(scope.link().settings().get());
         if (there == null) {
             if (isEnforced) {
                 findings.differs("authorizer", "here", "only this cluster has an authorizer");

@@ -157,8 +157,7 @@ public final class SourceCheck {
             if (acls.failure() != null) {
                 throw denied("ACLs", "Describe", "acls", acls.failure());
             }
-            if (!acls.value().isEmpty()
-                    && link.settings().get().find(Authorizers.SETTING).isEmpty()) {
+            if (!acls.value().isEmpty() && !Authorizers.isEnabled(link.settings().get())) {
                 notices.add(
                         "ACLs are copied, but this cluster does not enforce them until authorizer.class.name is set.");
             }
