@@ -11,6 +11,7 @@ import java.net.URI;
 import java.net.URISyntaxException;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
@@ -25,10 +26,13 @@ import org.slf4j.LoggerFactory;
 public final class RouteDispatcher {
     private static final Logger LOGGER = LoggerFactory.getLogger(RouteDispatcher.class);
 
+    private static final int OPTIONAL_LOGINS_MAX = 16;
+
     private final int nodeId;
     private final RouteTable table;
     private final RouteSecurity security;
     private final Lock expensiveRequestLock = new ReentrantLock();
+    private final Semaphore optionalLogins = new Semaphore(OPTIONAL_LOGINS_MAX);
 
     public RouteDispatcher(int nodeId, List<Route> routes, RouteSecurity security) {
         this.nodeId = nodeId;
@@ -78,7 +82,7 @@ public final class RouteDispatcher {
         if (!requiresLogin) {
             var names =
                     security.protectsDiagnostics()
-                            ? new OptionalLogin(security, exchange)
+                            ? optionalLogin(exchange)
                             : NameFilter.SHOW_ALL;
             return handle(route, request(match, uri, accept, names));
         }
@@ -115,6 +119,11 @@ public final class RouteDispatcher {
                         AdminResponse.line(
                                 404,
                                 "A Kafka listener serves only the pages that require a login. Use the node's admin endpoint."));
+    }
+
+    private NameFilter optionalLogin(HttpExchange exchange) {
+        return new OptionalLogin(
+                () -> security.callOf(security.authenticate(exchange)), optionalLogins);
     }
 
     private boolean requiresLogin(Route route) {

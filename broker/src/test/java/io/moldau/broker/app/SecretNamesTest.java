@@ -209,6 +209,11 @@ class SecretNamesTest {
         return textOf(client.send("GET", target, ""));
     }
 
+    /// A probe omits the names if the login is slow.
+    private static void awaitName(ApiTestClient client, String target, String name) {
+        await().atMost(TIMEOUT).untilAsserted(() -> assertThat(get(client, target)).contains(name));
+    }
+
     private static String textOf(ApiTestClient.Response response) {
         return response.status() + " " + response.body();
     }
@@ -306,7 +311,7 @@ class SecretNamesTest {
                                 "/safe-to-stop",
                                 "/groups/known-group/offset-history",
                                 "/groups/known-share-group/share-partitions"))
-                .allSatisfy(target -> assertThat(get(guest, target)).contains("known-topic"));
+                .allSatisfy(target -> awaitName(guest, target, "known-topic"));
     }
 
     /// Shows that the samples reach the handlers, and that these have names to hide.
@@ -329,7 +334,6 @@ class SecretNamesTest {
                                 text.startsWith(route.endsWith("/safe-to-stop") ? "503" : "200")));
         assertThat(
                         List.of(
-                                "/safe-to-stop",
                                 "/metrics",
                                 "/clients",
                                 "/acl-denials",
@@ -349,6 +353,7 @@ class SecretNamesTest {
                 .allSatisfy(path ->
                         assertThat(responses.get("GET " + path))
                                 .anyMatch(text -> text.contains(SECRET)));
+        awaitName(root, "/safe-to-stop", SECRET);
         assertThat(responses.get("GET /admins")).containsOnly("200 root\n");
     }
 

@@ -6,6 +6,7 @@ import io.moldau.broker.admin.model.Empty;
 import io.moldau.broker.admin.route.ApiException;
 import io.moldau.broker.admin.route.NameFilter;
 import io.moldau.broker.admin.route.Permission;
+import io.moldau.broker.api.authz.ClientPermissions;
 import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.MetadataCommand;
 import io.moldau.metadata.Outcome;
@@ -20,10 +21,36 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.resource.ResourceType;
+import org.jspecify.annotations.Nullable;
 
 /// One request of the admin API: its user, and the metadata as of its start. All methods block, and
 /// throw [ApiException].
-public record ApiCall(Caller caller, NodeClient cluster, ClusterImage image) implements NameFilter {
+public final class ApiCall implements NameFilter {
+    private final Caller caller;
+    private final NodeClient cluster;
+    private final ClusterImage image;
+
+    /// Shared by all lists of the request, so that it waits for a failing plug-in only once.
+    private @Nullable ClientPermissions listPermissions;
+
+    public ApiCall(Caller caller, NodeClient cluster, ClusterImage image) {
+        this.caller = caller;
+        this.cluster = cluster;
+        this.image = image;
+    }
+
+    public Caller caller() {
+        return caller;
+    }
+
+    public NodeClient cluster() {
+        return cluster;
+    }
+
+    public ClusterImage image() {
+        return image;
+    }
+
     /// Throws unless the user may perform the operation.
     ///
     /// @param key the corresponding Kafka request
@@ -57,9 +84,12 @@ public record ApiCall(Caller caller, NodeClient cluster, ClusterImage image) imp
     }
 
     @Override
-    public Set<String> permitted(
+    public synchronized Set<String> permitted(
             AclOperation operation, ResourceType type, Collection<String> names) {
-        return cluster.permissions(caller, ApiKeys.METADATA).filter(operation, type, names);
+        if (listPermissions == null) {
+            listPermissions = cluster.permissions(caller, ApiKeys.METADATA);
+        }
+        return listPermissions.filter(operation, type, names);
     }
 
     public TopicImage topic(String name) {
