@@ -1,5 +1,6 @@
 package io.moldau.broker.admin;
 
+import io.moldau.broker.admin.route.ApiException;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.Map;
@@ -29,6 +30,15 @@ record AdminResponse(
 
     static AdminResponse tabSeparated(String body) {
         return of(200, "text/tab-separated-values; charset=utf-8", body);
+    }
+
+    /// Returns an error as plain text.
+    static AdminResponse rejection(ApiException cause, String advice) {
+        return line(cause.status(), cause.getMessage() + advice).withRetryAfter(cause);
+    }
+
+    AdminResponse withRetryAfter(ApiException cause) {
+        return status == 429 ? withHeader("Retry-After", Long.toString(cause.retryAfterS())) : this;
     }
 
     AdminResponse withHeader(String name, String value) {

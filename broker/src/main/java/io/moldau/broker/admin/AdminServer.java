@@ -1,12 +1,15 @@
 package io.moldau.broker.admin;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import com.sun.net.httpserver.HttpExchange;
-import com.sun.net.httpserver.HttpHandler;
 import com.sun.net.httpserver.HttpServer;
 import com.sun.net.httpserver.HttpsServer;
 import io.moldau.broker.admin.json.JsonType;
 import io.moldau.broker.admin.json.JsonWriter;
 import io.moldau.broker.admin.model.ApiError;
+import io.moldau.broker.admin.route.ApiException;
+import io.moldau.broker.admin.route.HttpApi;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
@@ -20,22 +23,29 @@ import org.apache.kafka.common.protocol.Errors;
 ///
 /// It passes requests under `/api/` to the admin API, and all others to the [RouteDispatcher].
 /// [AllowedHosts] prevents web pages from reading either through a browser. Each request has its
-/// own thread, so one connection cannot block another. [#LIMITS] bounds the resources that clients
-/// can hold.
+/// own thread, so one connection cannot block another. [#LIMITS] and the [HttpTimeouts] bound the
+/// resources that clients can hold.
 public final class AdminServer implements AutoCloseable {
 
     /// The JDK's server reads these limits from system properties; a property that is already set
-    /// is kept. Times are in seconds. A connection is closed if its request is incomplete, its
-    /// response is unread or it is idle for that long.
+    /// is kept. Times are in seconds. Those for a whole request or response are long, because they
+    /// ignore its size. At each of these limits, the connection is closed without a response.
     private static final Map<String, String> LIMITS =
             Map.of(
                     "jdk.httpserver.maxConnections", "200",
-                    "sun.net.httpserver.maxReqTime", "5",
-                    "sun.net.httpserver.maxRspTime", "30",
+                    "sun.net.httpserver.maxReqTime", "600",
+                    "sun.net.httpserver.maxRspTime", "600",
                     "sun.net.httpserver.idleInterval", "30",
-                    "sun.net.httpserver.maxReqHeaderSize", "16384",
-                    "sun.net.httpserver.drainAmount", "16384");
+                    "sun.net.httpserver.maxReqHeaderSize",
+                            Integer.toString(2 * RequestHead.HEADER_BYTES_MAX));
 
+    /// No response of the API may be embedded by another site, or interpreted as a page.
+    private static final Map<String, String> API_HEADERS =
+            Map.of(
+                    "Content-Security-Policy", "default-src 'none'; frame-ancestors 'none'",
+                    "Cross-Origin-Resource-Policy", "same-origin");
+
+    private static final ScopedValue<SocketDeadline> HEAD_DEADLINE = ScopedValue.newInstance();
     private static final int BACKLOG = 128;
     private static final String STARTING = "This node is starting or waiting for other nodes.";
 
@@ -70,8 +80,18 @@ public final class AdminServer implements AutoCloseable {
             InetSocketAddress listen,
             AllowedHosts hosts,
             CompletableFuture<Supplier<RouteDispatcher>> routes,
-            CompletableFuture<Supplier<HttpHandler>> api,
+            CompletableFuture<Supplier<HttpApi>> api,
             Optional<ListenerHttps> https) {
+        return open(listen, hosts, routes, api, https, HttpTimeouts.DEFAULT);
+    }
+
+    static AdminServer open(
+            InetSocketAddress listen,
+            AllowedHosts hosts,
+            CompletableFuture<Supplier<RouteDispatcher>> routes,
+            CompletableFuture<Supplier<HttpApi>> api,
+            Optional<ListenerHttps> https,
+            HttpTimeouts timeouts) {
         try {
             var server =
                     new AdminServer(
@@ -80,7 +100,7 @@ public final class AdminServer implements AutoCloseable {
                                     : HttpServer.create(listen, BACKLOG),
                             hosts,
                             routes);
-            server.serve(api);
+            server.serve(api, timeouts);
             return server;
         } catch (IOException e) {
             throw new UncheckedIOException(
@@ -97,36 +117,50 @@ public final class AdminServer implements AutoCloseable {
         return server;
     }
 
-    private void serve(CompletableFuture<Supplier<HttpHandler>> api) {
-        server.setExecutor(request ->
-                Thread.ofVirtual().name("admin").start(() -> NoReverseLookups.run(request)));
-        server.createContext("/", exchange -> send(exchange, respond(exchange)));
+    private void serve(CompletableFuture<Supplier<HttpApi>> api, HttpTimeouts timeouts) {
+        server.setExecutor(request -> NoReverseLookups.start(() -> run(request, timeouts)));
         server.createContext(
-                "/api/",
+                "/",
                 exchange -> {
-                    if (!hosts.acceptsRequest(exchange, true)) {
-                        sendApiError(
-                                exchange,
-                                403,
-                                ApiError.HOST_REJECTED,
-                                AllowedHosts.REJECTION.strip());
-                    } else if (api.isDone()) {
-                        api.join().get().handle(exchange);
+                    HEAD_DEADLINE.get().close();
+                    if (exchange.getRequestURI().getPath().startsWith("/api/")) {
+                        API_HEADERS.forEach(exchange.getResponseHeaders()::set);
+                        new TimedExchange(exchange, timeouts, AdminServer::apiError)
+                                .serve(() -> callApi(api, exchange));
                     } else {
-                        sendApiError(exchange, 503, Errors.BROKER_NOT_AVAILABLE.name(), STARTING);
+                        new TimedExchange(
+                                        exchange,
+                                        timeouts,
+                                        cause -> AdminResponse.rejection(cause, ""))
+                                .serve(() -> respond(exchange));
                     }
                 });
         server.start();
     }
 
-    private static void sendApiError(HttpExchange exchange, int status, String code, String message)
+    /// @param request reads the request line and the headers, and then calls the handler
+    private static void run(Runnable request, HttpTimeouts timeouts) {
+        try (var deadline = new SocketDeadline(timeouts.head())) {
+            ScopedValue.where(HEAD_DEADLINE, deadline).run(request);
+        }
+    }
+
+    private AdminResponse callApi(CompletableFuture<Supplier<HttpApi>> api, HttpExchange exchange)
             throws IOException {
-        send(
-                exchange,
-                AdminResponse.json(
-                        status,
-                        JsonWriter.write(
-                                JsonType.of(ApiError.class), new ApiError(code, message))));
+        if (!hosts.acceptsRequest(exchange, true)) {
+            throw new ApiException(403, ApiError.HOST_REJECTED, AllowedHosts.REJECTION.strip());
+        }
+        if (!api.isDone()) {
+            throw ApiException.of(Errors.BROKER_NOT_AVAILABLE, STARTING);
+        }
+        var content = api.join().get().respond(exchange);
+        var body = content.text().getBytes(UTF_8);
+        return new AdminResponse(200, content.contentType(), body, body.length, content.headers());
+    }
+
+    private static AdminResponse apiError(ApiException cause) {
+        var json = JsonWriter.write(JsonType.of(ApiError.class), cause.error());
+        return AdminResponse.json(cause.status(), json).withRetryAfter(cause);
     }
 
     private AdminResponse respond(HttpExchange exchange) {
@@ -152,18 +186,6 @@ public final class AdminServer implements AutoCloseable {
     /// Sets the reason that the responses give while the node starts; empty if none is known.
     public void setStartupProblem(String problem) {
         startupProblem = problem;
-    }
-
-    private static void send(HttpExchange exchange, AdminResponse response) throws IOException {
-        try (exchange) {
-            boolean bodyless = exchange.getRequestMethod().equals("HEAD");
-            response.headers().forEach(exchange.getResponseHeaders()::set);
-            exchange.getResponseHeaders().set("Content-Type", response.contentType());
-            exchange.sendResponseHeaders(response.status(), bodyless ? -1 : response.length());
-            if (!bodyless) {
-                exchange.getResponseBody().write(response.body(), 0, response.length());
-            }
-        }
     }
 
     /// Returns the bound address, with the actual port.

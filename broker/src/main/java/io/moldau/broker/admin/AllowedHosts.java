@@ -85,7 +85,10 @@ public final class AllowedHosts {
     boolean acceptsRequest(HttpExchange exchange, boolean isRestricted) {
         boolean isPublic =
                 !isRestricted && !exchange.getLocalAddress().getAddress().isLoopbackAddress();
-        return exchange.getRequestHeaders().getOrDefault("Host", List.of()).stream()
+        var target = exchange.getRequestURI();
+        return Stream.concat(
+                        Stream.ofNullable(target.isAbsolute() ? target.getRawAuthority() : null),
+                        exchange.getRequestHeaders().getOrDefault("Host", List.of()).stream())
                 .allMatch(host -> accepts(host, isPublic));
     }
 }

@@ -6,17 +6,17 @@ import java.net.spi.InetAddressResolver;
 import java.net.spi.InetAddressResolverProvider;
 import java.util.stream.Stream;
 
-/// The JVM's name resolver. It is the built-in one, except that it finds no name for an address
-/// during [#run].
+/// The JVM's name resolver. It is the built-in one, except that it finds no name for an address on
+/// a thread of [#start].
 ///
 /// The JDK's HTTPS server looks up the name of each client, and has no option to skip this. If the
 /// name server does not respond, every probe would time out.
 public final class NoReverseLookups extends InetAddressResolverProvider {
     private static final ScopedValue<Boolean> ACTIVE = ScopedValue.newInstance();
 
-    /// Runs `task`, in which `InetAddress.getHostName` returns the address at once.
-    static void run(Runnable task) {
-        ScopedValue.where(ACTIVE, true).run(task);
+    /// Runs `task` on a new thread, on which `InetAddress.getHostName` returns the address at once.
+    static void start(Runnable task) {
+        Thread.ofVirtual().name("admin").start(() -> ScopedValue.where(ACTIVE, true).run(task));
     }
 
     @Override

@@ -3,6 +3,7 @@ package io.moldau.broker.admin;
 import com.google.protobuf.ByteString;
 import com.sun.net.httpserver.HttpExchange;
 import io.moldau.broker.admin.cluster.Caller;
+import io.moldau.broker.admin.model.ApiError;
 import io.moldau.broker.admin.route.ApiException;
 import io.moldau.broker.admin.route.NameFilter;
 import io.moldau.broker.admin.route.PageFormats;
@@ -78,6 +79,7 @@ public final class RouteDispatcher {
         if (!hosts.acceptsRequest(exchange, isLocal)) {
             return AdminResponse.text(403, AllowedHosts.REJECTION);
         }
+        checkMethod(exchange);
         var accept = exchange.getRequestHeaders().getFirst("Accept");
         if (!requiresLogin) {
             var names =
@@ -90,10 +92,10 @@ public final class RouteDispatcher {
         try {
             caller = security.authenticate(exchange);
         } catch (ApiException rejected) {
-            return rejection(rejected, loginAdvice(route))
+            return AdminResponse.rejection(rejected, loginAdvice(route))
                     .withHeader(PageFormats.NODE_HEADER, Integer.toString(nodeId));
         }
-        return handleAs(caller, match, uri, accept).withHeader("Cache-Control", "no-store");
+        return handleAs(caller, match, uri, accept);
     }
 
     private AdminResponse dispatch(Caller caller, String target) {
@@ -119,6 +121,17 @@ public final class RouteDispatcher {
                         AdminResponse.line(
                                 404,
                                 "A Kafka listener serves only the pages that require a login. Use the node's admin endpoint."));
+    }
+
+    /// OPTIONS has the status of GET, because it is the default method of HAProxy's health checks.
+    private static void checkMethod(HttpExchange exchange) {
+        var method = exchange.getRequestMethod();
+        if (!method.equals("GET") && !method.equals("HEAD")) {
+            exchange.getResponseHeaders().set("Allow", "GET, HEAD, OPTIONS");
+            if (!method.equals("OPTIONS")) {
+                throw new ApiException(405, ApiError.UNKNOWN_ROUTE, "This route is read-only. Use GET.");
+            }
+        }
     }
 
     private NameFilter optionalLogin(HttpExchange exchange) {
@@ -176,7 +189,7 @@ public final class RouteDispatcher {
         } catch (AdminRequest.BadRequestException e) {
             return AdminResponse.line(400, e.getMessage());
         } catch (ApiException e) {
-            return rejection(e, "");
+            return AdminResponse.rejection(e, "");
         } catch (RuntimeException | Error e) {
             LOGGER.atError().setCause(e).log("admin request failed");
             return AdminResponse.line(
@@ -187,10 +200,5 @@ public final class RouteDispatcher {
         }
     }
 
-    private static AdminResponse rejection(ApiException cause, String advice) {
-        var response = AdminResponse.line(cause.status(), cause.getMessage() + advice);
-        return cause.status() == 429
-                ? response.withHeader("Retry-After", Long.toString(cause.retryAfterS()))
-                : response;
-    }
+    
 }

@@ -1,7 +1,6 @@
 package io.moldau.broker.app;
 
 import com.sun.net.httpserver.HttpExchange;
-import com.sun.net.httpserver.HttpHandler;
 import io.moldau.broker.access.AuthorizationRequest;
 import io.moldau.broker.access.AuthorizationResult;
 import io.moldau.broker.admin.DiagnosticPages;
@@ -25,6 +24,7 @@ import io.moldau.broker.admin.report.TopicReporter;
 import io.moldau.broker.admin.resource.ApiDispatcher;
 import io.moldau.broker.admin.resource.ProblemFinder;
 import io.moldau.broker.admin.route.ApiException;
+import io.moldau.broker.admin.route.HttpApi;
 import io.moldau.broker.api.RequestRouter;
 import io.moldau.broker.config.AdminSecurity;
 import io.moldau.broker.config.Authorizers;
@@ -46,7 +46,7 @@ final class AdminApi implements RouteSecurity {
     private final Monitoring monitoring;
     private final LocalHealth health;
     private @Nullable LocalNode localNode;
-    private @Nullable HttpHandler dispatcher;
+    private @Nullable HttpApi dispatcher;
     private @Nullable Authenticator authenticator;
     private @Nullable NodeClient cluster;
     private @Nullable ReportCache<GroupsReport> groups;
@@ -82,7 +82,7 @@ final class AdminApi implements RouteSecurity {
                 .serve(new AdminNodesService(node.quorum()::image, this::localNode).bindService());
     }
 
-    synchronized HttpHandler dispatcher() {
+    synchronized HttpApi dispatcher() {
         if (dispatcher == null) {
             dispatcher =
                     new ApiDispatcher(

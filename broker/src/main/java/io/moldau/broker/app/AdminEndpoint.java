@@ -1,12 +1,12 @@
 package io.moldau.broker.app;
 
-import com.sun.net.httpserver.HttpHandler;
 import io.moldau.broker.admin.AdminServer;
 import io.moldau.broker.admin.AllowedHosts;
 import io.moldau.broker.admin.ListenerHttps;
 import io.moldau.broker.admin.RouteDispatcher;
 import io.moldau.broker.admin.cluster.Caller;
 import io.moldau.broker.admin.route.PageFormats;
+import io.moldau.broker.admin.route.HttpApi;
 import io.moldau.broker.api.RequestContext;
 import io.moldau.broker.api.cluster.PageRequestHandler;
 import io.moldau.broker.config.AdminSecurity;
@@ -33,7 +33,7 @@ final class AdminEndpoint implements AutoCloseable {
 
     private final BrokerConfig config;
     private final CompletableFuture<Supplier<RouteDispatcher>> routes = new CompletableFuture<>();
-    private final CompletableFuture<Supplier<HttpHandler>> api = new CompletableFuture<>();
+    private final CompletableFuture<Supplier<HttpApi>> api = new CompletableFuture<>();
     private final CompletableFuture<Void> bindAttempted = new CompletableFuture<>();
     private final Optional<DynamicListenerSecurity> tlsListener;
     private AdminServer server;
@@ -68,7 +68,7 @@ final class AdminEndpoint implements AutoCloseable {
     /// Starts serving all routes.
     ///
     /// @return this endpoint, which must be closed before the components that the routes read
-    AdminEndpoint serve(Supplier<RouteDispatcher> routeFactory, Supplier<HttpHandler> apiFactory) {
+    AdminEndpoint serve(Supplier<RouteDispatcher> routeFactory, Supplier<HttpApi> apiFactory) {
         api.complete(apiFactory);
         routes.complete(routeFactory);
         return this;

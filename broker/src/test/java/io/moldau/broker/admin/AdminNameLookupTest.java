@@ -3,13 +3,15 @@ package io.moldau.broker.admin;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.sun.net.httpserver.HttpHandler;
+import io.moldau.broker.admin.route.Download;
+import io.moldau.broker.admin.route.HttpApi;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
@@ -17,14 +19,14 @@ import org.junit.jupiter.api.Test;
 class AdminNameLookupTest {
     private static final String LOOPBACK = "127.0.0.1";
 
-    /// The handler makes the call that the JDK's HTTPS server makes on the same thread.
+    /// The handler makes the call that the JDK's HTTPS server makes before it calls a handler.
     @Test
     void nameOfTheClientIsNotLookedUp() throws IOException {
         var clientName = new CompletableFuture<String>();
-        HttpHandler handler =
+        HttpApi handler =
                 exchange -> {
                     clientName.complete(exchange.getRemoteAddress().getHostName());
-                    exchange.close();
+                    return new Download("text/plain", "", Map.of());
                 };
         try (var server =
                         AdminServer.open(

@@ -33,6 +33,7 @@ class UnusedConsoleIT {
                     "route.NameFilter",
                     "route.Permission",
                     "route.ApiException",
+                    "route.HttpApi",
                     "cluster.AdminNodesService",
                     "cluster.ApiCall",
                     "cluster.LocalNode",

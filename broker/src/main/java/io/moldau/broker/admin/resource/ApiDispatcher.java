@@ -3,7 +3,6 @@ package io.moldau.broker.admin.resource;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.sun.net.httpserver.HttpExchange;
-import com.sun.net.httpserver.HttpHandler;
 import io.moldau.broker.access.AuthorizationRequest;
 import io.moldau.broker.access.AuthorizationResult;
 import io.moldau.broker.admin.auth.Authenticator;
@@ -25,6 +24,7 @@ import io.moldau.broker.admin.route.ApiException;
 import io.moldau.broker.admin.route.ApiRoute;
 import io.moldau.broker.admin.route.ApiRoutes;
 import io.moldau.broker.admin.route.Download;
+import io.moldau.broker.admin.route.HttpApi;
 import io.moldau.broker.admin.route.OpenApi;
 import io.moldau.broker.admin.route.RequestBinding;
 import io.moldau.broker.config.BrokerConfig;
@@ -32,8 +32,8 @@ import io.moldau.env.Clock;
 import io.moldau.quorum.QuorumStatus;
 import java.io.IOException;
 import java.net.URLEncoder;
-import java.util.ArrayList;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.kafka.common.protocol.Errors;
@@ -42,26 +42,14 @@ import org.slf4j.LoggerFactory;
 
 /// Serves `/api/v1`. Each request is checked for its origin, authenticated, bound to its record,
 /// authorized and then handled. The HTTP server has already checked the `Host` header.
-public final class ApiDispatcher implements HttpHandler {
+public final class ApiDispatcher implements HttpApi {
     private static final Logger LOGGER = LoggerFactory.getLogger(ApiDispatcher.class);
-    private static final JsonType ERROR = JsonType.of(ApiError.class);
     private static final String JSON = "application/json";
 
     /// Enough for a record of 1 MiB in Base64.
     private static final int BODY_BYTES_MAX = 2 << 20;
 
     private static final int LOGIN_BYTES_MAX = 32 << 10;
-
-    /// The JDK's server copies each write into a buffer that lasts as long as the connection.
-    private static final int WRITE_BYTES_MAX = 64 << 10;
-
-    /// No response may be cached, embedded by another site, or interpreted as a page.
-    private static final Map<String, String> HEADERS =
-            Map.of(
-                    "Cache-Control", "no-store",
-                    "X-Content-Type-Options", "nosniff",
-                    "Content-Security-Policy", "default-src 'none'; frame-ancestors 'none'",
-                    "Cross-Origin-Resource-Policy", "same-origin");
 
     private final Authenticator authenticator;
     private final NodeClient cluster;
@@ -101,42 +89,28 @@ public final class ApiDispatcher implements HttpHandler {
     }
 
     @Override
-    @SuppressWarnings("CatchingUnchecked") // Reported to the client.
-    public void handle(HttpExchange exchange) throws IOException {
-        try (exchange) {
-            int status = 200;
-            Download response;
-            try {
-                response = respond(exchange);
-            } catch (RuntimeException | Error thrown) {
-                var failure = toApiException(thrown);
-                if (failure.status() == 429) {
-                    exchange.getResponseHeaders()
-                            .set("Retry-After", Long.toString(failure.retryAfterS()));
-                }
-                status = failure.status();
-                response = json(ERROR, failure.error());
+    public Download respond(HttpExchange exchange) throws IOException {
+        var peer = HttpPeer.of(exchange);
+        authenticator.checkConnection(peer);
+        var byMethod = find(exchange);
+        var match = byMethod.get(exchange.getRequestMethod());
+        if (match == null) {
+            var methods = String.join(", ", byMethod.keySet()) + ", OPTIONS";
+            exchange.getResponseHeaders().set("Allow", methods);
+            if (exchange.getRequestMethod().equals("OPTIONS")) {
+                return new Download("text/plain", "", Map.of());
             }
-            send(exchange, status, response);
+            throw new ApiException(
+                    405, ApiError.UNKNOWN_ROUTE, "This route accepts %s.".formatted(methods));
+        }
+        try {
+            return handle(exchange, peer, match);
+        } catch (InvalidJsonException invalid) {
+            throw ApiException.invalid(invalid.getMessage());
         }
     }
 
-    private static ApiException toApiException(Throwable thrown) {
-        return switch (thrown) {
-            case ApiException known -> known;
-            case InvalidJsonException invalid -> ApiException.invalid(invalid.getMessage());
-            default -> {
-                LOGGER.atError().setCause(thrown).log("admin request failed");
-                yield ApiException.of(
-                        Errors.UNKNOWN_SERVER_ERROR, "The request failed. See the node's log.");
-            }
-        };
-    }
-
-    private Download respond(HttpExchange exchange) throws IOException {
-        var peer = HttpPeer.of(exchange);
-        authenticator.checkConnection(peer);
-        var match = find(exchange);
+    private Download handle(HttpExchange exchange, HttpPeer peer, Match match) throws IOException {
         var route = match.route();
         if (route.equals(ApiRoutes.OPEN_API)) {
             return new Download(JSON, OpenApi.document() + "\n", Map.of());
@@ -152,13 +126,13 @@ public final class ApiDispatcher implements HttpHandler {
             return json(route.response(), login.session());
         }
         boolean isChange = !route.method().equals("GET");
-        var call =
-                new ApiCall(authenticator.authenticate(peer, isChange), cluster, cluster.image());
+        var caller = authenticator.authenticate(peer, isChange);
         if (route.equals(ApiRoutes.LOGOUT)) {
             exchange.getResponseHeaders().set("Set-Cookie", authenticator.logout(peer));
             return json(route.response(), new Empty());
         }
         var request = bind(match, exchange, BODY_BYTES_MAX);
+        var call = new ApiCall(caller, cluster, cluster.image()); // The body may have taken long.
         authorize(call, route, request);
         var response = handlers.handle(route, call, request);
         if (isChange) {
@@ -175,31 +149,29 @@ public final class ApiDispatcher implements HttpHandler {
         return response instanceof Download download ? download : json(route.response(), response);
     }
 
-    private static Match find(HttpExchange exchange) {
+    /// Returns the routes of the request's path by method.
+    private static Map<String, Match> find(HttpExchange exchange) {
         var rawPath = exchange.getRequestURI().getRawPath();
         var path =
                 rawPath.startsWith(ApiRoutes.PREFIX)
                         ? rawPath.substring(ApiRoutes.PREFIX.length())
                         : "";
-        var methods = new ArrayList<String>();
+        var byMethod = new TreeMap<String, Match>();
         for (var route : ApiRoutes.all()) {
-            var parameters = route.match(path);
-            if (parameters.isPresent() && route.method().equals(exchange.getRequestMethod())) {
-                return new Match(route, parameters.get());
-            }
-            parameters.ifPresent(_ -> methods.add(route.method()));
+            route.match(path)
+                    .ifPresent(parameters ->
+                            byMethod.putIfAbsent(route.method(), new Match(route, parameters)));
         }
-        if (methods.isEmpty()) {
+        if (byMethod.isEmpty()) {
             throw new ApiException(
                     404,
                     ApiError.UNKNOWN_ROUTE,
                     "There is no such route. /api/v1/openapi.json lists the routes.");
         }
-        exchange.getResponseHeaders().set("Allow", String.join(", ", methods));
-        throw new ApiException(
-                405,
-                ApiError.UNKNOWN_ROUTE,
-                "This route accepts %s.".formatted(String.join(", ", methods)));
+        if (byMethod.containsKey("GET")) {
+            byMethod.put("HEAD", byMethod.get("GET"));
+        }
+        return byMethod;
     }
 
     private static Object bind(Match match, HttpExchange exchange, int bodyBytesMax)
@@ -224,21 +196,5 @@ public final class ApiDispatcher implements HttpHandler {
 
     private static Download json(JsonType type, Object value) {
         return new Download(JSON, JsonWriter.write(type, value) + "\n", Map.of());
-    }
-
-    private static void send(HttpExchange exchange, int status, Download response)
-            throws IOException {
-        var headers = exchange.getResponseHeaders();
-        HEADERS.forEach(headers::set);
-        response.headers().forEach(headers::set);
-        headers.set("Content-Type", response.contentType());
-        var body =
-                exchange.getRequestMethod().equals("HEAD")
-                        ? new byte[0]
-                        : response.text().getBytes(UTF_8);
-        exchange.sendResponseHeaders(status, body.length == 0 ? -1 : body.length);
-        for (int at = 0; at < body.length; at += WRITE_BYTES_MAX) {
-            exchange.getResponseBody().write(body, at, Math.min(WRITE_BYTES_MAX, body.length - at));
-        }
     }
 }

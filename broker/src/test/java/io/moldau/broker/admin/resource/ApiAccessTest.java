@@ -382,6 +382,23 @@ class ApiAccessTest {
     }
 
     @Test
+    void headIsAuthorizedLikeGet() {
+        var head = root.send("HEAD", "/api/v1/users", "");
+
+        assertThat(head.body()).isEmpty();
+        assertThat(head.headers()).containsEntry("content-length", root.send("GET", "/api/v1/users", "").headers().get("content-length"));
+        assertThat(nodes.client(1).send("HEAD", "/api/v1/users", "").status()).isEqualTo(401);
+    }
+
+    @Test
+    void optionsAndAWrongMethodNameTheMethods() {
+        assertThat(Stream.of("OPTIONS", "PUT").map(method -> root.send(method, "/api/v1/topics", "")))
+                .allSatisfy(response -> assertThat(response.headers()).containsEntry("allow", "GET, HEAD, POST, OPTIONS"))
+                .extracting(Response::status)
+                .containsExactly(200, 405);
+    }
+
+    @Test
     void theCookieIsHiddenFromScriptsAndOtherSites() {
         var response =
                 nodes.client(1).send(ApiRoutes.LOGIN, new LoginRequest("root", PASSWORD, null));

@@ -438,7 +438,7 @@ class ApiRecordsTest {
         }
         assertThat(api.send("GET", "/api/v1/topics/missing", "").status()).isEqualTo(404);
         assertThat(api.send("PUT", "/api/v1/topics", "").headers())
-                .containsEntry("allow", "GET, POST");
+                .containsEntry("allow", "GET, HEAD, POST, OPTIONS");
     }
 
     @Test

@@ -1,0 +1,14 @@
+package io.moldau.broker.admin.route;
+
+import com.sun.net.httpserver.HttpExchange;
+import java.io.IOException;
+
+/// The admin API, as the HTTP server calls it.
+@FunctionalInterface
+public interface HttpApi {
+    /// Returns the content of a response with status 200, which the server sends. May read the
+    /// request's body and add response headers.
+    ///
+    /// @throws ApiException for any other status
+    Download respond(HttpExchange exchange) throws IOException;
+}
