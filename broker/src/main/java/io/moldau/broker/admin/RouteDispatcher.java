@@ -2,6 +2,7 @@ package io.moldau.broker.admin;
 
 import com.google.protobuf.ByteString;
 import com.sun.net.httpserver.HttpExchange;
+import io.moldau.broker.admin.auth.HttpPeer;
 import io.moldau.broker.admin.cluster.Caller;
 import io.moldau.broker.admin.model.ApiError;
 import io.moldau.broker.admin.route.ApiException;
@@ -83,14 +84,12 @@ public final class RouteDispatcher {
         var accept = exchange.getRequestHeaders().getFirst("Accept");
         if (!requiresLogin) {
             var names =
-                    security.protectsDiagnostics()
-                            ? optionalLogin(exchange)
-                            : NameFilter.SHOW_ALL;
+                    security.protectsDiagnostics() ? optionalLogin(exchange) : NameFilter.SHOW_ALL;
             return handle(route, request(match, uri, accept, names));
         }
         Caller caller;
         try {
-            caller = security.authenticate(exchange);
+            caller = security.authenticate(HttpPeer.of(exchange));
         } catch (ApiException rejected) {
             return AdminResponse.rejection(rejected, loginAdvice(route))
                     .withHeader(PageFormats.NODE_HEADER, Integer.toString(nodeId));
@@ -129,14 +128,16 @@ public final class RouteDispatcher {
         if (!method.equals("GET") && !method.equals("HEAD")) {
             exchange.getResponseHeaders().set("Allow", "GET, HEAD, OPTIONS");
             if (!method.equals("OPTIONS")) {
-                throw new ApiException(405, ApiError.UNKNOWN_ROUTE, "This route is read-only. Use GET.");
+                throw new ApiException(
+                        405, ApiError.UNKNOWN_ROUTE, "This route is read-only. Use GET.");
             }
         }
     }
 
     private NameFilter optionalLogin(HttpExchange exchange) {
+        var peer = HttpPeer.of(exchange).withoutResponse();
         return new OptionalLogin(
-                () -> security.callOf(security.authenticate(exchange)), optionalLogins);
+                () -> security.callOf(security.authenticate(peer)), optionalLogins);
     }
 
     private boolean requiresLogin(Route route) {
@@ -199,6 +200,4 @@ public final class RouteDispatcher {
                             : "The request failed: " + e.getMessage());
         }
     }
-
-    
 }

@@ -1,6 +1,6 @@
 package io.moldau.broker.admin;
 
-import com.sun.net.httpserver.HttpExchange;
+import io.moldau.broker.admin.auth.HttpPeer;
 import io.moldau.broker.admin.cluster.ApiCall;
 import io.moldau.broker.admin.cluster.Caller;
 
@@ -15,7 +15,7 @@ public interface RouteSecurity {
     boolean checksPermissions();
 
     /// @throws io.moldau.broker.admin.route.ApiException if the admin API would reject the client
-    Caller authenticate(HttpExchange exchange);
+    Caller authenticate(HttpPeer peer);
 
     ApiCall callOf(Caller caller);
 }

@@ -1,6 +1,5 @@
 package io.moldau.broker.app;
 
-import com.sun.net.httpserver.HttpExchange;
 import io.moldau.broker.access.AuthorizationRequest;
 import io.moldau.broker.access.AuthorizationResult;
 import io.moldau.broker.admin.DiagnosticPages;
@@ -130,8 +129,7 @@ final class AdminApi implements RouteSecurity {
     }
 
     @Override
-    public Caller authenticate(HttpExchange exchange) {
-        var peer = HttpPeer.of(exchange);
+    public Caller authenticate(HttpPeer peer) {
         authenticator().checkConnection(peer);
         return authenticator().authenticate(peer, false);
     }

@@ -2,6 +2,7 @@ package io.moldau.cli.endpoint;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.moldau.broker.admin.model.SessionModel;
 import io.moldau.broker.admin.route.ApiRoutes;
 import io.moldau.broker.admin.route.PageFormats;
 import io.moldau.cli.common.CliException;
@@ -61,6 +62,7 @@ final class EndpointHttp {
             var connection =
                     (HttpURLConnection) URI.create(endpoint + target).toURL().openConnection();
             connection.setRequestMethod(method);
+            connection.setRequestProperty(SessionModel.CLIENT_HEADER, "moldau");
             headers.forEach(connection::setRequestProperty);
             connection.setConnectTimeout(CONNECT_TIMEOUT_MS);
             connection.setReadTimeout(READ_TIMEOUT_MS);

@@ -1,6 +1,6 @@
 package io.moldau.broker.admin;
 
-import com.sun.net.httpserver.HttpExchange;
+import io.moldau.broker.admin.auth.HttpPeer;
 import io.moldau.broker.admin.cluster.ApiCall;
 import io.moldau.broker.admin.cluster.Caller;
 import io.moldau.broker.admin.route.ApiException;
@@ -15,7 +15,7 @@ record NoLogin(boolean protectsDiagnostics, boolean protectsMetrics) implements 
     }
 
     @Override
-    public Caller authenticate(HttpExchange exchange) {
+    public Caller authenticate(HttpPeer peer) {
         throw new ApiException(401, "AUTHENTICATION_REQUIRED", "Authentication is required.");
     }
 

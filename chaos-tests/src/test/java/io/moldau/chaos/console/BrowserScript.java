@@ -37,6 +37,11 @@ public record BrowserScript(Path tools, String name, Path chromium) {
     /// a timeout, so the output ends.
     public List<String> run(URI admin, Consumer<String> onLine)
             throws IOException, InterruptedException {
+        return run("http://" + admin.getAuthority(), onLine);
+    }
+
+    /// @param url the console's address, without the final slash
+    List<String> run(String url, Consumer<String> onLine) throws IOException, InterruptedException {
         var script =
                 new ProcessBuilder("node", "--test-reporter=tap", "src/test/js/" + name)
                         .directory(tools.toFile())
@@ -45,7 +50,7 @@ public record BrowserScript(Path tools, String name, Path chromium) {
                 .putAll(
                         Map.of(
                                 "CONSOLE_URL",
-                                "http://" + admin.getAuthority(),
+                                url,
                                 "CONSOLE_PASSWORD",
                                 ConsoleWorkload.PASSWORD,
                                 "CONSOLE_CHROMIUM",

@@ -21,6 +21,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
@@ -35,13 +36,17 @@ import org.slf4j.event.Level;
 ///
 /// A browser sends a session cookie or a client certificate with every request, including one that
 /// another site causes. A change must then also carry a token that only the same origin can read.
-/// The `Authorization` header needs no token: no response asks a browser to send it.
+/// The same applies to the `Authorization` header of a browser, which a proxy may have requested.
+/// For that reason, a session also takes precedence over the header.
 public final class Authenticator {
     private static final Logger LOGGER = LoggerFactory.getLogger(Authenticator.class);
     private static final RateLimitedLogger FAILURES = new RateLimitedLogger(LOGGER, Level.WARN);
 
     /// The minimum duration of a failed login, which hides whether the user exists.
     private static final long FAILURE_MS = 250;
+
+    /// Status 401 needs a challenge. Clients do not know this scheme, so a browser opens no dialog.
+    private static final String SESSION_CHALLENGE = "Session realm=\"Moldau\"";
 
     private static final String MAC = "HmacSHA256";
 
@@ -99,8 +104,7 @@ public final class Authenticator {
         var identity =
                 identify(peer)
                         .orElseThrow(() ->
-                                new ApiException(
-                                        401, ApiError.AUTHENTICATION_REQUIRED, loginAdvice(peer)));
+                                challenge(peer, ApiError.AUTHENTICATION_REQUIRED, loginAdvice(peer)));
         if (isChange
                 && identity.csrfToken() != null
                 && !MessageDigest.isEqual(
@@ -113,6 +117,18 @@ public final class Authenticator {
                             .formatted(SessionModel.TOKEN_HEADER));
         }
         return new Caller(identity.principal(), policy.listener().listener(), peer.address());
+    }
+
+    /// Adds the challenges to the response, and returns its error. The console gets status 403,
+    /// because 401 would make the browser discard the password of a proxy.
+    private ApiException challenge(HttpPeer peer, String code, String message) {
+        if (peer.isConsole()) {
+            return new ApiException(403, code, message);
+        }
+        var challenges = schemes(peer).stream().map(AuthScheme::challenge).toList();
+        boolean isSilent = challenges.isEmpty() || peer.isBrowser() || !peer.header(SessionModel.CLIENT_HEADER).isEmpty();
+        peer.responseHeaders().put("WWW-Authenticate", isSilent ? List.of(SESSION_CHALLENGE) : challenges);
+        return new ApiException(401, code, message);
     }
 
     private String loginAdvice(HttpPeer peer) {
@@ -180,9 +196,18 @@ public final class Authenticator {
     }
 
     private List<LoginMethod> methods(HttpPeer peer) {
-        return acceptsCertificates(peer)
-                ? List.of(LoginMethod.CERTIFICATE)
-                : new SaslLogin(policy.listener(), peer).methods();
+        var schemes = schemes(peer);
+        return Stream.of(LoginMethod.values())
+                .filter(method -> switch (method) {
+                    case PASSWORD -> schemes.contains(AuthScheme.BASIC);
+                    case TOKEN -> schemes.contains(AuthScheme.BEARER);
+                    case CERTIFICATE -> acceptsCertificates(peer);
+                })
+                .toList();
+    }
+
+    private List<AuthScheme> schemes(HttpPeer peer) {
+        return new SaslLogin(policy.listener(), peer).schemes();
     }
 
     private boolean acceptsCertificates(HttpPeer peer) {
@@ -202,11 +227,36 @@ public final class Authenticator {
                     .map(principal ->
                             new Identity(principal, csrfToken("certificate " + principal), null));
         }
+        return bySession(peer).or(() -> byHeader(peer));
+    }
+
+    /// The console sends no `Authorization` header of its own. A password is that of a proxy, and
+    /// would count as a failed login. A token may be that of a proxy's single sign-on.
+    private Optional<Identity> byHeader(HttpPeer peer) {
         var authorization = peer.header("Authorization");
-        if (!authorization.isEmpty()) {
-            return Optional.of(
-                    new Identity(verify(peer, parse(authorization)).principal(), null, null));
+        if (authorization.isEmpty()) {
+            return Optional.empty();
         }
+        var credentials = parse(authorization);
+        if (!peer.isConsole()) {
+            return Optional.of(verifyHeader(peer, credentials));
+        }
+        if (credentials.token() == null || !schemes(peer).contains(AuthScheme.BEARER)) {
+            return Optional.empty();
+        }
+        try {
+            return Optional.of(verifyHeader(peer, credentials));
+        } catch (ApiException _) {
+            return Optional.empty(); // The console shows its login form.
+        }
+    }
+
+    private Identity verifyHeader(HttpPeer peer, LoginRequest credentials) {
+        var principal = verify(peer, credentials).principal();
+        return new Identity(principal, peer.isBrowser() ? csrfToken("header " + principal) : null, null);
+    }
+
+    private Optional<Identity> bySession(HttpPeer peer) {
         if (lacksRequiredCertificate(peer)) {
             return Optional.empty(); // A session replaces the password, but not the certificate.
         }
@@ -241,7 +291,7 @@ public final class Authenticator {
 
     private SaslLogin.Authenticated verify(HttpPeer peer, LoginRequest credentials) {
         if (lacksRequiredCertificate(peer)) {
-            throw new ApiException(401, ApiError.AUTHENTICATION_FAILED, loginAdvice(peer));
+            throw challenge(peer, ApiError.AUTHENTICATION_FAILED, loginAdvice(peer));
         }
         var minimumDuration =
                 new CompletableFuture<Void>()
@@ -260,9 +310,7 @@ public final class Authenticator {
                     .addKeyValue("reason", login.failure())
                     .log("admin API authentication failed");
             minimumDuration.join();
-            throw new ApiException(
-                    401,
-                    ApiError.AUTHENTICATION_FAILED,
+            throw challenge(peer, ApiError.AUTHENTICATION_FAILED,
                     "Authentication failed: the credentials are not valid.");
         }
         minimumDuration.cancel(false);

@@ -3,6 +3,7 @@ package io.moldau.broker.admin.auth;
 import com.sun.net.httpserver.Headers;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpsExchange;
+import io.moldau.broker.admin.model.SessionModel;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.List;
@@ -17,8 +18,13 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param local the address that the client connected to
 /// @param tls null on a connection without TLS
+/// @param responseHeaders receives the challenges
 public record HttpPeer(
-        InetSocketAddress address, InetAddress local, @Nullable SSLSession tls, Headers headers) {
+        InetSocketAddress address,
+        InetAddress local,
+        @Nullable SSLSession tls,
+        Headers headers,
+        Headers responseHeaders) {
     private static final List<String> PROXY_HEADERS =
             List.of("Forwarded", "X-Forwarded-For", "X-Real-IP");
 
@@ -27,7 +33,26 @@ public record HttpPeer(
                 exchange.getRemoteAddress(),
                 exchange.getLocalAddress().getAddress(),
                 exchange instanceof HttpsExchange https ? https.getSSLSession() : null,
-                exchange.getRequestHeaders());
+                exchange.getRequestHeaders(),
+                exchange.getResponseHeaders());
+    }
+
+    /// Returns a copy whose authentication does not affect the response, and so may outlast it.
+    public HttpPeer withoutResponse() {
+        return new HttpPeer(address, local, tls, headers, new Headers());
+    }
+
+    /// Whether a script of the console sends the request.
+    boolean isConsole() {
+        return header(SessionModel.CLIENT_HEADER).equals("moldau-console");
+    }
+
+    /// A browser sends `Origin` with every change, and `Sec-Fetch-Site` with every request over TLS
+    /// or to its own machine.
+    boolean isBrowser() {
+        return isConsole()
+                || headers.containsKey("Origin")
+                || headers.containsKey("Sec-Fetch-Site");
     }
 
     /// Whether the connection does not leave this machine.

@@ -2,16 +2,15 @@ package io.moldau.broker.admin.auth;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.moldau.broker.admin.model.SessionModel.LoginMethod;
 import io.moldau.broker.admin.model.SessionModel.LoginRequest;
 import io.moldau.broker.security.ListenerSecurity;
 import io.moldau.broker.security.SaslAuthenticator;
 import java.security.NoSuchAlgorithmException;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import javax.security.auth.callback.Callback;
 import javax.security.auth.callback.NameCallback;
 import javax.security.auth.callback.PasswordCallback;
@@ -25,10 +24,6 @@ import org.jspecify.annotations.Nullable;
 /// Verifies credentials by acting as the client in a SASL exchange with a listener, within the
 /// process. Blocks, because the listener may call plug-ins.
 final class SaslLogin {
-    private static final List<String> PASSWORD_MECHANISMS =
-            List.of("SCRAM-SHA-512", "SCRAM-SHA-256", "PLAIN");
-    private static final String TOKEN_MECHANISM = "OAUTHBEARER";
-
     /// RFC 6750. Other characters could add extensions to the SASL message.
     private static final Pattern TOKEN = Pattern.compile("[\\w.~+/-]+=*");
 
@@ -46,17 +41,10 @@ final class SaslLogin {
         this.peer = peer;
     }
 
-    /// Returns the kinds of credentials for which the listener has a mechanism.
-    List<LoginMethod> methods() {
+    /// Returns the schemes for which the listener has a mechanism.
+    List<AuthScheme> schemes() {
         var mechanisms = newAuthenticator().map(SaslAuthenticator::mechanisms).orElse(List.of());
-        var methods = new ArrayList<LoginMethod>();
-        if (PASSWORD_MECHANISMS.stream().anyMatch(mechanisms::contains)) {
-            methods.add(LoginMethod.PASSWORD);
-        }
-        if (mechanisms.contains(TOKEN_MECHANISM)) {
-            methods.add(LoginMethod.TOKEN);
-        }
-        return methods;
+        return Stream.of(AuthScheme.values()).filter(scheme -> scheme.isVerifiedBy(mechanisms)).toList();
     }
 
     Optional<Authenticated> verify(LoginRequest credentials) {
@@ -64,11 +52,11 @@ final class SaslLogin {
         var user = Objects.requireNonNullElse(credentials.user(), "");
         var password = Objects.requireNonNullElse(credentials.password(), "");
         if (token != null && TOKEN.matcher(token).matches()) {
-            start(TOKEN_MECHANISM)
+            start(AuthScheme.BEARER.mechanisms().getFirst())
                     .ifPresent(server ->
                             send(server, ("n,,\1auth=Bearer " + token + "\1\1").getBytes(UTF_8)));
         } else if (token == null && !user.isEmpty() && !password.isEmpty()) {
-            for (var mechanism : PASSWORD_MECHANISMS) {
+            for (var mechanism : AuthScheme.BASIC.mechanisms()) {
                 if (principal == null) {
                     start(mechanism)
                             .ifPresent(server -> sendPassword(server, mechanism, user, password));

@@ -5,10 +5,10 @@ package io.moldau.broker.admin.model;
 /// @param code the name of a Kafka error, such as `TOPIC_AUTHORIZATION_FAILED`, or one of the
 ///   constants of this class
 public record ApiError(String code, String message) {
-    /// Status 401: the request has no valid credentials or session.
+    /// Status 401, or 403 for the console: the request has no valid credentials or session.
     public static final String AUTHENTICATION_REQUIRED = "AUTHENTICATION_REQUIRED";
 
-    /// Status 401: the credentials are wrong.
+    /// Status 401, or 403 for the console: the credentials are wrong.
     public static final String AUTHENTICATION_FAILED = "AUTHENTICATION_FAILED";
 
     /// Status 403: the cluster has no authentication, and the client is on another machine.

@@ -8,6 +8,10 @@ public final class SessionModel {
     /// The header that carries [Session#csrfToken] in every request other than GET.
     public static final String TOKEN_HEADER = "X-Moldau-Token";
 
+    /// The header of a client that chooses its credentials itself. It receives no challenge to which
+    /// its browser or HTTP library would respond.
+    public static final String CLIENT_HEADER = "X-Requested-With";
+
     private SessionModel() {}
 
     /// The credentials of a cluster user: `user` and `password`, or `token`.

@@ -19,6 +19,7 @@ class AuthenticatorTest {
                     new InetSocketAddress(InetAddress.ofLiteral("192.0.2.2"), 1),
                     InetAddress.ofLiteral("192.0.2.1"),
                     null,
+                    new Headers(),
                     new Headers());
 
     private record Policy(

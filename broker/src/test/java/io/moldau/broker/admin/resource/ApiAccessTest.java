@@ -66,6 +66,7 @@ import org.junit.jupiter.api.io.TempDir;
 class ApiAccessTest {
     private static final String TOPIC = "secret-topic";
     private static final String GROUP = "secret-group";
+    private static final String BASIC_CHALLENGE = "Basic realm=\"Moldau\", charset=\"UTF-8\"";
     private static final RecordQuery ALL_RECORDS =
             new RecordQuery(null, null, null, null, null, null, null, null);
     private static final AclEntry ACL =
@@ -251,8 +252,9 @@ class ApiAccessTest {
                         .isEqualTo(status + " " + code);
                 assertThat(response.body()).doesNotContain("secret");
                 assertThat(response.headers())
-                        .doesNotContainKeys(
-                                "set-cookie", "access-control-allow-origin", "www-authenticate");
+                        .doesNotContainKeys("set-cookie", "access-control-allow-origin");
+                assertThat(response.headers().get("www-authenticate"))
+                        .isEqualTo(status == 401 ? BASIC_CHALLENGE : null);
             }
         }
         assertThat(state()).isEqualTo(before);
@@ -382,18 +384,71 @@ class ApiAccessTest {
     }
 
     @Test
+    void onlyClientsOtherThanBrowsersAreAskedForAPassword() {
+        for (var path : List.of("/api/v1/users", "/admins")) {
+            assertThat(nodes.client(1).send("GET", path, "").headers())
+                    .containsEntry("www-authenticate", BASIC_CHALLENGE);
+            assertThat(
+                            nodes.client(1)
+                                    .with("Sec-Fetch-Site", "none")
+                                    .send("GET", path, "")
+                                    .headers())
+                    .containsEntry("www-authenticate", "Session realm=\"Moldau\"");
+        }
+    }
+
+    @Test
+    void aSessionTakesPrecedenceOverTheHeaderOfAProxy() {
+        var proxied = root.withPassword("proxy", "other");
+
+        assertThat(proxied.call(ApiRoutes.SESSION, new Empty()).principal()).isEqualTo("User:root");
+        assertThat(LOGOUT.send(proxied.with(SessionModel.TOKEN_HEADER, "")).code())
+                .isEqualTo(ApiError.TOKEN_REQUIRED);
+    }
+
+    @Test
+    void thePasswordOfAProxyIsNoFailedLoginOfTheConsole() {
+        var console =
+                nodes.client(1)
+                        .with(SessionModel.CLIENT_HEADER, "moldau-console")
+                        .withPassword("root", "other");
+
+        assertRejected(console, 403, ApiError.AUTHENTICATION_REQUIRED, SAMPLES);
+        assertThat(console.login("root", PASSWORD).send(ApiRoutes.USERS, FIRST_PAGE).status())
+                .isEqualTo(200);
+    }
+
+    @Test
+    void aChangeWithThePasswordThatABrowserHasStoredNeedsTheToken() {
+        var browser =
+                nodes.client(1)
+                        .withPassword("root", PASSWORD)
+                        .with("Origin", "http://127.0.0.1:" + root.port());
+
+        assertThat(LOGOUT.send(browser).code()).isEqualTo(ApiError.TOKEN_REQUIRED);
+        assertThat(LOGOUT.send(browser.withToken()).status()).isEqualTo(200);
+    }
+
+    @Test
     void headIsAuthorizedLikeGet() {
         var head = root.send("HEAD", "/api/v1/users", "");
 
         assertThat(head.body()).isEmpty();
-        assertThat(head.headers()).containsEntry("content-length", root.send("GET", "/api/v1/users", "").headers().get("content-length"));
+        assertThat(head.headers())
+                .containsEntry(
+                        "content-length",
+                        root.send("GET", "/api/v1/users", "").headers().get("content-length"));
         assertThat(nodes.client(1).send("HEAD", "/api/v1/users", "").status()).isEqualTo(401);
     }
 
     @Test
     void optionsAndAWrongMethodNameTheMethods() {
-        assertThat(Stream.of("OPTIONS", "PUT").map(method -> root.send(method, "/api/v1/topics", "")))
-                .allSatisfy(response -> assertThat(response.headers()).containsEntry("allow", "GET, HEAD, POST, OPTIONS"))
+        assertThat(
+                        Stream.of("OPTIONS", "PUT")
+                                .map(method -> root.send(method, "/api/v1/topics", "")))
+                .allSatisfy(response ->
+                        assertThat(response.headers())
+                                .containsEntry("allow", "GET, HEAD, POST, OPTIONS"))
                 .extracting(Response::status)
                 .containsExactly(200, 405);
     }

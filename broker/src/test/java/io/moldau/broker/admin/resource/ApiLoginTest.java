@@ -72,6 +72,9 @@ class ApiLoginTest {
                                             "Authorization",
                                             "Bearer " + unsignedToken("app", expirySeconds))))
                     .isEqualTo("User:app");
+            var console = client.with("X-Requested-With", "moldau-console");
+            assertThat(principal(console.with("Authorization", "Bearer " + unsignedToken("app", expirySeconds)))).isEqualTo("User:app");
+            assertThat(principal(console.with("Authorization", "Bearer of-a-proxy"))).isNull();
             assertThat(
                             client.call(
                                             ApiRoutes.LOGIN,

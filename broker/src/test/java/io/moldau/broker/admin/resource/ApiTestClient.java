@@ -112,7 +112,8 @@ public record ApiTestClient(int port, Map<String, String> headers, SocketFactory
                             .collect(
                                     Collectors.toMap(
                                             pair -> pair[0].toLowerCase(Locale.ROOT),
-                                            pair -> pair[1]));
+                                            pair -> pair[1],
+                                            (first, second) -> first + ", " + second));
             return new Response(Integer.parseInt(parts[0].split(" ", 3)[1]), received, parts[1]);
         } catch (IOException e) {
             throw new UncheckedIOException(e);

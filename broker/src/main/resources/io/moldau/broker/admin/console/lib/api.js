@@ -14,7 +14,7 @@ export class ApiError extends Error {
   }
 }
 
-/** Dispatches "changed" after each successful change, and "unauthenticated" after status 401. */
+/** Dispatches "changed" after each successful change, and "unauthenticated" if the session has ended. */
 export const apiEvents = new EventTarget();
 
 let csrfToken = "";
@@ -76,7 +76,7 @@ export function urlOf(route, request) {
  */
 export async function call(route, request, signal = null) {
   const { method, url, body } = encode(route, request);
-  const headers = new Headers({ Accept: "application/json" });
+  const headers = new Headers({ Accept: "application/json", "X-Requested-With": "moldau-console" });
   if (method !== "GET") {
     headers.set("Content-Type", "application/json");
     headers.set("X-Moldau-Token", csrfToken);
@@ -87,11 +87,13 @@ export async function call(route, request, signal = null) {
   if (response.ok) {
     return response.json();
   }
-  if (response.status === 401 && !route.endsWith("/session")) {
+  const isJson = response.headers.get("Content-Type")?.startsWith("application/json");
+  const error = isJson ? await response.json() : { message: await response.text() };
+  if (error.code === "AUTHENTICATION_REQUIRED" && !route.endsWith("/session")) {
     apiEvents.dispatchEvent(new Event("unauthenticated"));
   }
-  const isJson = response.headers.get("Content-Type")?.startsWith("application/json");
-  throw new ApiError(response.status, isJson ? (await response.json()).message : await response.text());
+  // The node sends 403 in place of 401, after which the browser would discard the password of a proxy.
+  throw new ApiError(String(error.code).startsWith("AUTHENTICATION_") ? 401 : response.status, error.message);
 }
 
 /** Makes every view load its data again. */
