@@ -143,9 +143,7 @@ final class AdminApi implements RouteSecurity {
         if (authenticator == null) {
             var policy =
                     new AdminLoginPolicy(
-                            node,
-                            security.authentication(),
-                            AdminSecurity.of(node.config()).loginListener());
+                            node, security.authentication(), AdminSecurity.of(node.config()));
             var nodeName =
                     Integer.toHexString(node.quorum().image().clusterId().hashCode())
                             + "-"

@@ -1,5 +1,6 @@
 package io.moldau.broker.app;
 
+import io.moldau.broker.admin.auth.LoginListener;
 import io.moldau.broker.admin.auth.LoginPolicy;
 import io.moldau.broker.config.AdminSecurity;
 import io.moldau.broker.config.ListenerSpec;
@@ -10,9 +11,7 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /// Derives the authentication of the admin API from the node's listeners and the cluster.
-///
-/// @param spec the listener that verifies credentials; empty on a node without listeners
-record AdminLoginPolicy(NodeContext node, ClientSecurity security, Optional<ListenerSpec> spec)
+record AdminLoginPolicy(NodeContext node, ClientSecurity security, AdminSecurity selected)
         implements LoginPolicy {
     @Override
     public boolean isLoginRequired() {
@@ -20,16 +19,22 @@ record AdminLoginPolicy(NodeContext node, ClientSecurity security, Optional<List
     }
 
     @Override
-    public ListenerSecurity listener() {
-        return spec.map(listener -> security.of(listener).get())
-                .orElseGet(() -> ListenerSecurity.none("ADMIN"));
+    public List<LoginListener> listeners() {
+        return selected.loginListeners().isEmpty()
+                ? List.of(new LoginListener(ListenerSecurity.none("ADMIN"), false, false))
+                : selected.loginListeners().stream().map(this::listener).toList();
+    }
+
+    private LoginListener listener(ListenerSpec spec) {
+        return new LoginListener(
+                security.of(spec).get(),
+                AdminSecurity.requiresCertificate(node.settings().current(), spec),
+                selected.tlsListener().equals(Optional.of(spec)));
     }
 
     @Override
-    public boolean isCertificateRequired() {
-        return spec.filter(listener ->
-                        AdminSecurity.requiresCertificate(node.settings().current(), listener))
-                .isPresent();
+    public boolean isDelegationToken(String user) {
+        return node.quorum().image().tokens().containsKey(user);
     }
 
     @Override
@@ -37,14 +42,16 @@ record AdminLoginPolicy(NodeContext node, ClientSecurity security, Optional<List
         return node.config().getLong("admin.session.timeout.ms");
     }
 
-    /// The listener's JAAS entries are included, because they may list the users of PLAIN.
+    /// The listeners' JAAS entries are included, because they may list the users of PLAIN.
     @Override
     public Object credentialsOf(String user) {
         var stored = node.quorum().image().user(user);
-        var settings = spec.map(node.settings().current()::securityOf).orElse(Map.of());
+        var settings = node.settings().current();
         return List.of(
                 stored == null ? Map.of() : stored.credentials(),
-                settings.entrySet().stream()
+                Optional.ofNullable(node.quorum().image().tokens().get(user)),
+                selected.loginListeners().stream()
+                        .flatMap(spec -> settings.securityOf(spec).entrySet().stream())
                         .filter(setting -> setting.getKey().endsWith("sasl.jaas.config"))
                         .map(setting -> Optional.ofNullable(setting.getValue()))
                         .collect(Collectors.toSet()));

@@ -53,9 +53,11 @@ public record PortAccess(String name, HostPort address, String access) {
         var security = AdminSecurity.of(config);
         boolean hasTls = security.tlsListener().isPresent();
         var users =
-                security.loginListener()
+                security.loginListeners().stream()
+                        .map(ListenerSpec::name)
+                        .reduce((first, second) -> first + " or " + second)
                         .filter(_ -> AdminSecurity.isLoginRequired(config, ClusterImage.empty()))
-                        .map(listener -> "users of " + listener.name());
+                        .map(names -> "users of " + names);
         return "anyone for probes and metrics; the admin API for %s%s; %s"
                 .formatted(
                         users.orElse("anyone"),

@@ -11,10 +11,9 @@ import org.apache.kafka.common.security.auth.SecurityProtocol;
 
 /// The listeners whose security settings the admin endpoint uses.
 ///
-/// @param loginListener verifies the credentials of users; empty on a node without listeners
+/// @param loginListeners verify the credentials of users; empty on a node without listeners
 /// @param tlsListener provides the certificate; empty unless `admin.tls` is set
-public record AdminSecurity(
-        Optional<ListenerSpec> loginListener, Optional<ListenerSpec> tlsListener) {
+public record AdminSecurity(List<ListenerSpec> loginListeners, Optional<ListenerSpec> tlsListener) {
     private static final List<SecurityProtocol> PREFERENCE =
             List.of(
                     SecurityProtocol.SASL_SSL,
@@ -32,8 +31,11 @@ public record AdminSecurity(
                         .toList();
         var login =
                 config.find("admin.listener.name")
-                        .map(name -> named(candidates, name))
-                        .or(() -> candidates.stream().findFirst());
+                        .map(names ->
+                                Stream.of(names.split(",", -1))
+                                        .map(name -> named(candidates, name.strip()))
+                                        .toList())
+                        .orElseGet(() -> candidates.stream().limit(1).toList());
         if (!config.getBoolean("admin.tls")) {
             return new AdminSecurity(login, Optional.empty());
         }
@@ -46,6 +48,13 @@ public record AdminSecurity(
                         .orElseThrow(() ->
                                 new InvalidSettingException(
                                         "admin.tls uses the certificate of a listener, but no listener has TLS: add an SSL or SASL_SSL listener, or unset admin.tls."));
+        for (var listener : login) {
+            if (!listener.equals(tls) && listener.securityProtocol() == SecurityProtocol.SSL) {
+                throw new InvalidSettingException(
+                        "The admin endpoint has the TLS settings of %s, so it cannot verify the client certificates of %s: put that listener first in admin.listener.name, or remove it."
+                                .formatted(tls.name(), listener.name()));
+            }
+        }
         return new AdminSecurity(login, Optional.of(tls));
     }
 
@@ -55,7 +64,7 @@ public record AdminSecurity(
                 .findFirst()
                 .orElseThrow(() ->
                         new InvalidSettingException(
-                                "admin.listener.name is %s, which is not one of the listeners."
+                                "admin.listener.name has %s, which is not one of the listeners."
                                         .formatted(name)));
     }
 
@@ -70,8 +79,7 @@ public record AdminSecurity(
 
     /// Whether this node, or any other, has an authorizer.
     public static boolean hasAuthorizer(BrokerConfig config, ClusterImage image) {
-        return Authorizers.isEnabled(config)
-                || CommonSettings.anyNodeHasAuthorizer(image);
+        return Authorizers.isEnabled(config) || CommonSettings.anyNodeHasAuthorizer(image);
     }
 
     /// Whether this node, or any other, authenticates or authorizes clients.

@@ -1,6 +1,7 @@
 package io.moldau.broker.security;
 
 import io.moldau.broker.config.InvalidSettingException;
+import java.net.InetAddress;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -62,7 +63,17 @@ final class KerberosMechanism {
                     "Listener %s cannot enable GSSAPI: %s; check its gssapi.sasl.jaas.config."
                             .formatted(listener, FailureCauses.rootCause(failure).getMessage()));
         }
-        return _ -> createServer(service, subject, handler);
+        return new ServerMechanism.ServerFactory() {
+            @Override
+            public SaslServer create(InetAddress local) throws SaslException {
+                return createServer(service, subject, handler);
+            }
+
+            @Override
+            public SaslServer createForHttp(InetAddress local) {
+                return new NegotiateServer(service, subject, handler);
+            }
+        };
     }
 
     /// With a different service name, clients request a ticket that the KDC cannot issue or that

@@ -163,6 +163,16 @@ public final class SaslAuthenticator {
     /// @param rawTokens whether the tokens will be sent without a SaslAuthenticate request
     /// @return NONE, or an error after which the connection must be closed
     public Errors selectMechanism(String mechanism, boolean rawTokens) {
+        return select(mechanism, rawTokens, false);
+    }
+
+    /// Starts an exchange for the credentials of an HTTP request. GSSAPI then takes the single
+    /// token of the `Negotiate` scheme.
+    public Errors selectMechanismForHttp(String mechanism) {
+        return select(mechanism, false, true);
+    }
+
+    private Errors select(String mechanism, boolean rawTokens, boolean isHttp) {
         var previous =
                 state instanceof State.Authenticated authenticated
                         ? Optional.of(authenticated)
@@ -180,6 +190,7 @@ public final class SaslAuthenticator {
                         serverMechanism.get(),
                         sasl.principals(),
                         local,
+                        isHttp,
                         server -> contexts.apply(server, session),
                         previous.map(State.Authenticated::principal));
         state = new State.Authenticating(exchange, rawTokens);

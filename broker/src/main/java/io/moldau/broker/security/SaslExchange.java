@@ -31,6 +31,7 @@ final class SaslExchange {
     private final ServerMechanism mechanism;
     private final ListenerPrincipalBuilder principals;
     private final InetAddress local;
+    private final boolean isHttp;
     private final Function<SaslServer, AuthenticationContext> contexts;
     private final Optional<KafkaPrincipal> previous;
     private @Nullable SaslServer server;
@@ -40,11 +41,13 @@ final class SaslExchange {
             ServerMechanism mechanism,
             ListenerPrincipalBuilder principals,
             InetAddress local,
+            boolean isHttp,
             Function<SaslServer, AuthenticationContext> contexts,
             Optional<KafkaPrincipal> previous) {
         this.mechanism = mechanism;
         this.principals = principals;
         this.local = local;
+        this.isHttp = isHttp;
         this.contexts = contexts;
         this.previous = previous;
     }
@@ -68,7 +71,7 @@ final class SaslExchange {
 
     private Step step(byte[] token) throws SaslException, NoSuchAlgorithmException {
         if (server == null) {
-            server = mechanism.createServer(local);
+            server = mechanism.createServer(local, isHttp);
         }
         boolean continues = false;
         try {

@@ -50,6 +50,12 @@ final class ServerMechanism implements AutoCloseable {
     interface ServerFactory {
         /// @param local the address that the client connected to
         SaslServer create(InetAddress local) throws SaslException, NoSuchAlgorithmException;
+
+        /// Creates the server for the credentials of an HTTP request.
+        default SaslServer createForHttp(InetAddress local)
+                throws SaslException, NoSuchAlgorithmException {
+            return create(local);
+        }
     }
 
     private final MechanismConfig config;
@@ -241,8 +247,9 @@ final class ServerMechanism implements AutoCloseable {
         return mayBlock ? Optional.of(executor) : Optional.empty();
     }
 
-    SaslServer createServer(InetAddress local) throws SaslException, NoSuchAlgorithmException {
-        return serverFactory.create(local);
+    SaslServer createServer(InetAddress local, boolean isHttp)
+            throws SaslException, NoSuchAlgorithmException {
+        return isHttp ? serverFactory.createForHttp(local) : serverFactory.create(local);
     }
 
     @Override

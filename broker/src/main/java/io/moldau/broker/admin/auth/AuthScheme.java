@@ -6,6 +6,8 @@ import java.util.List;
 
 /// The schemes of the `Authorization` header, with the SASL mechanisms that verify them.
 enum AuthScheme {
+    /// RFC 4559.
+    NEGOTIATE,
     /// RFC 7617.
     BASIC,
     /// RFC 6750.
@@ -14,6 +16,7 @@ enum AuthScheme {
     /// Returns the value of `WWW-Authenticate`.
     String challenge() {
         return switch (this) {
+            case NEGOTIATE -> "Negotiate";
             case BASIC -> "Basic realm=\"Moldau\", charset=\"UTF-8\"";
             case BEARER -> "Bearer realm=\"Moldau\"";
         };
@@ -22,6 +25,7 @@ enum AuthScheme {
     /// Returns the mechanisms in the order in which they are tried.
     List<String> mechanisms() {
         return switch (this) {
+            case NEGOTIATE -> List.of("GSSAPI");
             case BASIC -> List.of("SCRAM-SHA-512", "SCRAM-SHA-256", "PLAIN");
             case BEARER -> List.of("OAUTHBEARER");
         };

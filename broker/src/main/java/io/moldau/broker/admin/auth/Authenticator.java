@@ -10,26 +10,19 @@ import io.moldau.broker.admin.model.SessionModel.LoginRequest;
 import io.moldau.broker.admin.model.SessionModel.Session;
 import io.moldau.broker.admin.route.ApiException;
 import io.moldau.env.Clock;
-import io.moldau.env.RateLimitedLogger;
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
 import java.security.SecureRandom;
-import java.util.Base64;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
-import org.apache.kafka.common.security.auth.SecurityProtocol;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.slf4j.event.Level;
 
 /// Determines the user of each request. The methods block, throw [ApiException] to reject a
 /// request, and are thread-safe.
@@ -40,10 +33,6 @@ import org.slf4j.event.Level;
 /// For that reason, a session also takes precedence over the header.
 public final class Authenticator {
     private static final Logger LOGGER = LoggerFactory.getLogger(Authenticator.class);
-    private static final RateLimitedLogger FAILURES = new RateLimitedLogger(LOGGER, Level.WARN);
-
-    /// The minimum duration of a failed login, which hides whether the user exists.
-    private static final long FAILURE_MS = 250;
 
     /// Status 401 needs a challenge. Clients do not know this scheme, so a browser opens no dialog.
     private static final String SESSION_CHALLENGE = "Session realm=\"Moldau\"";
@@ -53,12 +42,15 @@ public final class Authenticator {
     private final LoginPolicy policy;
     private final String cookieName;
     private final SessionStore sessions;
-    private final LoginThrottle throttle;
+    private final CredentialVerifier verifier;
     private final SecretKeySpec tokenKey;
 
     /// @param csrfToken the token that changes need; null if they need none
     private record Identity(
-            KafkaPrincipal principal, @Nullable String csrfToken, @Nullable Long expiresAtMs) {}
+            KafkaPrincipal principal,
+            String listener,
+            @Nullable String csrfToken,
+            @Nullable Long expiresAtMs) {}
 
     /// A response and its `Set-Cookie` header.
     public record LoginResult(Session session, String cookie) {}
@@ -68,7 +60,7 @@ public final class Authenticator {
         this.policy = policy;
         this.cookieName = "moldau-session-" + nodeName;
         this.sessions = new SessionStore(clock);
-        this.throttle = new LoginThrottle(clock);
+        this.verifier = new CredentialVerifier(policy, clock);
         var key = new byte[32];
         new SecureRandom().nextBytes(key);
         this.tokenKey = new SecretKeySpec(key, MAC);
@@ -104,7 +96,8 @@ public final class Authenticator {
         var identity =
                 identify(peer)
                         .orElseThrow(() ->
-                                challenge(peer, ApiError.AUTHENTICATION_REQUIRED, loginAdvice(peer)));
+                                challenge(
+                                        peer, ApiError.AUTHENTICATION_REQUIRED, loginAdvice(peer)));
         if (isChange
                 && identity.csrfToken() != null
                 && !MessageDigest.isEqual(
@@ -116,7 +109,7 @@ public final class Authenticator {
                     "A change needs the header %s with the csrfToken of GET /api/v1/session."
                             .formatted(SessionModel.TOKEN_HEADER));
         }
-        return new Caller(identity.principal(), policy.listener().listener(), peer.address());
+        return new Caller(identity.principal(), identity.listener(), peer.address());
     }
 
     /// Adds the challenges to the response, and returns its error. The console gets status 403,
@@ -125,42 +118,45 @@ public final class Authenticator {
         if (peer.isConsole()) {
             return new ApiException(403, code, message);
         }
-        var challenges = schemes(peer).stream().map(AuthScheme::challenge).toList();
-        boolean isSilent = challenges.isEmpty() || peer.isBrowser() || !peer.header(SessionModel.CLIENT_HEADER).isEmpty();
-        peer.responseHeaders().put("WWW-Authenticate", isSilent ? List.of(SESSION_CHALLENGE) : challenges);
+        var challenges = verifier.schemes(peer).stream().map(AuthScheme::challenge).toList();
+        boolean isSilent =
+                challenges.isEmpty()
+                        || peer.isBrowser()
+                        || !peer.header(SessionModel.CLIENT_HEADER).isEmpty();
+        peer.responseHeaders()
+                .put("WWW-Authenticate", isSilent ? List.of(SESSION_CHALLENGE) : challenges);
         return new ApiException(401, code, message);
     }
 
     private String loginAdvice(HttpPeer peer) {
         if (lacksRequiredCertificate(peer)) {
             return "Listener %s requires a client certificate, and so does the admin API."
-                    .formatted(policy.listener().listener());
+                    .formatted(policy.listeners().getFirst().name());
         }
-        return methods(peer).isEmpty()
-                ? "This cluster requires authentication, but this node has no listener that can verify a password, a token or a certificate for the admin API."
+        return methods(peer).isEmpty() && verifier.schemes(peer).isEmpty()
+                ? "This cluster requires authentication, but this node has no listener that can verify a password, a token, a ticket or a certificate for the admin API."
                 : "Authentication is required, or the session has expired.";
     }
 
     private boolean lacksRequiredCertificate(HttpPeer peer) {
-        return policy.isCertificateRequired() && !peer.hasCertificate();
+        return verifier.listenersFor(peer).isEmpty();
     }
 
     public Session session(HttpPeer peer) {
-        return describe(peer, identify(peer).orElse(new Identity(null, null, null)));
+        return describe(peer, identify(peer).orElse(new Identity(null, "", null, null)));
     }
 
-    public LoginResult login(HttpPeer peer, LoginRequest credentials) {
-        var user = Objects.requireNonNullElse(credentials.user(), "");
+    public LoginResult login(HttpPeer peer, LoginRequest request) {
+        var credentials = Credentials.of(request);
+        var user = credentials.user();
         var stored =
                 policy.credentialsOf(user); // Read first: a concurrent change ends the session.
         var verified = verify(peer, credentials);
-        long timeoutMs = policy.sessionTimeoutMs();
         var session =
                 sessions.create(
                         verified.principal(),
-                        verified.lifetimeMs() > 0
-                                ? Math.min(timeoutMs, verified.lifetimeMs())
-                                : timeoutMs,
+                        verified.listener(),
+                        Math.min(policy.sessionTimeoutMs(), verified.lifetimeMs()),
                         () -> stored.equals(policy.credentialsOf(user)));
         peer.cookies(cookieName).forEach(sessions::remove);
         LOGGER.atInfo()
@@ -196,36 +192,42 @@ public final class Authenticator {
     }
 
     private List<LoginMethod> methods(HttpPeer peer) {
-        var schemes = schemes(peer);
+        var schemes = verifier.schemes(peer);
         return Stream.of(LoginMethod.values())
-                .filter(method -> switch (method) {
-                    case PASSWORD -> schemes.contains(AuthScheme.BASIC);
-                    case TOKEN -> schemes.contains(AuthScheme.BEARER);
-                    case CERTIFICATE -> acceptsCertificates(peer);
-                })
+                .filter(method ->
+                        switch (method) {
+                            case PASSWORD -> schemes.contains(AuthScheme.BASIC);
+                            case TOKEN -> schemes.contains(AuthScheme.BEARER);
+                            case CERTIFICATE -> certificateListener().isPresent();
+                        })
                 .toList();
     }
 
-    private List<AuthScheme> schemes(HttpPeer peer) {
-        return new SaslLogin(policy.listener(), peer).schemes();
-    }
-
-    private boolean acceptsCertificates(HttpPeer peer) {
-        return peer.tls() != null && policy.listener().protocol() == SecurityProtocol.SSL;
+    private Optional<LoginListener> certificateListener() {
+        return policy.listeners().stream().filter(LoginListener::acceptsCertificates).findFirst();
     }
 
     private Optional<Identity> identify(HttpPeer peer) {
         if (!policy.isLoginRequired()) {
             return Optional.of(
-                    new Identity(KafkaPrincipal.ANONYMOUS, csrfToken("anonymous"), null));
+                    new Identity(
+                            KafkaPrincipal.ANONYMOUS,
+                            policy.listeners().getFirst().name(),
+                            csrfToken("anonymous"),
+                            null));
         }
-        if (acceptsCertificates(peer) && peer.hasCertificate()) {
-            return policy.listener()
+        var listener = certificateListener().orElse(null);
+        if (listener != null && peer.hasCertificate()) {
+            return listener.security()
                     .principal(peer.tls(), peer.address().getAddress())
                     .handle((principal, _) -> Optional.ofNullable(principal))
                     .join()
                     .map(principal ->
-                            new Identity(principal, csrfToken("certificate " + principal), null));
+                            new Identity(
+                                    principal,
+                                    listener.name(),
+                                    csrfToken("certificate " + principal),
+                                    null));
         }
         return bySession(peer).or(() -> byHeader(peer));
     }
@@ -237,11 +239,12 @@ public final class Authenticator {
         if (authorization.isEmpty()) {
             return Optional.empty();
         }
-        var credentials = parse(authorization);
+        var credentials = Credentials.parse(authorization);
         if (!peer.isConsole()) {
             return Optional.of(verifyHeader(peer, credentials));
         }
-        if (credentials.token() == null || !schemes(peer).contains(AuthScheme.BEARER)) {
+        if (credentials.scheme() != AuthScheme.BEARER
+                || !verifier.schemes(peer).contains(AuthScheme.BEARER)) {
             return Optional.empty();
         }
         try {
@@ -251,70 +254,43 @@ public final class Authenticator {
         }
     }
 
-    private Identity verifyHeader(HttpPeer peer, LoginRequest credentials) {
-        var principal = verify(peer, credentials).principal();
-        return new Identity(principal, peer.isBrowser() ? csrfToken("header " + principal) : null, null);
+    private Identity verifyHeader(HttpPeer peer, Credentials credentials) {
+        var verified = verify(peer, credentials);
+        if (verified.proof() != null) {
+            peer.responseHeaders().set("WWW-Authenticate", "Negotiate " + verified.proof());
+        }
+        var token = peer.isBrowser() ? csrfToken("header " + verified.principal()) : null;
+        return new Identity(verified.principal(), verified.listener(), token, null);
     }
 
+    /// A session replaces the password, but not the certificate that its listener requires.
     private Optional<Identity> bySession(HttpPeer peer) {
-        if (lacksRequiredCertificate(peer)) {
-            return Optional.empty(); // A session replaces the password, but not the certificate.
-        }
+        var listeners = verifier.listenersFor(peer).stream().map(LoginListener::name).toList();
         return peer.cookies(cookieName).stream()
                 .flatMap(id -> sessions.find(id).stream())
+                .filter(session -> listeners.contains(session.listener()))
                 .findFirst()
                 .map(this::identityOf);
     }
 
     private Identity identityOf(SessionStore.Entry session) {
         return new Identity(
-                session.principal(), csrfToken("session " + session.id()), session.expiresAtMs());
+                session.principal(),
+                session.listener(),
+                csrfToken("session " + session.id()),
+                session.expiresAtMs());
     }
 
-    private static LoginRequest parse(String authorization) {
-        var parts = authorization.split(" +", 2);
-        if (parts.length == 2 && parts[0].equalsIgnoreCase("Bearer")) {
-            return new LoginRequest(null, null, parts[1]);
-        }
-        try {
-            var pair =
-                    parts.length == 2 && parts[0].equalsIgnoreCase("Basic")
-                            ? new String(Base64.getDecoder().decode(parts[1]), UTF_8)
-                            : "";
-            int colon = pair.indexOf(':');
-            return new LoginRequest(
-                    pair.substring(0, Math.max(0, colon)), pair.substring(colon + 1), null);
-        } catch (IllegalArgumentException _) {
-            return new LoginRequest(null, null, null);
-        }
-    }
-
-    private SaslLogin.Authenticated verify(HttpPeer peer, LoginRequest credentials) {
+    private SaslLogin.Authenticated verify(HttpPeer peer, Credentials credentials) {
         if (lacksRequiredCertificate(peer)) {
             throw challenge(peer, ApiError.AUTHENTICATION_FAILED, loginAdvice(peer));
         }
-        var minimumDuration =
-                new CompletableFuture<Void>()
-                        .completeOnTimeout(null, FAILURE_MS, TimeUnit.MILLISECONDS);
-        var login = new SaslLogin(policy.listener(), peer);
-        var user =
-                credentials.token() == null
-                        ? Objects.requireNonNullElse(credentials.user(), "")
-                        : "";
-        var verified =
-                throttle.attempt(
-                        peer.address().getAddress(), user, () -> login.verify(credentials));
-        if (verified.isEmpty()) {
-            FAILURES.event(peer.address().getAddress().getHostAddress())
-                    .addKeyValue("client", peer.address())
-                    .addKeyValue("reason", login.failure())
-                    .log("admin API authentication failed");
-            minimumDuration.join();
-            throw challenge(peer, ApiError.AUTHENTICATION_FAILED,
-                    "Authentication failed: the credentials are not valid.");
-        }
-        minimumDuration.cancel(false);
-        return verified.get();
+        return verifier.verify(peer, credentials)
+                .orElseThrow(() ->
+                        challenge(
+                                peer,
+                                ApiError.AUTHENTICATION_FAILED,
+                                "Authentication failed: the credentials are not valid."));
     }
 
     private String csrfToken(String subject) {

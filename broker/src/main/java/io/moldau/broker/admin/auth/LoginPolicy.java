@@ -1,6 +1,6 @@
 package io.moldau.broker.admin.auth;
 
-import io.moldau.broker.security.ListenerSecurity;
+import java.util.List;
 
 /// The settings and the cluster state that authentication depends on.
 public interface LoginPolicy {
@@ -8,14 +8,15 @@ public interface LoginPolicy {
     /// anonymous, and all others are rejected.
     boolean isLoginRequired();
 
-    /// Returns the listener that verifies credentials.
-    ListenerSecurity listener();
+    /// Returns the listeners that verify credentials, in the order in which they are tried. Never
+    /// empty.
+    List<LoginListener> listeners();
 
-    /// Whether that listener requires a client certificate.
-    boolean isCertificateRequired();
+    /// Whether a user name is the id of a delegation token.
+    boolean isDelegationToken(String user);
 
     long sessionTimeoutMs();
 
-    /// Returns a value that changes when the stored credentials of a user change.
+    /// Returns a value that changes when the stored credentials of a user or a token change.
     Object credentialsOf(String user);
 }

@@ -21,12 +21,14 @@ final class SessionStore {
     private final LinkedHashMap<String, Entry> sessions = new LinkedHashMap<>();
 
     /// @param id the secret in the cookie
+    /// @param listener the listener that verified the credentials
     /// @param expiresAtMs the end as a timestamp, which also passes while the machine is suspended
     /// @param deadlineMs the end on the monotonic clock, which a change of the time cannot postpone
     /// @param isCurrent false once the credentials that created the session have changed
     record Entry(
             String id,
             KafkaPrincipal principal,
+            String listener,
             long expiresAtMs,
             long deadlineMs,
             BooleanSupplier isCurrent) {}
@@ -37,7 +39,7 @@ final class SessionStore {
 
     /// Creates a session. At a limit, the oldest one ends.
     synchronized Entry create(
-            KafkaPrincipal principal, long lifetimeMs, BooleanSupplier isCurrent) {
+            KafkaPrincipal principal, String listener, long lifetimeMs, BooleanSupplier isCurrent) {
         sessions.values().removeIf(session -> !isValid(session));
         var own =
                 sessions.values().stream()
@@ -54,6 +56,7 @@ final class SessionStore {
                 new Entry(
                         HexFormat.of().formatHex(id),
                         principal,
+                        listener,
                         clock.wallMs() + lifetimeMs,
                         clock.monotonicMs() + lifetimeMs,
                         isCurrent);

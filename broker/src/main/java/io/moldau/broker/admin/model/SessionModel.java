@@ -8,8 +8,8 @@ public final class SessionModel {
     /// The header that carries [Session#csrfToken] in every request other than GET.
     public static final String TOKEN_HEADER = "X-Moldau-Token";
 
-    /// The header of a client that chooses its credentials itself. It receives no challenge to which
-    /// its browser or HTTP library would respond.
+    /// The header of a client that chooses its credentials itself. It receives no challenge to
+    /// which its browser or HTTP library would respond.
     public static final String CLIENT_HEADER = "X-Requested-With";
 
     private SessionModel() {}
@@ -33,7 +33,8 @@ public final class SessionModel {
 
     /// @param principal null until the client has authenticated; `User:ANONYMOUS` if the cluster
     ///   has no authentication
-    /// @param loginMethods the credentials that this node accepts
+    /// @param loginMethods the credentials that this node accepts from the console, which has no
+    ///   Kerberos login
     /// @param expiresAtMs null if the session does not expire
     public record Session(
             boolean loginRequired,

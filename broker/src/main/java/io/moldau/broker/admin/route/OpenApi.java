@@ -30,6 +30,7 @@ public final class OpenApi {
                 object(
                         "password", object("type", "http", "scheme", "basic"),
                         "token", object("type", "http", "scheme", "bearer"),
+                        "kerberos", object("type", "http", "scheme", "negotiate"),
                         "certificate", object("type", "mutualTLS"));
         return object(
                 "openapi", "3.1.0",

@@ -195,11 +195,11 @@ public final class ClusterSettings {
                     ofBoolean(
                             "admin.tls",
                             false,
-                            "Serves the whole admin endpoint, including probes and metrics, over HTTPS. It uses the certificate of admin.listener.name, or else of the first listener with TLS. The admin API needs this for clients on other machines."),
+                            "Serves the whole admin endpoint, including probes and metrics, over HTTPS. It uses the TLS settings of the first listener with TLS in admin.listener.name, or else among all listeners. The admin API needs this for clients on other machines."),
                     withoutDefault(
                             "admin.listener.name",
                             ConfigDef.Type.STRING,
-                            "The listener whose mechanisms and principal builder authenticate the users of the admin API. The default is the first listener with SASL_SSL, or else with SASL_PLAINTEXT, SSL or PLAINTEXT."),
+                            "The listeners whose mechanisms and principal builders authenticate the users of the admin API, separated by commas and tried in that order. The default is the first listener with SASL_SSL, or else with SASL_PLAINTEXT, SSL or PLAINTEXT."),
                     ofBoolean(
                             "admin.diagnostics.login.required",
                             true,

@@ -9,6 +9,7 @@ import io.moldau.broker.security.ListenerSecurity;
 import io.moldau.env.Clock;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -23,11 +24,13 @@ class AuthenticatorTest {
                     new Headers());
 
     private record Policy(
-            boolean isLoginRequired,
-            ListenerSecurity listener,
-            boolean isCertificateRequired,
-            long sessionTimeoutMs)
+            boolean isLoginRequired, List<LoginListener> listeners, long sessionTimeoutMs)
             implements LoginPolicy {
+        @Override
+        public boolean isDelegationToken(String user) {
+            return false;
+        }
+
         @Override
         public Object credentialsOf(String user) {
             return user;
@@ -39,7 +42,12 @@ class AuthenticatorTest {
     void rejectsAnotherMachineWithoutTls(boolean isLoginRequired, String code) {
         var authenticator =
                 new Authenticator(
-                        new Policy(isLoginRequired, ListenerSecurity.none("PLAINTEXT"), false, 1),
+                        new Policy(
+                                isLoginRequired,
+                                List.of(
+                                        new LoginListener(
+                                                ListenerSecurity.none("PLAINTEXT"), false, false)),
+                                1),
                         "1",
                         Clock.system());
 

@@ -73,7 +73,12 @@ class ApiLoginTest {
                                             "Bearer " + unsignedToken("app", expirySeconds))))
                     .isEqualTo("User:app");
             var console = client.with("X-Requested-With", "moldau-console");
-            assertThat(principal(console.with("Authorization", "Bearer " + unsignedToken("app", expirySeconds)))).isEqualTo("User:app");
+            assertThat(
+                            principal(
+                                    console.with(
+                                            "Authorization",
+                                            "Bearer " + unsignedToken("app", expirySeconds))))
+                    .isEqualTo("User:app");
             assertThat(principal(console.with("Authorization", "Bearer of-a-proxy"))).isNull();
             assertThat(
                             client.call(
@@ -90,6 +95,26 @@ class ApiLoginTest {
                                             new LoginRequest(null, null, unsignedToken("app", 1)))
                                     .status())
                     .isEqualTo(401);
+        }
+    }
+
+    @Test
+    void aTokenThatIsOnlyAcceptedForClockSkewStartsNoLongSession() throws Exception {
+        var settings =
+                Map.of(
+                        "listeners",
+                        "SASL_PLAINTEXT://127.0.0.1:0",
+                        "sasl.enabled.mechanisms",
+                        "OAUTHBEARER",
+                        "listener.name.sasl_plaintext.oauthbearer.sasl.jaas.config",
+                        "org.apache.kafka.common.security.oauthbearer.OAuthBearerLoginModule required unsecuredLoginStringClaim_sub=\"node\" unsecuredValidatorAllowableClockSkewMs=\"600000\";");
+        try (var nodes = new ApiNodes(directory, 1, settings)) {
+            var expired = unsignedToken("app", System.currentTimeMillis() / 1000 - 1);
+
+            var session =
+                    nodes.client(1).call(ApiRoutes.LOGIN, new LoginRequest(null, null, expired));
+
+            assertThat(session.expiresAtMs()).isLessThanOrEqualTo(System.currentTimeMillis());
         }
     }
 
@@ -178,7 +203,7 @@ class ApiLoginTest {
         }
     }
 
-    private static SocketFactory sockets(Map<String, String> settings) {
+    static SocketFactory sockets(Map<String, String> settings) {
         try (var factory = new DefaultSslEngineFactory()) {
             factory.configure(new ConfigDef().withClientSslSupport().parse(settings));
             return factory.sslContext().getSocketFactory();

@@ -1,0 +1,81 @@
+package io.moldau.broker.admin.auth;
+
+import io.moldau.env.Clock;
+import io.moldau.env.RateLimitedLogger;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
+
+/// Verifies credentials with the listeners of a [LoginPolicy], and slows down failures. The methods
+/// block, and are thread-safe.
+final class CredentialVerifier {
+    private static final Logger LOGGER = LoggerFactory.getLogger(CredentialVerifier.class);
+    private static final RateLimitedLogger FAILURES = new RateLimitedLogger(LOGGER, Level.WARN);
+
+    /// The minimum duration of a failed login, which hides whether the user exists.
+    private static final long FAILURE_MS = 250;
+
+    private final LoginPolicy policy;
+    private final LoginThrottle throttle;
+
+    CredentialVerifier(LoginPolicy policy, Clock clock) {
+        this.policy = policy;
+        this.throttle = new LoginThrottle(clock);
+    }
+
+    /// Returns the schemes for which a listener has a mechanism.
+    List<AuthScheme> schemes(HttpPeer peer) {
+        return policy.listeners().stream()
+                .flatMap(listener -> new SaslLogin(listener, peer).schemes().stream())
+                .distinct()
+                .sorted()
+                .toList();
+    }
+
+    /// Returns the listeners that do not require a certificate that the client lacks.
+    List<LoginListener> listenersFor(HttpPeer peer) {
+        return policy.listeners().stream().filter(listener -> listener.admits(peer)).toList();
+    }
+
+    /// Returns empty if no listener accepts the credentials.
+    ///
+    /// @throws io.moldau.broker.admin.route.ApiException if the client has failed too often
+    Optional<SaslLogin.Authenticated> verify(HttpPeer peer, Credentials credentials) {
+        var minimumDuration =
+                new CompletableFuture<Void>()
+                        .completeOnTimeout(null, FAILURE_MS, TimeUnit.MILLISECONDS);
+        var verified =
+                throttle.attempt(
+                        peer.address().getAddress(),
+                        credentials.user(),
+                        () -> tryListeners(peer, credentials));
+        if (verified.isEmpty()) {
+            minimumDuration.join();
+        } else {
+            minimumDuration.cancel(false);
+        }
+        return verified;
+    }
+
+    private Optional<SaslLogin.Authenticated> tryListeners(HttpPeer peer, Credentials credentials) {
+        var failures = new ArrayList<String>();
+        for (var listener : listenersFor(peer)) {
+            var login = new SaslLogin(listener, peer);
+            var verified = login.verify(credentials, policy.isDelegationToken(credentials.user()));
+            if (verified.isPresent()) {
+                return verified;
+            }
+            failures.add(login.failure());
+        }
+        FAILURES.event(peer.address().getAddress().getHostAddress())
+                .addKeyValue("client", peer.address())
+                .addKeyValue("reason", String.join("; ", failures))
+                .log("admin API authentication failed");
+        return Optional.empty();
+    }
+}
