@@ -10,23 +10,20 @@ import java.io.IOException;
 import java.net.HttpURLConnection;
 import java.net.URI;
 import java.net.URLDecoder;
-import java.util.Base64;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Properties;
 import javax.net.ssl.HttpsURLConnection;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSocketFactory;
 import org.apache.kafka.clients.admin.AdminClientConfig;
-import org.apache.kafka.common.security.JaasContext;
 import org.apache.kafka.common.security.ssl.DefaultSslEngineFactory;
 import org.jspecify.annotations.Nullable;
 
-/// Sends GET requests to admin endpoints, with the certificates and the password of the Kafka
+/// Sends GET requests to admin endpoints, with the certificates and the credentials of the Kafka
 /// client. Thread-safe.
 ///
-/// The password is only sent over TLS. Without it, even a local port may belong to another process.
+/// Credentials are only sent over TLS. Without it, even a local port may belong to another process.
 final class EndpointHttp {
     private static final int CONNECT_TIMEOUT_MS = 2_000;
     private static final int READ_TIMEOUT_MS = 15_000;
@@ -97,14 +94,10 @@ final class EndpointHttp {
         if ("".equals(settings.get("ssl.endpoint.identification.algorithm"))) {
             connection.setHostnameVerifier((_, session) -> session.isValid());
         }
-        if (authenticates) {
-            credentials()
-                    .ifPresent(pair ->
-                            connection.setRequestProperty(
-                                    "Authorization",
-                                    "Basic "
-                                            + Base64.getEncoder()
-                                                    .encodeToString(pair.getBytes(UTF_8))));
+        if (authenticates && protocol().startsWith("SASL")) {
+            new HttpCredentials(settings)
+                    .authorization(connection.getURL().getHost())
+                    .ifPresent(value -> connection.setRequestProperty("Authorization", value));
         }
     }
 
@@ -117,24 +110,5 @@ final class EndpointHttp {
             }
         }
         return sockets;
-    }
-
-    /// Returns `USER:PASSWORD` if the client authenticates with a user's password.
-    private Optional<String> credentials() {
-        var mechanism = (String) settings.get("sasl.mechanism");
-        if (!protocol().startsWith("SASL")
-                || !(mechanism.equals("PLAIN") || mechanism.startsWith("SCRAM"))) {
-            return Optional.empty();
-        }
-        var options =
-                JaasContext.loadClientContext(settings)
-                        .configurationEntries()
-                        .getFirst()
-                        .getOptions();
-        return options.get("username") instanceof String user
-                        && options.get("password") instanceof String password
-                        && !"true".equals(options.get("tokenauth"))
-                ? Optional.of(user + ":" + password)
-                : Optional.empty();
     }
 }

@@ -9,9 +9,15 @@ import io.moldau.broker.admin.model.SessionModel.LoginRequest;
 import io.moldau.broker.admin.route.ApiRoutes;
 import io.moldau.broker.security.TestCertificateAuthority;
 import io.moldau.broker.security.TestKerberosRealm;
+import io.moldau.cli.Main;
+import io.moldau.cli.common.CliSession;
 import io.moldau.testing.Prerequisites;
 import io.moldau.testing.Tier;
+import java.io.ByteArrayOutputStream;
+import java.io.InputStream;
+import java.io.PrintStream;
 import java.net.InetAddress;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
@@ -30,10 +36,14 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Tag(Tier.FULL)
 class ApiMechanismsTest {
     private static final String REALM_FILE = "java.security.krb5.conf";
-    private static final String SCRAM = "org.apache.kafka.common.security.scram.ScramLoginModule required username=\"%s\" password=\"%s\" tokenauth=%s;";
-    private static final String PLAIN = "org.apache.kafka.common.security.plain.PlainLoginModule required user_%s=secret;";
-    private static final String OAUTH = "org.apache.kafka.common.security.oauthbearer.OAuthBearerLoginModule required unsecuredLoginStringClaim_sub=app;";
-    private static final String KERBEROS = "com.sun.security.auth.module.Krb5LoginModule required refreshKrb5Config=true useKeyTab=true storeKey=true keyTab=\"%s\" principal=\"%s\";";
+    private static final String SCRAM =
+            "org.apache.kafka.common.security.scram.ScramLoginModule required username=\"%s\" password=\"%s\" tokenauth=%s;";
+    private static final String PLAIN =
+            "org.apache.kafka.common.security.plain.PlainLoginModule required user_%s=secret;";
+    private static final String OAUTH =
+            "org.apache.kafka.common.security.oauthbearer.OAuthBearerLoginModule required unsecuredLoginStringClaim_sub=app;";
+    private static final String KERBEROS =
+            "com.sun.security.auth.module.Krb5LoginModule required refreshKrb5Config=true useKeyTab=true storeKey=true keyTab=\"%s\" principal=\"%s\";";
 
     @TempDir static Path directory;
     private static TestKerberosRealm realm;
@@ -49,10 +59,19 @@ class ApiMechanismsTest {
         System.setProperty(REALM_FILE, realm.configuration().toString());
         authority = new TestCertificateAuthority(directory.resolve("certificates"));
         userKeytab = realm.keytab("ann");
-        var keytab = realm.keytab("kafka/" + InetAddress.getLoopbackAddress().getCanonicalHostName(), "kafka/127.0.0.1", "HTTP/127.0.0.1", "ldap/127.0.0.1");
+        var keytab =
+                realm.keytab(
+                        "kafka/" + InetAddress.getLoopbackAddress().getCanonicalHostName(),
+                        "kafka/127.0.0.1",
+                        "HTTP/127.0.0.1",
+                        "ldap/127.0.0.1");
         var settings = tls("node");
-        settings.put("listeners", "USERS://127.0.0.1:0,SSL://127.0.0.1:0,STRICT://127.0.0.1:0,INTERNAL://127.0.0.1:0");
-        settings.put("listener.security.protocol.map", "USERS:SASL_SSL,SSL:SSL,STRICT:SASL_SSL,INTERNAL:SASL_PLAINTEXT");
+        settings.put(
+                "listeners",
+                "USERS://127.0.0.1:0,SSL://127.0.0.1:0,STRICT://127.0.0.1:0,INTERNAL://127.0.0.1:0");
+        settings.put(
+                "listener.security.protocol.map",
+                "USERS:SASL_SSL,SSL:SSL,STRICT:SASL_SSL,INTERNAL:SASL_PLAINTEXT");
         settings.put("admin.tls", "true");
         settings.put("admin.listener.name", "SSL, USERS, STRICT");
         settings.put("cluster.secret", ApiNodes.SECURED.get("cluster.secret"));
@@ -62,9 +81,11 @@ class ApiMechanismsTest {
         settings.put("listener.name.strict.ssl.client.auth", "required");
         settings.put("listener.name.strict.plain.sasl.jaas.config", PLAIN.formatted("strict"));
         settings.put("listener.name.internal.plain.sasl.jaas.config", PLAIN.formatted("internal"));
-        settings.put("listener.name.users.sasl.enabled.mechanisms", "SCRAM-SHA-512,OAUTHBEARER,GSSAPI");
+        settings.put(
+                "listener.name.users.sasl.enabled.mechanisms", "SCRAM-SHA-512,OAUTHBEARER,GSSAPI");
         settings.put("listener.name.users.oauthbearer.sasl.jaas.config", OAUTH);
-        settings.put("listener.name.users.gssapi.sasl.jaas.config", KERBEROS.formatted(keytab, "*"));
+        settings.put(
+                "listener.name.users.gssapi.sasl.jaas.config", KERBEROS.formatted(keytab, "*"));
         settings.put("sasl.kerberos.principal.to.local.rules", "RULE:[1:$1]");
         nodes = new ApiNodes(directory, 1, settings);
         client = new ApiTestClient(nodes.client(1).port(), Map.of(), ApiLoginTest.sockets(trust()));
@@ -82,7 +103,11 @@ class ApiMechanismsTest {
     }
 
     private static Map<String, String> trust() {
-        return Map.of("ssl.truststore.type", "PEM", "ssl.truststore.location", authority.trusted().toString());
+        return Map.of(
+                "ssl.truststore.type",
+                "PEM",
+                "ssl.truststore.location",
+                authority.trusted().toString());
     }
 
     private static Map<String, String> tls(String name) throws Exception {
@@ -117,21 +142,38 @@ class ApiMechanismsTest {
 
     /// Returns the headers of the requests and the responses, and the last body.
     private static String curlWithTicketFor(String service) throws Exception {
-        var curl = new ProcessBuilder("curl", "-sv", "--noproxy", "*", "--max-time", "120", "--cacert", authority.trusted().toString(), "--negotiate", "-u:", "--service-name", service, "https://127.0.0.1:%s/api/v1/session".formatted(client.port()));
+        var curl =
+                new ProcessBuilder(
+                        "curl",
+                        "-sv",
+                        "--noproxy",
+                        "*",
+                        "--max-time",
+                        "120",
+                        "--cacert",
+                        authority.trusted().toString(),
+                        "--negotiate",
+                        "-u:",
+                        "--service-name",
+                        service,
+                        "https://127.0.0.1:%s/api/v1/session".formatted(client.port()));
         curl.environment().put("KRB5_CONFIG", realm.configuration().toString());
         curl.environment().put("KRB5_CLIENT_KTNAME", userKeytab.toString());
         curl.environment().put("KRB5CCNAME", "FILE:" + directory.resolve("tickets"));
-        return new String(curl.redirectErrorStream(true).start().getInputStream().readAllBytes(), UTF_8);
+        return new String(
+                curl.redirectErrorStream(true).start().getInputStream().readAllBytes(), UTF_8);
     }
 
     @Test
     void theChallengesListTheSchemesOfAllListeners() {
-        assertThat(client.send("GET", "/api/v1/users", "").headers().get("www-authenticate")).matches("Negotiate, Basic .*, Bearer .*");
+        assertThat(client.send("GET", "/api/v1/users", "").headers().get("www-authenticate"))
+                .matches("Negotiate, Basic .*, Bearer .*");
     }
 
     @Test
     void acceptsTheCertificatesOfOneListenerAndThePasswordsOfAnother() throws Exception {
-        var certified = new ApiTestClient(client.port(), Map.of(), ApiLoginTest.sockets(tls("edu")));
+        var certified =
+                new ApiTestClient(client.port(), Map.of(), ApiLoginTest.sockets(tls("edu")));
 
         assertThat(principal(certified)).isEqualTo("User:CN=edu,O=moldau");
         assertThat(principal(client.login("root", PASSWORD))).isEqualTo("User:root");
@@ -139,9 +181,14 @@ class ApiMechanismsTest {
 
     @Test
     void aCertificateCountsOnlyForTheListenerThatVerifiedIt() throws Exception {
-        var certified = new ApiTestClient(client.port(), Map.of(), ApiLoginTest.sockets(tls("edu")));
+        var certified =
+                new ApiTestClient(client.port(), Map.of(), ApiLoginTest.sockets(tls("edu")));
 
-        assertThat(certified.send(ApiRoutes.LOGIN, new LoginRequest("strict", "secret", null)).status()).isEqualTo(401);
+        assertThat(
+                        certified
+                                .send(ApiRoutes.LOGIN, new LoginRequest("strict", "secret", null))
+                                .status())
+                .isEqualTo(401);
     }
 
     @Test
@@ -154,7 +201,10 @@ class ApiMechanismsTest {
         try (var admin = root()) {
             var token = admin.createDelegationToken().delegationToken().get();
             var id = token.tokenInfo().tokenId();
-            var users = List.of(client.withPassword(id, token.hmacAsBase64String()), client.login(id, token.hmacAsBase64String()));
+            var users =
+                    List.of(
+                            client.withPassword(id, token.hmacAsBase64String()),
+                            client.login(id, token.hmacAsBase64String()));
             assertThat(users).map(ApiMechanismsTest::principal).containsOnly("User:root");
             assertThat(status(client.withPassword(id, PASSWORD))).isEqualTo(401);
 
@@ -169,19 +219,65 @@ class ApiMechanismsTest {
     void acceptsAKerberosTicketOnceAndProvesTheNodesIdentity(String service) throws Exception {
         var output = curlWithTicketFor(service);
 
-        assertThat(output).contains("\"User:ann\"").containsPattern("Www-authenticate: Negotiate \\w");
+        assertThat(output)
+                .contains("\"User:ann\"")
+                .containsPattern("Www-authenticate: Negotiate \\w");
         var sent = output.split("> Authorization: ", 2)[1].lines().findFirst().orElseThrow();
         assertThat(status(client.with("Authorization", sent))).isEqualTo(401);
     }
 
     @Test
     void rejectsATicketForAnotherServiceOfTheKeytab() throws Exception {
-        assertThat(curlWithTicketFor("ldap")).contains("> Authorization: Negotiate", "< HTTP/1.1 401").doesNotContain("User:ann");
+        assertThat(curlWithTicketFor("ldap"))
+                .contains("> Authorization: Negotiate", "< HTTP/1.1 401")
+                .doesNotContain("User:ann");
     }
 
     @ParameterizedTest
     @CsvSource({"Negotiate A", "Negotiate YWJj"})
     void rejectsAMalformedTicket(String authorization) {
         assertThat(status(client.with("Authorization", authorization))).isEqualTo(401);
+    }
+
+    /// Only the API lists the trash, so the command cannot have used a Kafka listener instead.
+    private static void assertListsTrash(String mechanism, String jaas) throws Exception {
+        var file = directory.resolve("client.properties");
+        try (var writer = Files.newBufferedWriter(file)) {
+            kafka(mechanism, jaas).store(writer, null);
+        }
+        var out = new ByteArrayOutputStream();
+        var stream = new PrintStream(out, true, UTF_8);
+        var command =
+                "topics trash -b %s --admin https://127.0.0.1:%s --command-config %s"
+                        .formatted(nodes.bootstrap(), client.port(), file);
+
+        int status =
+                Main.run(
+                        new CliSession(InputStream.nullInputStream(), stream, stream, false),
+                        command.split(" ", -1));
+
+        assertThat(status).as("%s", out.toString(UTF_8)).isZero();
+    }
+
+    @Test
+    void commandsUseAKerberosTicket() throws Exception {
+        assertListsTrash(
+                "GSSAPI", KERBEROS.formatted(userKeytab, TestKerberosRealm.qualified("ann")));
+    }
+
+    @Test
+    void commandsUseAnOAuthToken() throws Exception {
+        assertListsTrash("OAUTHBEARER", OAUTH);
+    }
+
+    @Test
+    void commandsUseADelegationToken() throws Exception {
+        try (var admin = root()) {
+            var token = admin.createDelegationToken().delegationToken().get();
+
+            assertListsTrash(
+                    "SCRAM-SHA-512",
+                    SCRAM.formatted(token.tokenInfo().tokenId(), token.hmacAsBase64String(), true));
+        }
     }
 }
