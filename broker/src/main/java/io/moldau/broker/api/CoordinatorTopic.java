@@ -1,6 +1,7 @@
 package io.moldau.broker.api;
 
 import io.moldau.broker.config.BrokerConfig;
+import io.moldau.broker.config.definition.SettingTable;
 import io.moldau.metadata.MetadataCommand.CreateTopic;
 import io.moldau.metadata.Outcome;
 import java.util.Map;
@@ -74,12 +75,13 @@ public final class CoordinatorTopic {
         int liveNodes =
                 Math.toIntExact(image.brokers().stream().filter(node -> !node.fenced()).count());
         var broker = settings.get();
-        int replicationFactor = broker.getShort(settingsPrefix + "replication.factor");
+        int replicationFactor =
+                broker.getShort(SettingTable.require(settingsPrefix + "replication.factor"));
         var create =
                 CreateTopic.withAutomaticPlacement(
                         name,
                         Uuid.randomUuid(),
-                        broker.getInt(settingsPrefix + "num.partitions"),
+                        broker.getInt(SettingTable.require(settingsPrefix + "num.partitions")),
                         Math.max(1, Math.min(replicationFactor, liveNodes)),
                         Map.of(
                                 TopicConfig.CLEANUP_POLICY_CONFIG,
@@ -87,7 +89,10 @@ public final class CoordinatorTopic {
                                 TopicConfig.COMPRESSION_TYPE_CONFIG,
                                 "producer",
                                 TopicConfig.SEGMENT_BYTES_CONFIG,
-                                Integer.toString(broker.getInt(settingsPrefix + "segment.bytes"))),
+                                Integer.toString(
+                                        broker.getInt(
+                                                SettingTable.require(
+                                                        settingsPrefix + "segment.bytes")))),
                         ThreadLocalRandom.current().nextLong());
         return policies.createTopic(
                         create, create.configs(), image, () -> metadata.submitAndPropagate(create))

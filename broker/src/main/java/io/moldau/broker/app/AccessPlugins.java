@@ -7,6 +7,8 @@ import io.moldau.broker.config.Authorizers;
 import io.moldau.broker.config.BrokerConfig;
 import io.moldau.broker.config.InvalidSettingException;
 import io.moldau.broker.config.Plugins;
+import io.moldau.broker.config.definition.AccessSettings;
+import io.moldau.broker.config.definition.Setting;
 import io.moldau.broker.net.BoundListener;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -57,18 +59,27 @@ final class AccessPlugins implements AutoCloseable {
     AccessPlugins(BrokerConfig config) {
         AccessSettingsValidator.validate(config);
         plugins = config.plugins();
-        timeoutMs = config.getInt("access.plugin.timeout.ms");
+        timeoutMs = config.getInt(AccessSettings.ACCESS_PLUGIN_TIMEOUT_MS);
         authorizerPlugin =
                 Authorizers.plugin(config)
                         .map(name -> plugins.create(Authorizers.SETTING, name, Authorizer.class))
                         .orElse(null);
-        topicPolicy = create(config, AccessSettingsValidator.TOPIC_POLICY, CreateTopicPolicy.class);
+        topicPolicy =
+                create(
+                        config,
+                        AccessSettings.CREATE_TOPIC_POLICY_CLASS_NAME,
+                        CreateTopicPolicy.class);
         configPolicy =
-                create(config, AccessSettingsValidator.CONFIG_POLICY, AlterConfigPolicy.class);
+                create(
+                        config,
+                        AccessSettings.ALTER_CONFIG_POLICY_CLASS_NAME,
+                        AlterConfigPolicy.class);
     }
 
-    private <T> @Nullable T create(BrokerConfig config, String setting, Class<T> type) {
-        return config.find(setting).map(name -> plugins.create(setting, name, type)).orElse(null);
+    private <T> @Nullable T create(BrokerConfig config, Setting setting, Class<T> type) {
+        return config.find(setting)
+                .map(name -> plugins.create(setting.name(), name, type))
+                .orElse(null);
     }
 
     /// @param config the settings, including the node id

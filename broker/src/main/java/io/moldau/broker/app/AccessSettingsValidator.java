@@ -6,6 +6,7 @@ import io.moldau.broker.config.InvalidSettingException;
 import io.moldau.broker.config.ListenerSpec;
 import io.moldau.broker.config.Plugins;
 import io.moldau.broker.config.SuperUsers;
+import io.moldau.broker.config.definition.AccessSettings;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Stream;
@@ -35,12 +36,12 @@ public final class AccessSettingsValidator {
             validateAuthorizer(config.plugins(), plugin.get());
             validateEarlyStartListeners(config);
         } else if (Authorizers.isEnabled(config)) {
-            validateSuperUsers(config.getString(SuperUsers.SETTING));
+            validateSuperUsers(config.getString(AccessSettings.SUPER_USERS));
         }
-        config.find(TOPIC_POLICY)
+        config.find(AccessSettings.CREATE_TOPIC_POLICY_CLASS_NAME)
                 .ifPresent(
                         name -> config.plugins().load(TOPIC_POLICY, name, CreateTopicPolicy.class));
-        config.find(CONFIG_POLICY)
+        config.find(AccessSettings.ALTER_CONFIG_POLICY_CLASS_NAME)
                 .ifPresent(name ->
                         config.plugins().load(CONFIG_POLICY, name, AlterConfigPolicy.class));
     }
@@ -81,7 +82,7 @@ public final class AccessSettingsValidator {
 
     static List<String> earlyStartListeners(BrokerConfig config) {
         return config.originals().containsKey(EARLY_START)
-                ? config.getList(EARLY_START).stream()
+                ? config.getList(AccessSettings.EARLY_START_LISTENERS).stream()
                         .map(name -> name.toUpperCase(Locale.ROOT))
                         .toList()
                 : config.controllerListeners().stream().map(ListenerSpec::name).toList();

@@ -27,6 +27,8 @@ import io.moldau.broker.admin.route.HttpApi;
 import io.moldau.broker.api.RequestRouter;
 import io.moldau.broker.config.AdminSecurity;
 import io.moldau.broker.config.Authorizers;
+import io.moldau.broker.config.definition.ClusterSettings;
+import io.moldau.broker.config.definition.LogSettings;
 import io.moldau.broker.partition.GroupLagCalculator;
 import java.util.ArrayList;
 import org.apache.kafka.common.protocol.Errors;
@@ -114,7 +116,7 @@ final class AdminApi implements RouteSecurity {
 
     @Override
     public boolean protectsDiagnostics() {
-        return node.config().getBoolean("admin.diagnostics.login.required")
+        return node.config().getBoolean(ClusterSettings.ADMIN_DIAGNOSTICS_LOGIN_REQUIRED)
                 && AdminSecurity.hasAuthorizer(node.config(), node.quorum().image());
     }
 
@@ -125,7 +127,7 @@ final class AdminApi implements RouteSecurity {
 
     @Override
     public boolean protectsMetrics() {
-        return node.config().getBoolean("admin.metrics.login.required");
+        return node.config().getBoolean(ClusterSettings.ADMIN_METRICS_LOGIN_REQUIRED);
     }
 
     @Override
@@ -237,7 +239,7 @@ final class AdminApi implements RouteSecurity {
                                 request.topic(),
                                 node.settings()
                                         .current()
-                                        .getLong("log.retention.check.interval.ms")));
+                                        .getLong(LogSettings.RETENTION_CHECK_INTERVAL_MS)));
     }
 
     private void serveGroupQueries(LocalNode local) {

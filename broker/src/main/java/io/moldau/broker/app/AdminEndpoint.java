@@ -5,12 +5,13 @@ import io.moldau.broker.admin.AllowedHosts;
 import io.moldau.broker.admin.ListenerHttps;
 import io.moldau.broker.admin.RouteDispatcher;
 import io.moldau.broker.admin.cluster.Caller;
-import io.moldau.broker.admin.route.PageFormats;
 import io.moldau.broker.admin.route.HttpApi;
+import io.moldau.broker.admin.route.PageFormats;
 import io.moldau.broker.api.RequestContext;
 import io.moldau.broker.api.cluster.PageRequestHandler;
 import io.moldau.broker.config.AdminSecurity;
 import io.moldau.broker.config.BrokerConfig;
+import io.moldau.broker.config.definition.ClusterSettings;
 import io.moldau.broker.security.DynamicListenerSecurity;
 import io.moldau.env.HostPort;
 import io.moldau.proto.admin.PageResponse;
@@ -193,7 +194,7 @@ final class AdminEndpoint implements AutoCloseable {
                 });
         return new AllowedHosts(
                 localAddresses.stream().map(HostPort::host).toList(),
-                config.getList("admin.allowed.hosts"));
+                config.getList(ClusterSettings.ADMIN_ALLOWED_HOSTS));
     }
 
     @Override

@@ -4,6 +4,7 @@ import io.moldau.broker.admin.auth.LoginListener;
 import io.moldau.broker.admin.auth.LoginPolicy;
 import io.moldau.broker.config.AdminSecurity;
 import io.moldau.broker.config.ListenerSpec;
+import io.moldau.broker.config.definition.ClusterSettings;
 import io.moldau.broker.security.ListenerSecurity;
 import java.util.List;
 import java.util.Map;
@@ -39,7 +40,7 @@ record AdminLoginPolicy(NodeContext node, ClientSecurity security, AdminSecurity
 
     @Override
     public long sessionTimeoutMs() {
-        return node.config().getLong("admin.session.timeout.ms");
+        return node.config().getLong(ClusterSettings.ADMIN_SESSION_TIMEOUT_MS);
     }
 
     /// The listeners' JAAS entries are included, because they may list the users of PLAIN.

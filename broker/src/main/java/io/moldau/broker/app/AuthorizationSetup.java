@@ -19,6 +19,8 @@ import io.moldau.broker.config.Authorizers;
 import io.moldau.broker.config.ConfigService;
 import io.moldau.broker.config.ListenerSpec;
 import io.moldau.broker.config.SuperUsers;
+import io.moldau.broker.config.definition.AccessSettings;
+import io.moldau.broker.config.definition.LogSettings;
 import io.moldau.broker.group.TopicAuthorizer;
 import io.moldau.env.Clock;
 import io.moldau.metadata.ClusterImage;
@@ -55,7 +57,7 @@ final class AuthorizationSetup {
         denials = new RecentDenials(clock);
         var config = settings.current();
         BooleanSupplier autoCreatesTopics =
-                () -> settings.current().getBoolean("auto.create.topics.enable");
+                () -> settings.current().getBoolean(LogSettings.AUTO_CREATE_TOPICS_ENABLE);
         boolean isEnforced = Authorizers.isEnabled(config);
         if (plugin.isPresent()) {
             var protocols =
@@ -114,11 +116,11 @@ final class AuthorizationSetup {
 
     private static BuiltInAuthorizer authorizer(
             ConfigService settings, Supplier<ClusterImage> image) {
-        var superUsers = SuperUsers.parse(settings.current().getString(SuperUsers.SETTING));
+        var superUsers = SuperUsers.parse(settings.current().getString(AccessSettings.SUPER_USERS));
         return new BuiltInAuthorizer(
                 () -> image.get().acls(),
                 principal -> superUsers.contains(principal) || isAdmin(principal, image.get()),
-                settings.current().getBoolean("allow.everyone.if.no.acl.found"));
+                settings.current().getBoolean(AccessSettings.ALLOW_EVERYONE_IF_NO_ACL_FOUND));
     }
 
     private static boolean isAdmin(String principal, ClusterImage image) {

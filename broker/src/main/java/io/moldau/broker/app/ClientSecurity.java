@@ -5,6 +5,7 @@ import io.moldau.broker.config.ClusterConfig;
 import io.moldau.broker.config.ConfigService;
 import io.moldau.broker.config.InvalidSettingException;
 import io.moldau.broker.config.ListenerSpec;
+import io.moldau.broker.config.definition.TokenSettings;
 import io.moldau.broker.security.CertificateWatcher;
 import io.moldau.broker.security.DelegationTokens;
 import io.moldau.broker.security.DynamicListenerSecurity;
@@ -39,8 +40,7 @@ record ClientSecurity(
         SecurityProviders.install(config);
         var users = ScramUsers.of(image);
         var tokens =
-                new DelegationTokens(
-                        config.findPassword("delegation.token.secret.key"), image, clock);
+                new DelegationTokens(config.findPassword(TokenSettings.SECRET_KEY), image, clock);
         var listeners =
                 config.listeners().stream()
                         .map(listener ->

@@ -3,6 +3,7 @@ package io.moldau.broker.app;
 import io.moldau.broker.config.BrokerConfig;
 import io.moldau.broker.config.ClusterConfig;
 import io.moldau.broker.config.NodeRole;
+import io.moldau.broker.config.definition.ClusterSettings;
 import io.moldau.broker.internode.PeerProtectionPlan;
 import io.moldau.broker.kafkaimport.PendingImport;
 import io.moldau.env.HostPort;
@@ -363,8 +364,8 @@ final class ClusterMembership implements AutoCloseable {
         var membership = stored.membership();
         var timeouts =
                 new QuorumConfig.Timeouts(
-                        config.getLong("controller.quorum.election.timeout.ms"),
-                        config.getLong("quorum.stall.timeout.ms"));
+                        config.getLong(ClusterSettings.CONTROLLER_QUORUM_ELECTION_TIMEOUT_MS),
+                        config.getLong(ClusterSettings.QUORUM_STALL_TIMEOUT_MS));
         var base = QuorumConfig.of(directory, self.nodeId()).withTimeouts(timeouts);
         var group =
                 membership

@@ -3,6 +3,9 @@ package io.moldau.broker.app;
 import io.moldau.broker.api.MetadataPropagation;
 import io.moldau.broker.config.BrokerConfig;
 import io.moldau.broker.config.ConfigService;
+import io.moldau.broker.config.definition.ClusterSettings;
+import io.moldau.broker.config.definition.GroupSettings;
+import io.moldau.broker.config.definition.TransactionSettings;
 import io.moldau.broker.net.SocketServer;
 import io.moldau.broker.partition.ClusterAccess;
 import io.moldau.broker.partition.ReplicaManager;
@@ -83,18 +86,18 @@ final class ClusterServices implements Subsystem, AutoCloseable {
     static ControllerSettings controllerSettings(BrokerConfig config) {
         var defaults = ControllerSettings.DEFAULTS;
         return new ControllerSettings(
-                config.getLong("broker.session.timeout.ms"),
+                config.getLong(ClusterSettings.BROKER_SESSION_TIMEOUT_MS),
                 defaults.reconnectGraceMs(),
-                config.getLong("quorum.voter.replace.after.ms"),
-                config.getBoolean("auto.leader.rebalance.enable"),
-                config.getLong("leader.imbalance.check.interval.seconds") * 1_000,
-                config.getShort("offsets.topic.replication.factor"),
-                config.getShort("transaction.state.log.replication.factor"),
-                config.getLong("cluster.upgrade.finalize.after.ms"),
+                config.getLong(ClusterSettings.QUORUM_VOTER_REPLACE_AFTER_MS),
+                config.getBoolean(ClusterSettings.AUTO_LEADER_REBALANCE_ENABLE),
+                config.getLong(ClusterSettings.LEADER_IMBALANCE_CHECK_INTERVAL_SECONDS) * 1_000,
+                config.getShort(GroupSettings.OFFSETS_TOPIC_REPLICATION_FACTOR),
+                config.getShort(TransactionSettings.STATE_LOG_REPLICATION_FACTOR),
+                config.getLong(ClusterSettings.UPGRADE_FINALIZE_AFTER_MS),
                 new HealthSettings(
-                        config.getLong("broker.stall.timeout.ms"),
-                        config.getLong("broker.slow.threshold.ms"),
-                        config.getLong("broker.recovery.time.ms")));
+                        config.getLong(ClusterSettings.BROKER_STALL_TIMEOUT_MS),
+                        config.getLong(ClusterSettings.BROKER_SLOW_THRESHOLD_MS),
+                        config.getLong(ClusterSettings.BROKER_RECOVERY_TIME_MS)));
     }
 
     /// Enables replication with other nodes, and serves their sessions while this node is the
@@ -125,7 +128,7 @@ final class ClusterServices implements Subsystem, AutoCloseable {
                         quorum,
                         new PeerClusterAccess(link.get()),
                         ReplicationSettings.DEFAULT.withLagTimeMaxMs(
-                                config.getLong("replica.lag.time.max.ms")));
+                                config.getLong(ClusterSettings.REPLICA_LAG_TIME_MAX_MS)));
     }
 
     private final class PeerClusterAccess implements ClusterAccess {
@@ -161,7 +164,7 @@ final class ClusterServices implements Subsystem, AutoCloseable {
                         controller,
                         registration,
                         new LocalBroker(quorum::image, replicaManager, server),
-                        config.getLong("broker.session.timeout.ms"),
+                        config.getLong(ClusterSettings.BROKER_SESSION_TIMEOUT_MS),
                         reason -> {
                             rejected.completeExceptionally(
                                     new StartupException(
@@ -220,7 +223,7 @@ final class ClusterServices implements Subsystem, AutoCloseable {
     void controlledShutdown(boolean hasClients) {
         var currentSession = session;
         if (currentSession != null
-                && config.getBoolean("controlled.shutdown.enable")
+                && config.getBoolean(ClusterSettings.CONTROLLED_SHUTDOWN_ENABLE)
                 && hasLivePeers(quorum.image())) {
             boolean leadsPartitions =
                     LeadershipCounts.pendingTransfers(config.nodeId(), quorum.image()) > 0;

@@ -7,6 +7,8 @@ import io.moldau.broker.api.RequestHandler;
 import io.moldau.broker.api.group.GroupHandlers;
 import io.moldau.broker.api.txn.TransactionHandlers;
 import io.moldau.broker.config.ConfigService;
+import io.moldau.broker.config.definition.GroupSettings;
+import io.moldau.broker.config.definition.TokenSettings;
 import io.moldau.broker.group.GroupCoordinator;
 import io.moldau.broker.group.GroupCoordinatorSettings;
 import io.moldau.broker.group.StreamsGroupCoordinator;
@@ -43,21 +45,21 @@ record CoordinatorSubsystem(
     /// Creates the coordinators. They are inactive until [#start()].
     static CoordinatorSubsystem open(NodeContext node, ReplicaManager replicaManager) {
         var settings = node.settings();
-        int threads = node.config().getInt("group.coordinator.threads");
+        int threads = node.config().getInt(GroupSettings.COORDINATOR_THREADS);
         var shards = node.components().add(Shards.start(threads, "coordinator", node.clock()));
         var groups = openGroups(node, shards);
         var transactions =
                 new TransactionCoordinator(
                         new LimitedStore(node.quorum(), settings::current),
                         replicaManager,
-                        () -> TransactionLimits.read(settings.current()::getLong),
+                        () -> TransactionLimits.read(settings.current()),
                         shards.all().getLast(),
                         node.clock());
         node.quorum().onPublished(transactions);
         ExpiredTokenRemover.start(
                 node.quorum(),
                 node.nodeId(),
-                node.config().getLong("delegation.token.expiry.check.interval.ms"),
+                node.config().getLong(TokenSettings.EXPIRY_CHECK_INTERVAL_MS),
                 shards.all().getFirst(),
                 node.clock());
         return new CoordinatorSubsystem(
@@ -84,23 +86,15 @@ record CoordinatorSubsystem(
         });
         groups.reconfigure(groupSettings(settings)); // The settings may have changed meanwhile.
         var streams = new StreamsGroupCoordinator(groups);
-        settings.onBrokerConfigChanged(_ -> streams.reconfigure(streamsSettings(settings)));
-        streams.reconfigure(streamsSettings(settings));
+        settings.onBrokerConfigChanged(
+                _ -> streams.reconfigure(StreamsGroupSettings.read(settings.current())));
+        streams.reconfigure(StreamsGroupSettings.read(settings.current()));
         node.quorum().onPublished(groups);
         return groups;
     }
 
-    private static StreamsGroupSettings streamsSettings(ConfigService settings) {
-        var config = settings.current();
-        return StreamsGroupSettings.read(config::getLong, config::getList);
-    }
-
     private static GroupCoordinatorSettings groupSettings(ConfigService settings) {
-        var config = settings.current();
-        return GroupCoordinatorSettings.read(
-                        config::getLong,
-                        config.getString("group.consumer.migration.policy"),
-                        config.getList("group.consumer.assignors"))
+        return GroupCoordinatorSettings.read(settings.current())
                 .withMaxMessageBytes(
                         settings.logConfig(Topic.GROUP_METADATA_TOPIC_NAME).maxMessageBytes());
     }

@@ -1,6 +1,7 @@
 package io.moldau.broker.app;
 
 import io.moldau.broker.config.BrokerConfig;
+import io.moldau.broker.config.definition.DiskSettings;
 import io.moldau.broker.disk.DataDir;
 import io.moldau.broker.disk.DirectoryStamp;
 import io.moldau.broker.disk.DiskSpaceThresholds;
@@ -251,11 +252,11 @@ final class DataDirectories implements AutoCloseable {
 
     private DiskSpaceThresholds watermarks(Path path) {
         return DiskSpaceThresholds.of(
-                config.getLong("disk.min.free.bytes"), Disk.system().totalBytes(path));
+                config.getLong(DiskSettings.MIN_FREE_BYTES), Disk.system().totalBytes(path));
     }
 
     private long reserveBytes(Path path) {
-        long configured = config.getLong("disk.reserve.bytes");
+        long configured = config.getLong(DiskSettings.RESERVE_BYTES);
         return configured >= 0
                 ? configured
                 : Math.clamp(

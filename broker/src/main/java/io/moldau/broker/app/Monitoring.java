@@ -3,6 +3,7 @@ package io.moldau.broker.app;
 import io.moldau.broker.admin.ConsoleFiles;
 import io.moldau.broker.admin.MetricsPage;
 import io.moldau.broker.admin.Route;
+import io.moldau.broker.config.definition.MetricsSettings;
 import io.moldau.broker.metrics.NodeMetrics;
 import io.moldau.broker.metrics.OtlpCollector;
 import io.moldau.broker.metrics.OtlpExporter;
@@ -23,7 +24,8 @@ record Monitoring(List<Subsystem> subsystems) {
                                     newMetrics(),
                                     instanceId,
                                     collector.get(),
-                                    node.config().getInt("otel.metric.export.interval")));
+                                    node.config()
+                                            .getInt(MetricsSettings.OTEL_METRIC_EXPORT_INTERVAL)));
         }
     }
 

@@ -2,6 +2,7 @@ package io.moldau.broker.app;
 
 import io.moldau.broker.config.BrokerConfig;
 import io.moldau.broker.config.ListenerOptions;
+import io.moldau.broker.config.definition.NetworkSettings;
 import io.moldau.broker.net.ListenerConfig;
 import io.moldau.broker.net.NetConfig;
 import io.moldau.broker.net.RequestLimits;
@@ -27,21 +28,21 @@ final class NetConfigFactory {
                             options.networkThreads().orElse(0),
                             security.get(listeners.size())));
         }
-        long queuedBytes = config.getLong("queued.max.request.bytes");
+        long queuedBytes = config.getLong(NetworkSettings.QUEUED_MAX_REQUEST_BYTES);
         return new NetConfig(
                 listeners,
                 config.shardCount(),
-                config.getInt("socket.request.max.bytes"),
+                config.getInt(NetworkSettings.SOCKET_REQUEST_MAX_BYTES),
                 queuedBytes > 0 ? queuedBytes : NetConfig.defaultQueuedRequestBytes(),
                 Math.min(
-                        config.getInt("max.connections"),
+                        config.getInt(NetworkSettings.MAX_CONNECTIONS),
                         FileDescriptors.forConnections(FileDescriptors.limit())),
-                config.getInt("max.connections.per.ip"),
+                config.getInt(NetworkSettings.MAX_CONNECTIONS_PER_IP),
                 config.connectionsPerIpOverrides(),
-                config.getLong("connections.max.idle.ms"),
-                config.getInt("socket.send.buffer.bytes"),
-                config.getInt("socket.receive.buffer.bytes"),
-                config.getInt("socket.listen.backlog.size"),
-                RequestLimits.read(config::getInt));
+                config.getLong(NetworkSettings.CONNECTIONS_MAX_IDLE_MS),
+                config.getInt(NetworkSettings.SOCKET_SEND_BUFFER_BYTES),
+                config.getInt(NetworkSettings.SOCKET_RECEIVE_BUFFER_BYTES),
+                config.getInt(NetworkSettings.SOCKET_LISTEN_BACKLOG_SIZE),
+                RequestLimits.read(config));
     }
 }

@@ -4,6 +4,8 @@ import io.moldau.broker.admin.DiagnosticPages;
 import io.moldau.broker.admin.Route;
 import io.moldau.broker.api.RequestRouter;
 import io.moldau.broker.config.BrokerConfig;
+import io.moldau.broker.config.definition.MetricsSettings;
+import io.moldau.broker.config.definition.QuotaSettings;
 import io.moldau.broker.metrics.ClientTelemetryMetrics;
 import io.moldau.broker.metrics.ConnectionMetrics;
 import io.moldau.broker.metrics.MetricSource;
@@ -42,13 +44,14 @@ record NetworkSubsystem(
     static ClientTelemetry openTelemetry(NodeContext node) {
         var telemetry =
                 new ClientTelemetry(
-                        node.clock(), node.settings().current().getInt("telemetry.max.bytes"));
+                        node.clock(),
+                        node.settings().current().getInt(MetricsSettings.TELEMETRY_MAX_BYTES));
         node.quorum().follow(telemetry::start, telemetry);
         return telemetry;
     }
 
     private static ClientQuotas openQuotas(NodeContext node) {
-        var quotas = new ClientQuotas(node.clock(), QuotaWindows.read(node.config()::getInt));
+        var quotas = new ClientQuotas(node.clock(), QuotaWindows.read(node.config()));
         applyConnectionCreationRates(quotas, node.settings().current());
         node.settings()
                 .onBrokerConfigChanged(changed -> applyConnectionCreationRates(quotas, changed));
@@ -57,7 +60,7 @@ record NetworkSubsystem(
     }
 
     private static void applyConnectionCreationRates(ClientQuotas quotas, BrokerConfig settings) {
-        quotas.setConnectionCreationRate(settings.getInt("max.connection.creation.rate"));
+        quotas.setConnectionCreationRate(settings.getInt(QuotaSettings.CONNECTION_RATE));
         for (var listener : settings.listeners()) {
             quotas.setConnectionCreationRate(listener.name(), settings.connectionRateOf(listener));
         }

@@ -5,6 +5,7 @@ import io.moldau.broker.config.Authorizers;
 import io.moldau.broker.config.BrokerConfig;
 import io.moldau.broker.config.InvalidSettingException;
 import io.moldau.broker.config.ListenerSpec;
+import io.moldau.broker.config.definition.AccessSettings;
 import io.moldau.broker.internode.PeerProtectionPlan;
 import io.moldau.broker.security.ListenerSecurity;
 import io.moldau.env.HostPort;
@@ -90,7 +91,7 @@ public record PortAccess(String name, HostPort address, String access) {
         return Authorizers.plugin(config)
                 .map("authorized by %s"::formatted)
                 .orElse(
-                        config.getBoolean("allow.everyone.if.no.acl.found")
+                        config.getBoolean(AccessSettings.ALLOW_EVERYONE_IF_NO_ACL_FOUND)
                                 ? "ACLs apply, and resources without one are open"
                                 : "ACLs apply");
     }

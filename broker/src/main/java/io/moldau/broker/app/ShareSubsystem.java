@@ -9,6 +9,8 @@ import io.moldau.broker.api.RequestHandler;
 import io.moldau.broker.api.share.ShareHandlers;
 import io.moldau.broker.api.share.ShareRequests;
 import io.moldau.broker.api.topic.TopicCreator;
+import io.moldau.broker.config.definition.LimitSettings;
+import io.moldau.broker.config.definition.ShareSettings;
 import io.moldau.broker.group.ShareGroupCoordinator;
 import io.moldau.broker.group.share.ShareGroupSettings;
 import io.moldau.broker.metrics.MetricSource;
@@ -39,7 +41,7 @@ record ShareSubsystem(
         var partitions = coordinators.replicaManager();
         var groups = new ShareGroupCoordinator(coordinators.groups());
         Runnable reconfigure =
-                () -> groups.reconfigure(ShareGroupSettings.read(settings.current()::getInt));
+                () -> groups.reconfigure(ShareGroupSettings.read(settings.current()));
         settings.onBrokerConfigChanged(_ -> reconfigure.run());
         reconfigure.run();
 
@@ -49,16 +51,16 @@ record ShareSubsystem(
                 new DeadLetterTopics(
                         node.quorum()::image,
                         peers,
-                        config.getString("errors.deadletterqueue.topic.name.prefix"),
-                        config.getBoolean("errors.deadletterqueue.auto.create.topics.enable")
+                        config.getString(ShareSettings.DEAD_LETTER_PREFIX),
+                        config.getBoolean(ShareSettings.DEAD_LETTER_AUTO_CREATE)
                                 ? creator::createWithDefaults
                                 : null,
                         topic -> settings.logConfig(topic).maxMessageBytes());
         var defaults =
                 SharePartitionSettings.of(
-                        config.getInt("group.share.record.lock.duration.ms"),
-                        config.getInt("group.share.delivery.count.limit"),
-                        config.getInt("group.share.partition.max.record.locks"));
+                        config.getInt(ShareSettings.RECORD_LOCK_DURATION_MS),
+                        config.getInt(ShareSettings.DELIVERY_COUNT_LIMIT),
+                        config.getInt(ShareSettings.PARTITION_MAX_RECORD_LOCKS));
         var manager =
                 node.components()
                         .add(
@@ -71,9 +73,9 @@ record ShareSubsystem(
                                         node.clock()));
         var sessions =
                 new ShareSessions(
-                        config.getInt("group.share.max.share.sessions"),
-                        config.getInt("max.incremental.fetch.session.cache.partitions"),
-                        config.getInt("max.request.entries"),
+                        config.getInt(ShareSettings.MAX_SHARE_SESSIONS),
+                        config.getInt(LimitSettings.FETCH_SESSION_PARTITIONS),
+                        config.getInt(LimitSettings.MAX_REQUEST_ENTRIES),
                         manager::release);
         return new ShareSubsystem(
                 node,

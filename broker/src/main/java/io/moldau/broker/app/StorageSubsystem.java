@@ -4,6 +4,10 @@ import io.moldau.broker.admin.DiagnosticPages;
 import io.moldau.broker.admin.Route;
 import io.moldau.broker.config.BrokerConfig;
 import io.moldau.broker.config.definition.BalancerSettingDefinitions;
+import io.moldau.broker.config.definition.CleanerSettings;
+import io.moldau.broker.config.definition.DiskSettings;
+import io.moldau.broker.config.definition.LogSettings;
+import io.moldau.broker.config.definition.ReplicaSettings;
 import io.moldau.broker.disk.DataDir;
 import io.moldau.broker.disk.DiskMonitor;
 import io.moldau.broker.metrics.DiskMetrics;
@@ -71,8 +75,7 @@ final class StorageSubsystem implements Subsystem {
                                         () ->
                                                 node.settings()
                                                         .current()
-                                                        .getLong(
-                                                                "replica.alter.log.dirs.io.max.bytes.per.second")));
+                                                        .getLong(DiskSettings.LOG_DIR_MOVE_RATE)));
     }
 
     static StorageSubsystem start(NodeContext node, DataDirectories directories) {
@@ -100,11 +103,17 @@ final class StorageSubsystem implements Subsystem {
         replicaManager.setQuotas(
                 new ReplicationQuotas(
                         settings::overridesOf,
-                        () -> settings.current().getLong("leader.replication.throttled.rate"),
-                        () -> settings.current().getLong("follower.replication.throttled.rate"),
+                        () ->
+                                settings.current()
+                                        .getLong(ReplicaSettings.LEADER_REPLICATION_THROTTLED_RATE),
+                        () ->
+                                settings.current()
+                                        .getLong(
+                                                ReplicaSettings
+                                                        .FOLLOWER_REPLICATION_THROTTLED_RATE),
                         () -> settings.current().getLong(BalancerSettingDefinitions.THROTTLE)));
         replicaManager.setRecoveryThreads(
-                settings.current().getInt("num.recovery.threads.per.data.dir"));
+                settings.current().getInt(DiskSettings.NUM_RECOVERY_THREADS_PER_DATA_DIR));
         settings.onTopicConfigChanged(replicaManager::reconfigure);
         settings.onBrokerConfigChanged(_ -> replicaManager.reconfigureAll());
         node.quorum().follow(replicaManager::start, replicaManager::onPublished);
@@ -112,7 +121,7 @@ final class StorageSubsystem implements Subsystem {
     }
 
     private void cordon(BrokerConfig config) {
-        var cordoned = config.getList(CordonedLogDirs.SETTING);
+        var cordoned = config.getList(DiskSettings.CORDONED_LOG_DIRS);
         for (var directory : directories.all()) {
             directory.setCordoned(CordonedLogDirs.includes(cordoned, directory.root().toString()));
         }
@@ -126,8 +135,9 @@ final class StorageSubsystem implements Subsystem {
                                 replicaManager.logManager(),
                                 shards,
                                 node.clock(),
-                                node.config().getLong("log.retention.check.interval.ms"),
-                                node.config().getLong("log.flush.offset.checkpoint.interval.ms")));
+                                node.config().getLong(LogSettings.RETENTION_CHECK_INTERVAL_MS),
+                                node.config()
+                                        .getLong(LogSettings.FLUSH_OFFSET_CHECKPOINT_INTERVAL_MS)));
     }
 
     private void startScrubber() {
@@ -137,8 +147,8 @@ final class StorageSubsystem implements Subsystem {
                                 replicaManager.all(),
                                 replicaManager.logManager(),
                                 node.clock(),
-                                node.config().getLong("log.scrub.interval.ms"),
-                                node.config().getLong("log.scrub.bytes.per.second")));
+                                node.config().getLong(DiskSettings.LOG_SCRUB_INTERVAL_MS),
+                                node.config().getLong(DiskSettings.LOG_SCRUB_BYTES_PER_SECOND)));
     }
 
     private void watchDisks() {
@@ -171,19 +181,26 @@ final class StorageSubsystem implements Subsystem {
     }
 
     private void startCleaner() {
-        if (node.config().getBoolean("log.cleaner.enable")) {
+        if (node.config().getBoolean(CleanerSettings.ENABLE)) {
             var cleaner =
                     new LogCleanerManager(
                             replicaManager.all(),
                             replicaManager.logManager(),
                             shards,
                             node.clock(),
-                            () ->
-                                    CleanerLimits.read(
-                                            node.settings().current()::getLong,
-                                            node.settings().current()::getDouble));
+                            () -> cleanerLimits(node.settings().current()));
             node.components().add(cleaner).start();
         }
+    }
+
+    private static CleanerLimits cleanerLimits(BrokerConfig config) {
+        return new CleanerLimits(
+                config.getInt(CleanerSettings.THREADS),
+                config.getLong(CleanerSettings.BACKOFF_MS),
+                config.getLong(CleanerSettings.DEDUPE_BUFFER_SIZE),
+                config.getInt(CleanerSettings.IO_BUFFER_SIZE),
+                config.getDouble(CleanerSettings.IO_BUFFER_LOAD_FACTOR),
+                config.getDouble(CleanerSettings.IO_MAX_BYTES_PER_SECOND));
     }
 
     ReplicaManager replicaManager() {
@@ -242,7 +259,8 @@ final class StorageSubsystem implements Subsystem {
     }
 
     private List<PartitionReport> segments(String topic) {
-        long checkIntervalMs = node.settings().current().getLong("log.retention.check.interval.ms");
+        long checkIntervalMs =
+                node.settings().current().getLong(LogSettings.RETENTION_CHECK_INTERVAL_MS);
         return Subsystem.await(PartitionReport.of(replicaManager, topic, checkIntervalMs));
     }
 }

@@ -10,6 +10,7 @@ import static io.moldau.broker.config.definition.BalancerSettingDefinitions.TOLE
 import static io.moldau.broker.config.definition.BalancerSettingDefinitions.TOLERANCE_PERCENT;
 
 import io.moldau.broker.config.BrokerConfig;
+import io.moldau.broker.config.definition.ClusterSettings;
 import io.moldau.quorum.balancer.BalancerSettings;
 import io.moldau.quorum.balancer.plan.Thresholds;
 
@@ -20,7 +21,7 @@ public final class BalancerConfig {
     public static BalancerSettings read(BrokerConfig config) {
         return new BalancerSettings(
                 config.findBoolean(ENABLE),
-                config.getBoolean("auto.leader.rebalance.enable"),
+                config.getBoolean(ClusterSettings.AUTO_LEADER_REBALANCE_ENABLE),
                 config.getLong(RESTORE_AFTER),
                 config.getLong(INTERVAL),
                 config.getInt(MOVES_PER_NODE),

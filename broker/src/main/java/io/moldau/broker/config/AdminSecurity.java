@@ -1,5 +1,6 @@
 package io.moldau.broker.config;
 
+import io.moldau.broker.config.definition.ClusterSettings;
 import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.NodeEndpoint;
 import java.util.Comparator;
@@ -30,13 +31,13 @@ public record AdminSecurity(List<ListenerSpec> loginListeners, Optional<Listener
                                         PREFERENCE.indexOf(listener.securityProtocol())))
                         .toList();
         var login =
-                config.find("admin.listener.name")
+                config.find(ClusterSettings.ADMIN_LISTENER_NAME)
                         .map(names ->
                                 Stream.of(names.split(",", -1))
                                         .map(name -> named(candidates, name.strip()))
                                         .toList())
                         .orElseGet(() -> candidates.stream().limit(1).toList());
-        if (!config.getBoolean("admin.tls")) {
+        if (!config.getBoolean(ClusterSettings.ADMIN_TLS)) {
             return new AdminSecurity(login, Optional.empty());
         }
         var tls =

@@ -1,5 +1,6 @@
 package io.moldau.broker.config;
 
+import io.moldau.broker.config.definition.AccessSettings;
 import java.util.Optional;
 import java.util.Set;
 
@@ -18,7 +19,7 @@ public final class Authorizers {
 
     /// Whether the node with these settings has an authorizer, built in or as a plug-in.
     public static boolean isEnabled(BrokerConfig config) {
-        return config.find(SETTING).isPresent();
+        return config.find(AccessSettings.AUTHORIZER_CLASS_NAME).isPresent();
     }
 
     public static boolean isPlugin(String className) {
@@ -28,6 +29,6 @@ public final class Authorizers {
     /// Returns the class of the authorizer plug-in; empty if there is no authorizer or it is the
     /// built-in one.
     public static Optional<String> plugin(BrokerConfig config) {
-        return config.find(SETTING).filter(Authorizers::isPlugin);
+        return config.find(AccessSettings.AUTHORIZER_CLASS_NAME).filter(Authorizers::isPlugin);
     }
 }

@@ -1,6 +1,10 @@
 package io.moldau.broker.config;
 
 import io.moldau.broker.config.definition.ClusterSettings;
+import io.moldau.broker.config.definition.GroupSettings;
+import io.moldau.broker.config.definition.NetworkSettings;
+import io.moldau.broker.config.definition.NodeSettings;
+import io.moldau.broker.config.definition.Setting;
 import io.moldau.broker.config.definition.SettingTable;
 import io.moldau.broker.config.definition.SettingValidators;
 import io.moldau.broker.config.definition.TopicSetting;
@@ -15,7 +19,7 @@ import java.util.Optional;
 import org.apache.kafka.common.config.types.Password;
 import org.jspecify.annotations.Nullable;
 
-/// An immutable snapshot of one node's settings, with look-up by name.
+/// An immutable snapshot of one node's settings.
 ///
 /// In order of precedence, a value comes from the dynamic config of this node, the dynamic
 /// cluster-wide default, the static config or the built-in default. [#withDynamicConfigs] returns
@@ -49,11 +53,11 @@ public final class BrokerConfig {
         BrokerConfig config = new BrokerConfig(layers, staticSettings, List.of());
         List<ListenerSpec> listeners =
                 ListenerParser.read(
-                        config.getList("listeners"),
-                        config.getList("advertised.listeners"),
-                        config.getString("listener.security.protocol.map"),
-                        config.getList("controller.listener.names"),
-                        NodeRole.of(config.getList(NodeRole.SETTING)));
+                        config.getList(NetworkSettings.LISTENERS),
+                        config.getList(NetworkSettings.ADVERTISED_LISTENERS),
+                        config.getString(NetworkSettings.LISTENER_SECURITY_PROTOCOL_MAP),
+                        config.getList(NetworkSettings.CONTROLLER_LISTENER_NAMES),
+                        NodeRole.of(config.getList(NodeSettings.PROCESS_ROLES)));
         BrokerConfig complete = new BrokerConfig(layers, staticSettings, listeners);
         complete.validateCombinations();
         return complete;
@@ -63,20 +67,21 @@ public final class BrokerConfig {
     private void validateCombinations() {
         interBrokerListener();
         cluster();
-        if (getInt("group.min.session.timeout.ms") > getInt("group.max.session.timeout.ms")) {
+        if (getInt(GroupSettings.MIN_SESSION_TIMEOUT_MS)
+                > getInt(GroupSettings.MAX_SESSION_TIMEOUT_MS)) {
             throw new InvalidSettingException(
                     "group.min.session.timeout.ms=%s must not exceed group.max.session.timeout.ms=%s."
                             .formatted(
-                                    getInt("group.min.session.timeout.ms"),
-                                    getInt("group.max.session.timeout.ms")));
+                                    getInt(GroupSettings.MIN_SESSION_TIMEOUT_MS),
+                                    getInt(GroupSettings.MAX_SESSION_TIMEOUT_MS)));
         }
-        if (getInt("group.consumer.heartbeat.interval.ms")
-                >= getInt("group.consumer.session.timeout.ms")) {
+        if (getInt(GroupSettings.CONSUMER_HEARTBEAT_INTERVAL_MS)
+                >= getInt(GroupSettings.CONSUMER_SESSION_TIMEOUT_MS)) {
             throw new InvalidSettingException(
                     "group.consumer.heartbeat.interval.ms=%s must be less than group.consumer.session.timeout.ms=%s."
                             .formatted(
-                                    getInt("group.consumer.heartbeat.interval.ms"),
-                                    getInt("group.consumer.session.timeout.ms")));
+                                    getInt(GroupSettings.CONSUMER_HEARTBEAT_INTERVAL_MS),
+                                    getInt(GroupSettings.CONSUMER_SESSION_TIMEOUT_MS)));
         }
         if (logDirs().isEmpty()) {
             throw new InvalidSettingException("log.dirs is empty; set at least one directory.");
@@ -142,7 +147,7 @@ public final class BrokerConfig {
     /// Returns the effective role. A node with a client listener is always a broker, because
     /// earlier releases placed partitions on such a node even with `process.roles=controller`.
     public NodeRole role() {
-        NodeRole role = NodeRole.of(getList(NodeRole.SETTING));
+        NodeRole role = NodeRole.of(getList(NodeSettings.PROCESS_ROLES));
         return role == NodeRole.CONTROLLER && !listeners.isEmpty() ? NodeRole.COMBINED : role;
     }
 
@@ -166,7 +171,7 @@ public final class BrokerConfig {
 
     /// Returns the loader for the classes that settings name.
     public Plugins plugins() {
-        return Plugins.of(getList(Plugins.PATH));
+        return Plugins.of(getList(NodeSettings.PLUGIN_PATH));
     }
 
     /// Returns the client listeners, which exclude the controller listeners. Empty on a
@@ -178,10 +183,10 @@ public final class BrokerConfig {
     /// Returns the entries of `listeners` that are in `controller.listener.names`, in that order.
     public List<ListenerSpec> controllerListeners() {
         return ListenerParser.readControllers(
-                getList("listeners"),
-                getList("advertised.listeners"),
-                getString("listener.security.protocol.map"),
-                getList("controller.listener.names"));
+                getList(NetworkSettings.LISTENERS),
+                getList(NetworkSettings.ADVERTISED_LISTENERS),
+                getString(NetworkSettings.LISTENER_SECURITY_PROTOCOL_MAP),
+                getList(NetworkSettings.CONTROLLER_LISTENER_NAMES));
     }
 
     /// Returns the typed TLS and SASL settings of one listener by their Kafka names, omitting those
@@ -212,11 +217,11 @@ public final class BrokerConfig {
     ///
     /// @throws InvalidSettingException if the setting matches no listener
     public ListenerSpec interBrokerListener() {
-        if (listeners.isEmpty() || find("inter.broker.listener.name").isPresent()) {
+        if (listeners.isEmpty() || find(NetworkSettings.INTER_BROKER_LISTENER_NAME).isPresent()) {
             return addressListener();
         }
-        String setting = "security.inter.broker.protocol";
-        String protocol = getString(setting);
+        String setting = NetworkSettings.SECURITY_INTER_BROKER_PROTOCOL.name();
+        String protocol = getString(NetworkSettings.SECURITY_INTER_BROKER_PROTOCOL);
         var named = listeners.stream().filter(spec -> spec.name().equals(protocol)).findFirst();
         if (!layers.staticConfig().containsKey(setting)) {
             return named.orElseGet(listeners::getFirst);
@@ -238,7 +243,7 @@ public final class BrokerConfig {
         if (listeners.isEmpty()) {
             return controllerListeners().getFirst();
         }
-        Optional<String> name = find("inter.broker.listener.name");
+        Optional<String> name = find(NetworkSettings.INTER_BROKER_LISTENER_NAME);
         return listeners.stream()
                 .filter(spec -> name.isEmpty() || spec.name().equalsIgnoreCase(name.get()))
                 .findFirst()
@@ -256,37 +261,42 @@ public final class BrokerConfig {
 
     /// Returns the node id, or -1 if the cluster has yet to assign one.
     public int nodeId() {
-        return getInt("node.id");
+        return getInt(NodeSettings.NODE_ID);
     }
 
     public Optional<String> rack() {
-        return find("broker.rack");
+        return find(NodeSettings.BROKER_RACK);
     }
 
     /// Returns the configured cluster id; empty if the node may belong to any cluster.
     public Optional<String> clusterId() {
-        return find("moldau.cluster.id");
+        return find(NodeSettings.MOLDAU_CLUSTER_ID);
     }
 
     /// Returns the number of shard threads, which serve both the connections and the partitions.
     public int shardCount() {
-        return Math.max(getInt("num.io.threads"), getInt("num.network.threads"));
+        return Math.max(
+                getInt(NetworkSettings.NUM_IO_THREADS),
+                getInt(NetworkSettings.NUM_NETWORK_THREADS));
     }
 
     /// Returns the time after which this node reports a stall: `broker.stall.timeout.ms`, or its
     /// default if impairments are disabled.
     public long stallTimeoutMs() {
-        long configured = getLong("broker.stall.timeout.ms");
+        long configured = getLong(ClusterSettings.BROKER_STALL_TIMEOUT_MS);
         return configured < 0 ? ClusterSettings.STALL_TIMEOUT_MS_DEFAULT : configured;
     }
 
     public List<Path> logDirs() {
-        List<String> dirs = getList("log.dirs");
-        return (dirs.isEmpty() ? getList("log.dir") : dirs).stream().map(Path::of).toList();
+        List<String> dirs = getList(NodeSettings.LOG_DIRS);
+        return (dirs.isEmpty() ? getList(NodeSettings.LOG_DIR) : dirs)
+                .stream().map(Path::of).toList();
     }
 
     public Path metadataDir() {
-        return find("metadata.log.dir").map(Path::of).orElseGet(() -> logDirs().getFirst());
+        return find(NodeSettings.METADATA_LOG_DIR)
+                .map(Path::of)
+                .orElseGet(() -> logDirs().getFirst());
     }
 
     /// Returns the directory that holds the log and the identity of the metadata quorum.
@@ -363,34 +373,34 @@ public final class BrokerConfig {
     }
 
     /// Returns a setting of any integer type as an `int`.
-    public int getInt(String name) {
-        return Math.toIntExact(getLong(name));
+    public int getInt(Setting setting) {
+        return Math.toIntExact(getLong(setting));
     }
 
-    public short getShort(String name) {
-        return (Short) value(name);
+    public short getShort(Setting setting) {
+        return (Short) value(setting);
     }
 
     /// Returns a setting of any integer type as a `long`.
-    public long getLong(String name) {
-        return ((Number) value(name)).longValue();
+    public long getLong(Setting setting) {
+        return ((Number) value(setting)).longValue();
     }
 
-    public double getDouble(String name) {
-        return (Double) value(name);
+    public double getDouble(Setting setting) {
+        return (Double) value(setting);
     }
 
-    public boolean getBoolean(String name) {
-        return (Boolean) value(name);
+    public boolean getBoolean(Setting setting) {
+        return (Boolean) value(setting);
     }
 
-    public String getString(String name) {
-        return (String) value(name);
+    public String getString(Setting setting) {
+        return (String) value(setting);
     }
 
     /// Returns a list setting, or an empty list if it is not set.
-    public List<String> getList(String name) {
-        Object value = valueOrNull(name);
+    public List<String> getList(Setting setting) {
+        Object value = valueOrNull(setting);
         if (value == null) {
             return List.of();
         }
@@ -398,33 +408,34 @@ public final class BrokerConfig {
     }
 
     /// Returns a string setting, unless it is not set or empty.
-    public Optional<String> find(String name) {
-        return Optional.ofNullable((String) valueOrNull(name)).filter(text -> !text.isEmpty());
+    public Optional<String> find(Setting setting) {
+        return Optional.ofNullable((String) valueOrNull(setting)).filter(text -> !text.isEmpty());
     }
 
     /// Returns a boolean setting that has no default, unless it is not set.
-    public Optional<Boolean> findBoolean(String name) {
-        return Optional.ofNullable((Boolean) valueOrNull(name));
+    public Optional<Boolean> findBoolean(Setting setting) {
+        return Optional.ofNullable((Boolean) valueOrNull(setting));
     }
 
     /// Returns a password setting, unless it is not set or empty.
-    public Optional<String> findPassword(String name) {
-        return Optional.ofNullable((Password) valueOrNull(name))
+    public Optional<String> findPassword(Setting setting) {
+        return Optional.ofNullable((Password) valueOrNull(setting))
                 .map(Password::value)
                 .filter(text -> !text.isEmpty());
     }
 
     /// Returns the connection limits of individual clients by IP address or host name.
     public Map<String, Integer> connectionsPerIpOverrides() {
-        String name = "max.connections.per.ip.overrides";
-        return SettingValidators.connectionsPerHost(name, getString(name));
+        var setting = NetworkSettings.MAX_CONNECTIONS_PER_IP_OVERRIDES;
+        return SettingValidators.connectionsPerHost(setting.name(), getString(setting));
     }
 
-    private Object value(String name) {
-        return Objects.requireNonNull(valueOrNull(name), () -> name + " is not set");
+    private Object value(Setting setting) {
+        return Objects.requireNonNull(valueOrNull(setting), () -> setting.name() + " is not set");
     }
 
-    private @Nullable Object valueOrNull(String name) {
+    private @Nullable Object valueOrNull(Setting setting) {
+        String name = setting.name();
         Object value = values.getOrDefault(name, TypedSettings.defaultOf(name));
         if (value == null && SettingTable.broker(name).isEmpty()) {
             throw new IllegalArgumentException("unknown setting " + name);

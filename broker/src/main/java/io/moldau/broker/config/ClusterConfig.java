@@ -1,6 +1,8 @@
 package io.moldau.broker.config;
 
 import io.moldau.broker.config.definition.ClusterSettingParser;
+import io.moldau.broker.config.definition.ClusterSettings;
+import io.moldau.broker.config.definition.SettingTable;
 import io.moldau.env.HostPort;
 import java.net.InetAddress;
 import java.net.NetworkInterface;
@@ -47,11 +49,12 @@ public record ClusterConfig(
 
     static ClusterConfig of(BrokerConfig config) {
         Optional<HostPort> configuredListen =
-                config.find("cluster.listen")
+                config.find(ClusterSettings.LISTEN)
                         .flatMap(text ->
                                 ClusterSettingParser.parse(
                                         text, ClusterSettingParser.CLUSTER_PORT));
-        List<HostPort> explicit = ClusterSettingParser.addresses(config.getList(JOIN));
+        List<HostPort> explicit =
+                ClusterSettingParser.addresses(config.getList(ClusterSettings.JOIN));
         Optional<ControllerAddresses> controllers =
                 explicit.isEmpty() ? ControllerAddresses.of(config) : Optional.empty();
         List<HostPort> join =
@@ -59,7 +62,7 @@ public record ClusterConfig(
                         .filter(addresses -> !addresses.namesOnlySelf(config))
                         .map(ControllerAddresses::addresses)
                         .orElse(explicit);
-        Optional<String> admin = config.find("admin.listen");
+        Optional<String> admin = config.find(ClusterSettings.ADMIN_LISTEN);
         return new ClusterConfig(
                 configuredListen.orElseGet(() -> defaultListen(config, controllers)),
                 configuredListen.isPresent()
@@ -166,10 +169,14 @@ public record ClusterConfig(
     }
 
     private static Optional<Tls> tls(BrokerConfig config) {
-        var files = ClusterSettingParser.TLS.stream().map(config::find).toList();
+        var files =
+                ClusterSettingParser.TLS.stream()
+                        .map(SettingTable::require)
+                        .map(config::find)
+                        .toList();
         var missing =
                 ClusterSettingParser.TLS.stream()
-                        .filter(name -> config.find(name).isEmpty())
+                        .filter(name -> config.find(SettingTable.require(name)).isEmpty())
                         .toList();
         if (missing.size() == files.size()) {
             return Optional.empty();

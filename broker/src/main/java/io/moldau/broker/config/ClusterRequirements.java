@@ -1,5 +1,8 @@
 package io.moldau.broker.config;
 
+import io.moldau.broker.config.definition.ClusterSettings;
+import io.moldau.broker.config.definition.NodeSettings;
+import io.moldau.broker.config.definition.SettingTable;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -16,7 +19,7 @@ public final class ClusterRequirements {
     /// Returns the Kafka settings that imply other nodes, as text for a message. Empty if there are
     /// none, or if `cluster.join` is set, which takes precedence over them.
     public static Optional<String> impliedBy(BrokerConfig config) {
-        if (!config.getList("cluster.join").isEmpty()) {
+        if (!config.getList(ClusterSettings.JOIN).isEmpty()) {
             return Optional.empty();
         }
         var controllers = ControllerAddresses.of(config);
@@ -62,7 +65,7 @@ public final class ClusterRequirements {
 
     private static Optional<String> clientListenerOnController(BrokerConfig config) {
         boolean controllerOnly =
-                NodeRole.of(config.getList(NodeRole.SETTING)) == NodeRole.CONTROLLER;
+                NodeRole.of(config.getList(NodeSettings.PROCESS_ROLES)) == NodeRole.CONTROLLER;
         return controllerOnly && !config.listeners().isEmpty()
                 ? Optional.of(
                         ("process.roles=controller allows no client listener, but listeners has %s,"
@@ -74,7 +77,7 @@ public final class ClusterRequirements {
 
     private static Optional<String> roleContradictsVoters(BrokerConfig config) {
         if (!config.cluster().joinSetting().equals(ControllerAddresses.VOTERS)
-                || config.getList(NodeRole.SETTING).isEmpty()
+                || config.getList(NodeSettings.PROCESS_ROLES).isEmpty()
                 || config.nodeId() < 0) {
             return Optional.empty();
         }
@@ -112,6 +115,6 @@ public final class ClusterRequirements {
     }
 
     private static String text(String name, BrokerConfig config) {
-        return name + "=" + String.join(",", config.getList(name));
+        return name + "=" + String.join(",", config.getList(SettingTable.require(name)));
     }
 }

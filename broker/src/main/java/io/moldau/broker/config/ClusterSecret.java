@@ -1,5 +1,6 @@
 package io.moldau.broker.config;
 
+import io.moldau.broker.config.definition.ClusterSettings;
 import io.moldau.env.TextFile;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -13,8 +14,8 @@ public record ClusterSecret(Optional<String> text, Optional<Path> file, boolean 
     private static final int LENGTH_MIN = 16;
 
     static Optional<ClusterSecret> of(BrokerConfig config) {
-        var text = config.findPassword("cluster.secret");
-        var file = config.find("cluster.secret.file").map(Path::of);
+        var text = config.findPassword(ClusterSettings.SECRET);
+        var file = config.find(ClusterSettings.SECRET_FILE).map(Path::of);
         if (text.isPresent() && file.isPresent()) {
             throw new InvalidSettingException(
                     "cluster.secret and cluster.secret.file are both set; remove one of them.");
@@ -23,7 +24,7 @@ public record ClusterSecret(Optional<String> text, Optional<Path> file, boolean 
                 ? Optional.empty()
                 : Optional.of(
                         new ClusterSecret(
-                                text, file, config.getBoolean("cluster.secret.required")));
+                                text, file, config.getBoolean(ClusterSettings.SECRET_REQUIRED)));
     }
 
     /// Returns the secret.

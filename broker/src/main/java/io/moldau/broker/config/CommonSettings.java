@@ -1,6 +1,7 @@
 package io.moldau.broker.config;
 
 import io.moldau.broker.config.definition.BalancerSettingDefinitions;
+import io.moldau.broker.config.definition.LogSettings;
 import io.moldau.broker.config.definition.Setting;
 import io.moldau.broker.config.definition.SettingTable;
 import io.moldau.broker.config.definition.TopicSetting;
@@ -346,9 +347,12 @@ public final class CommonSettings {
         var initialValues = new ArrayList<MetadataCommand.ConfigChange>();
         if (firstNode.role() != NodeRole.CONTROLLER
                 || (!isImported && firstNode.staticConfig().containsKey(MIN_ISR))) {
-            initialValues.add(ifAbsent(MIN_ISR, Integer.toString(firstNode.getInt(MIN_ISR))));
+            initialValues.add(
+                    ifAbsent(
+                            MIN_ISR,
+                            Integer.toString(firstNode.getInt(LogSettings.MIN_INSYNC_REPLICAS))));
         }
-        if (firstNode.getBoolean(UNCLEAN)) {
+        if (firstNode.getBoolean(LogSettings.UNCLEAN_LEADER_ELECTION_ENABLE)) {
             initialValues.add(ifAbsent(UNCLEAN, "true"));
         }
         return new AlterConfigs(ALL_NODES, initialValues, false);

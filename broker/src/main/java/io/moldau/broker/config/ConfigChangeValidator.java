@@ -138,7 +138,7 @@ public final class ConfigChangeValidator {
                 name ->
                         ListenerSettings.contains(name)
                                 ? ListenerSettings.fallback(name, broker.layers())
-                                : String.join(",", broker.getList(name)),
+                                : String.join(",", broker.getList(SettingTable.require(name))),
                 ConfigChangeValidator::unchangeable,
                 Errors.INVALID_REQUEST);
     }

@@ -1,6 +1,7 @@
 package io.moldau.broker.config;
 
 import io.moldau.broker.config.definition.ClusterSettingParser;
+import io.moldau.broker.config.definition.NodeSettings;
 import io.moldau.env.HostPort;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -28,13 +29,13 @@ record ControllerAddresses(
     /// @return empty if neither setting is set
     /// @throws InvalidSettingException if an entry is malformed
     static Optional<ControllerAddresses> of(BrokerConfig config) {
-        var voters = voters(config.getList(VOTERS));
+        var voters = voters(config.getList(NodeSettings.CONTROLLER_QUORUM_VOTERS));
         if (!voters.isEmpty()) {
             var addresses = voters.values().stream().distinct().toList();
             return Optional.of(new ControllerAddresses(VOTERS, addresses, voters));
         }
         var servers =
-                config.getList(BOOTSTRAP_SERVERS).stream()
+                config.getList(NodeSettings.CONTROLLER_QUORUM_BOOTSTRAP_SERVERS).stream()
                         .filter(entry -> !entry.isBlank())
                         .map(ControllerAddresses::bootstrapServer)
                         .distinct()

@@ -31,15 +31,15 @@ final class GroupConfigLimits {
     }
 
     private Optional<ConfigAlteration> rejection(String name, int value) {
-        if (value == broker.getInt("group." + name)) {
+        if (value == broker.getInt(SettingTable.require("group." + name))) {
             return Optional.empty();
         }
         return boundName("min", name)
-                .filter(min -> value < broker.getInt(min))
+                .filter(min -> value < broker.getInt(SettingTable.require(min)))
                 .map(min -> rejected(name, "less", min))
                 .or(() ->
                         boundName("max", name)
-                                .filter(max -> value > broker.getInt(max))
+                                .filter(max -> value > broker.getInt(SettingTable.require(max)))
                                 .map(max -> rejected(name, "greater", max)));
     }
 
@@ -53,6 +53,10 @@ final class GroupConfigLimits {
         return new ConfigAlteration.Rejected(
                 Errors.INVALID_CONFIG,
                 "%s is %s than %s, which is %s."
-                        .formatted(name, comparison, boundName, broker.getInt(boundName)));
+                        .formatted(
+                                name,
+                                comparison,
+                                boundName,
+                                broker.getInt(SettingTable.require(boundName))));
     }
 }

@@ -1,5 +1,6 @@
 package io.moldau.broker.config;
 
+import io.moldau.broker.config.definition.DiskSettings;
 import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.CordonedLogDirs;
 import io.moldau.metadata.MetadataCommand;
@@ -17,7 +18,7 @@ public final class LogDirSettings {
 
     /// Returns the reason why the value is invalid for this node, if it is.
     public static Optional<String> validationError(BrokerConfig config) {
-        var cordoned = config.getList(CordonedLogDirs.SETTING);
+        var cordoned = config.getList(DiskSettings.CORDONED_LOG_DIRS);
         var directories = directoriesOf(config);
         var unknown =
                 cordoned.stream()
@@ -45,7 +46,7 @@ public final class LogDirSettings {
                 new ConfigResource(
                         ConfigResource.Type.BROKER, Integer.toString(staticConfig.nodeId()));
         var cordoned =
-                staticConfig.getList(CordonedLogDirs.SETTING).stream()
+                staticConfig.getList(DiskSettings.CORDONED_LOG_DIRS).stream()
                         .map(CordonedLogDirs::canonical)
                         .toList();
         var report = new TreeMap<String, String>();

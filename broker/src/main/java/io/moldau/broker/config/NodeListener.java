@@ -1,5 +1,8 @@
 package io.moldau.broker.config;
 
+import io.moldau.broker.config.definition.NetworkSettings;
+import io.moldau.broker.config.definition.SaslSettings;
+import io.moldau.broker.config.definition.Setting;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -28,18 +31,24 @@ public record NodeListener(
     /// Returns the first of `controller.listener.names`, which is the one that Kafka's nodes
     /// connect to.
     public static Optional<NodeListener> controller(BrokerConfig config) {
-        return config.getList(CONTROLLER).stream()
+        return config.getList(NetworkSettings.CONTROLLER_LISTENER_NAMES).stream()
                 .findFirst()
-                .map(name -> of(config, name, CONTROLLER, "sasl.mechanism.controller.protocol"));
+                .map(name ->
+                        of(
+                                config,
+                                name,
+                                CONTROLLER,
+                                SaslSettings.SASL_MECHANISM_CONTROLLER_PROTOCOL));
     }
 
     public static NodeListener interBroker(BrokerConfig config) {
-        var named = config.find(INTER_BROKER_NAME);
+        var named = config.find(NetworkSettings.INTER_BROKER_LISTENER_NAME);
         return of(
                 config,
-                named.orElseGet(() -> config.getString(INTER_BROKER_PROTOCOL)),
+                named.orElseGet(
+                        () -> config.getString(NetworkSettings.SECURITY_INTER_BROKER_PROTOCOL)),
                 named.isPresent() ? INTER_BROKER_NAME : INTER_BROKER_PROTOCOL,
-                "sasl.mechanism.inter.broker.protocol");
+                SaslSettings.SASL_MECHANISM_INTER_BROKER_PROTOCOL);
     }
 
     /// Returns the listener whose credentials protect the port between nodes. The controller
@@ -66,10 +75,10 @@ public record NodeListener(
     }
 
     private static NodeListener of(
-            BrokerConfig config, String name, String selectedBy, String mechanismSetting) {
+            BrokerConfig config, String name, String selectedBy, Setting mechanismSetting) {
         var protocol =
                 ListenerParser.controllerProtocol(
-                        name, config.getString("listener.security.protocol.map"));
+                        name, config.getString(NetworkSettings.LISTENER_SECURITY_PROTOCOL_MAP));
         return new NodeListener(
                 name.toUpperCase(Locale.ROOT),
                 protocol,

@@ -1,12 +1,12 @@
 package io.moldau.broker.group;
 
+import io.moldau.broker.config.BrokerConfig;
+import io.moldau.broker.config.definition.GroupSettings;
 import io.moldau.broker.group.classic.ClassicGroupSettings;
 import io.moldau.broker.group.consumer.Assignors;
 import io.moldau.broker.group.consumer.ConsumerGroupSettings;
 import io.moldau.broker.group.consumer.MigrationPolicy;
-import java.util.List;
 import java.util.concurrent.TimeUnit;
-import java.util.function.ToLongFunction;
 
 /// The broker settings of the group coordinator.
 ///
@@ -61,27 +61,23 @@ public record GroupCoordinatorSettings(
                 ConsumerGroupSettings.defaults());
     }
 
-    /// Reads the settings by their Kafka names.
-    ///
-    /// @param migration `group.consumer.migration.policy`
-    /// @param assignors `group.consumer.assignors`
-    public static GroupCoordinatorSettings read(
-            ToLongFunction<String> setting, String migration, List<String> assignors) {
+    public static GroupCoordinatorSettings read(BrokerConfig config) {
         return new GroupCoordinatorSettings(
-                (int) setting.applyAsLong("group.min.session.timeout.ms"),
-                (int) setting.applyAsLong("group.max.session.timeout.ms"),
-                (int) setting.applyAsLong("group.initial.rebalance.delay.ms"),
-                (int) setting.applyAsLong("group.max.size"),
-                (int) setting.applyAsLong("offset.metadata.max.bytes"),
-                TimeUnit.MINUTES.toMillis(setting.applyAsLong("offsets.retention.minutes")),
-                setting.applyAsLong("offsets.retention.check.interval.ms"),
+                config.getInt(GroupSettings.MIN_SESSION_TIMEOUT_MS),
+                config.getInt(GroupSettings.MAX_SESSION_TIMEOUT_MS),
+                config.getInt(GroupSettings.INITIAL_REBALANCE_DELAY_MS),
+                config.getInt(GroupSettings.MAX_SIZE),
+                config.getInt(GroupSettings.OFFSET_METADATA_MAX_BYTES),
+                TimeUnit.MINUTES.toMillis(config.getLong(GroupSettings.OFFSETS_RETENTION_MINUTES)),
+                config.getLong(GroupSettings.OFFSETS_RETENTION_CHECK_INTERVAL_MS),
                 new ConsumerGroupSettings(
-                        (int) setting.applyAsLong("group.consumer.session.timeout.ms"),
-                        (int) setting.applyAsLong("group.consumer.heartbeat.interval.ms"),
-                        (int) setting.applyAsLong("group.consumer.assignment.interval.ms"),
-                        (int) setting.applyAsLong("group.consumer.max.size"),
-                        MigrationPolicy.of(migration),
-                        Assignors.of(assignors)));
+                        config.getInt(GroupSettings.CONSUMER_SESSION_TIMEOUT_MS),
+                        config.getInt(GroupSettings.CONSUMER_HEARTBEAT_INTERVAL_MS),
+                        config.getInt(GroupSettings.CONSUMER_ASSIGNMENT_INTERVAL_MS),
+                        config.getInt(GroupSettings.CONSUMER_MAX_SIZE),
+                        MigrationPolicy.of(
+                                config.getString(GroupSettings.CONSUMER_MIGRATION_POLICY)),
+                        Assignors.of(config.getList(GroupSettings.CONSUMER_ASSIGNORS))));
     }
 
     /// Kafka stores a group in one record of `__consumer_offsets`, so operators raise that topic's

@@ -4,6 +4,7 @@ import io.moldau.broker.config.BrokerConfig;
 import io.moldau.broker.config.ClusterConfig;
 import io.moldau.broker.config.NodeListener;
 import io.moldau.broker.config.NodeRole;
+import io.moldau.broker.config.definition.ClusterSettings;
 import io.moldau.env.HostPort;
 import java.util.Locale;
 import java.util.Optional;
@@ -41,7 +42,7 @@ public record PeerProtectionInputs(
         var roles = NodeRole.parse(config.originals().getOrDefault(NodeRole.SETTING, ""));
         return new PeerProtectionInputs(
                 cluster,
-                Mode.valueOf(config.getString("cluster.protection").toUpperCase(Locale.ROOT)),
+                Mode.valueOf(config.getString(ClusterSettings.PROTECTION).toUpperCase(Locale.ROOT)),
                 listener,
                 NodeListener.anyAuthenticates(config),
                 loopback,

@@ -37,7 +37,7 @@ final class UncertainOutcomes {
         if (!unknown.isEmpty()) {
             throw new ImportException(
                     "%s names %s, but there are no such records without a marker: correct the partition or the producer id"
-                            .formatted(IMPORT_OUTCOMES, String.join(",", unknown)));
+                            .formatted(IMPORT_OUTCOMES.name(), String.join(",", unknown)));
         }
     }
 
@@ -65,7 +65,10 @@ final class UncertainOutcomes {
         if (decisions.contains(entry(open, !isCommit))) {
             throw new ImportException(
                     "%s names %s, but Kafka's logs or another entry determine the outcome %s: remove the entry"
-                            .formatted(IMPORT_OUTCOMES, entry(open, !isCommit), outcome(isCommit)));
+                            .formatted(
+                                    IMPORT_OUTCOMES.name(),
+                                    entry(open, !isCommit),
+                                    outcome(isCommit)));
         }
     }
 
@@ -82,7 +85,7 @@ final class UncertainOutcomes {
                         .formatted(
                                 listed,
                                 undecided.size() > LISTED_MAX ? " and more" : "",
-                                IMPORT_OUTCOMES,
+                                IMPORT_OUTCOMES.name(),
                                 LIKELY));
     }
 

@@ -1,6 +1,8 @@
 package io.moldau.broker.limits;
 
 import io.moldau.broker.config.BrokerConfig;
+import io.moldau.broker.config.definition.LimitSettings;
+import io.moldau.broker.config.definition.Setting;
 import io.moldau.env.RateLimitedLogger;
 import io.moldau.metadata.Outcome;
 import org.apache.kafka.common.protocol.Errors;
@@ -9,28 +11,29 @@ import org.slf4j.event.Level;
 
 /// A setting that limits the number or total size of one kind of resource.
 enum ResourceLimit {
-    TOPICS("max.topics"),
-    PARTITIONS("max.partitions"),
-    GROUPS("max.groups"),
-    MEMBERS("max.group.members.per.node"),
-    MEMBER_BYTES("max.group.member.bytes.per.node"),
-    OFFSETS("max.committed.offsets"),
-    TRANSACTIONAL_IDS("max.transactional.ids"),
-    ACLS("max.acls"),
-    USERS("max.scram.users"),
-    TOKENS("max.delegation.tokens"),
-    QUOTAS("max.quota.entities"),
-    CONFIG_RESOURCES("max.config.resources"),
-    REQUEST_TOPICS("max.request.topics"),
-    REQUEST_RESOURCES("max.request.resources"),
-    REQUEST_FIELD_BYTES("max.request.field.bytes");
+    TOPICS(LimitSettings.MAX_TOPICS),
+    PARTITIONS(LimitSettings.MAX_PARTITIONS),
+    GROUPS(LimitSettings.MAX_GROUPS),
+    MEMBERS(LimitSettings.MAX_GROUP_MEMBERS_PER_NODE),
+    MEMBER_BYTES(LimitSettings.MAX_GROUP_MEMBER_BYTES_PER_NODE),
+    OFFSETS(LimitSettings.MAX_COMMITTED_OFFSETS),
+    TRANSACTIONAL_IDS(LimitSettings.MAX_TRANSACTIONAL_IDS),
+    ACLS(LimitSettings.MAX_ACLS),
+    USERS(LimitSettings.MAX_SCRAM_USERS),
+    TOKENS(LimitSettings.MAX_DELEGATION_TOKENS),
+    QUOTAS(LimitSettings.MAX_QUOTA_ENTITIES),
+    CONFIG_RESOURCES(LimitSettings.MAX_CONFIG_RESOURCES),
+    REQUEST_TOPICS(LimitSettings.MAX_REQUEST_TOPICS),
+    REQUEST_RESOURCES(LimitSettings.MAX_REQUEST_RESOURCES),
+    REQUEST_FIELD_BYTES(LimitSettings.MAX_REQUEST_FIELD_BYTES);
 
     private static final RateLimitedLogger REJECTIONS =
             new RateLimitedLogger(LoggerFactory.getLogger(ResourceLimit.class), Level.WARN);
 
-    private final String setting;
+    @SuppressWarnings("ImmutableEnumChecker") // A setting and its validator never change.
+    private final Setting setting;
 
-    ResourceLimit(String setting) {
+    ResourceLimit(Setting setting) {
         this.setting = setting;
     }
 
@@ -44,8 +47,8 @@ enum ResourceLimit {
     Outcome.Rejected reject(BrokerConfig config) {
         long value = valueIn(config);
         REJECTIONS
-                .event(setting)
-                .addKeyValue("setting", setting)
+                .event(setting.name())
+                .addKeyValue("setting", setting.name())
                 .addKeyValue("limit", value)
                 .log("rejected request: limit reached");
         var error =
@@ -53,6 +56,7 @@ enum ResourceLimit {
                         ? Errors.GROUP_MAX_SIZE_REACHED
                         : Errors.POLICY_VIOLATION;
         return new Outcome.Rejected(
-                error, "The request would exceed the limit %s=%s.".formatted(setting, value));
+                error,
+                "The request would exceed the limit %s=%s.".formatted(setting.name(), value));
     }
 }

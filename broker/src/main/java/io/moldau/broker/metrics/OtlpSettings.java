@@ -1,6 +1,9 @@
 package io.moldau.broker.metrics;
 
 import io.moldau.broker.config.BrokerConfig;
+import io.moldau.broker.config.definition.MetricsSettings;
+import io.moldau.broker.config.definition.Setting;
+import io.moldau.broker.config.definition.SettingTable;
 import java.io.IOException;
 import java.net.URI;
 import java.net.URLDecoder;
@@ -39,12 +42,15 @@ record OtlpSettings(
 
     /// The endpoint for metrics is used as it is; the one for all signals is a base URL.
     static Optional<URI> endpoint(BrokerConfig config) {
-        var exporters = config.find("otel.metrics.exporter").orElse("otlp").split(",", -1);
+        var exporters =
+                config.find(MetricsSettings.OTEL_METRICS_EXPORTER).orElse("otlp").split(",", -1);
         if (Arrays.stream(exporters).noneMatch(name -> name.strip().equalsIgnoreCase("otlp"))) {
             return Optional.empty();
         }
-        return config.find(METRICS + "endpoint")
-                .or(() -> config.find(ALL_SIGNALS + "endpoint").map(OtlpSettings::withPath))
+        return config.find(MetricsSettings.OTEL_EXPORTER_OTLP_METRICS_ENDPOINT)
+                .or(() ->
+                        config.find(MetricsSettings.OTEL_EXPORTER_OTLP_ENDPOINT)
+                                .map(OtlpSettings::withPath))
                 .map(URI::create);
     }
 
@@ -66,8 +72,9 @@ record OtlpSettings(
     }
 
     private static Optional<String> find(
-            String option, Function<String, Optional<String>> settings) {
-        return settings.apply(METRICS + option).or(() -> settings.apply(ALL_SIGNALS + option));
+            String option, Function<Setting, Optional<String>> settings) {
+        return settings.apply(SettingTable.require(METRICS + option))
+                .or(() -> settings.apply(SettingTable.require(ALL_SIGNALS + option)));
     }
 
     private static String supported(

@@ -1,6 +1,7 @@
 package io.moldau.broker.net;
 
-import java.util.function.ToIntFunction;
+import io.moldau.broker.config.BrokerConfig;
+import io.moldau.broker.config.definition.LimitSettings;
 
 /// Limits on what one request may allocate when it is decoded; see [RequestScanner].
 ///
@@ -12,10 +13,10 @@ import java.util.function.ToIntFunction;
 public record RequestLimits(int entries, int keyedEntries, int fieldBytes) {
     public static final RequestLimits DEFAULTS = new RequestLimits(120_000, 12_000, 32 << 20);
 
-    public static RequestLimits read(ToIntFunction<String> settings) {
+    public static RequestLimits read(BrokerConfig config) {
         return new RequestLimits(
-                settings.applyAsInt("max.request.entries"),
-                settings.applyAsInt("max.request.keyed.entries"),
-                settings.applyAsInt("max.request.field.bytes"));
+                config.getInt(LimitSettings.MAX_REQUEST_ENTRIES),
+                config.getInt(LimitSettings.MAX_REQUEST_KEYED_ENTRIES),
+                config.getInt(LimitSettings.MAX_REQUEST_FIELD_BYTES));
     }
 }

@@ -1,6 +1,7 @@
 package io.moldau.broker.quota;
 
-import java.util.function.ToIntFunction;
+import io.moldau.broker.config.BrokerConfig;
+import io.moldau.broker.config.definition.QuotaSettings;
 
 /// The sampling windows of quotas, from `quota.window.num` and `quota.window.size.seconds`. Unused
 /// quota accumulates as a burst allowance over all windows except the current one.
@@ -9,12 +10,12 @@ import java.util.function.ToIntFunction;
 public record QuotaWindows(int num, int sizeSeconds, int mutationNum, int mutationSizeSeconds) {
     private static final int MS_PER_SECOND = 1000;
 
-    public static QuotaWindows read(ToIntFunction<String> settings) {
+    public static QuotaWindows read(BrokerConfig config) {
         return new QuotaWindows(
-                settings.applyAsInt("quota.window.num"),
-                settings.applyAsInt("quota.window.size.seconds"),
-                settings.applyAsInt("controller.quota.window.num"),
-                settings.applyAsInt("controller.quota.window.size.seconds"));
+                config.getInt(QuotaSettings.QUOTA_WINDOW_NUM),
+                config.getInt(QuotaSettings.QUOTA_WINDOW_SIZE_SECONDS),
+                config.getInt(QuotaSettings.CONTROLLER_QUOTA_WINDOW_NUM),
+                config.getInt(QuotaSettings.CONTROLLER_QUOTA_WINDOW_SIZE_SECONDS));
     }
 
     long burstMs() {

@@ -1,8 +1,6 @@
 package io.moldau.broker.storage;
 
 import io.moldau.log.clean.LogCleaner;
-import java.util.function.ToDoubleFunction;
-import java.util.function.ToLongFunction;
 
 /// Concurrency, throughput and memory limits of log compaction.
 ///
@@ -21,19 +19,6 @@ public record CleanerLimits(
         double bytesPerSecond) {
     private static final double LOAD_FACTOR_MIN = 0.1;
     private static final double LOAD_FACTOR_MAX = 0.95;
-
-    /// @param longSetting returns an integer setting by its Kafka name
-    /// @param doubleSetting returns a floating-point setting by its Kafka name
-    public static CleanerLimits read(
-            ToLongFunction<String> longSetting, ToDoubleFunction<String> doubleSetting) {
-        return new CleanerLimits(
-                (int) longSetting.applyAsLong("log.cleaner.threads"),
-                longSetting.applyAsLong("log.cleaner.backoff.ms"),
-                longSetting.applyAsLong("log.cleaner.dedupe.buffer.size"),
-                (int) longSetting.applyAsLong("log.cleaner.io.buffer.size"),
-                doubleSetting.applyAsDouble("log.cleaner.io.buffer.load.factor"),
-                doubleSetting.applyAsDouble("log.cleaner.io.max.bytes.per.second"));
-    }
 
     /// Returns the memory limits of one thread. The dedupe buffers together use at most a quarter
     /// of the heap.

@@ -1,6 +1,7 @@
 package io.moldau.broker.txn;
 
-import java.util.function.ToLongFunction;
+import io.moldau.broker.config.BrokerConfig;
+import io.moldau.broker.config.definition.TransactionSettings;
 
 /// The timeout and expiration settings of transactions.
 ///
@@ -14,12 +15,11 @@ public record TransactionLimits(
         long timeoutCheckIntervalMs,
         long expirationCheckIntervalMs) {
 
-    /// @param setting returns the value of a broker setting by its name
-    public static TransactionLimits read(ToLongFunction<String> setting) {
+    public static TransactionLimits read(BrokerConfig config) {
         return new TransactionLimits(
-                setting.applyAsLong("transaction.max.timeout.ms"),
-                setting.applyAsLong("transactional.id.expiration.ms"),
-                setting.applyAsLong("transaction.abort.timed.out.transaction.cleanup.interval.ms"),
-                setting.applyAsLong("transaction.remove.expired.transaction.cleanup.interval.ms"));
+                config.getLong(TransactionSettings.MAX_TIMEOUT_MS),
+                config.getLong(TransactionSettings.TRANSACTIONAL_ID_EXPIRATION_MS),
+                config.getLong(TransactionSettings.ABORT_INTERVAL_MS),
+                config.getLong(TransactionSettings.EXPIRY_INTERVAL_MS));
     }
 }

@@ -3,6 +3,10 @@ package io.moldau.broker.config;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.moldau.broker.config.definition.GroupSettings;
+import io.moldau.broker.config.definition.LogSettings;
+import io.moldau.broker.config.definition.NetworkSettings;
+import io.moldau.broker.config.definition.SettingTable;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -40,8 +44,8 @@ class BrokerConfigTest {
         var config = BrokerConfig.load(new SettingSources(file, environment, overrides));
 
         // then
-        assertThat(config.getInt("num.partitions")).isEqualTo(4);
-        assertThat(config.getInt("message.max.bytes")).isEqualTo(3000);
+        assertThat(config.getInt(LogSettings.NUM_PARTITIONS)).isEqualTo(4);
+        assertThat(config.getInt(SettingTable.require("message.max.bytes"))).isEqualTo(3000);
         assertThat(config.logDirs()).containsExactly(Path.of("/a"));
     }
 
@@ -116,10 +120,12 @@ class BrokerConfigTest {
                         Map.of("message.max.bytes", "3000"));
 
         // then
-        assertThat(changed.getInt("message.max.bytes")).isEqualTo(3000);
+        assertThat(changed.getInt(SettingTable.require("message.max.bytes"))).isEqualTo(3000);
         assertThat(changed.topicDefaults().maxMessageBytes()).isEqualTo(3000);
         assertThat(changed.topicDefaults().retentionMs()).isEqualTo(5000);
-        assertThat(changed.withDynamicConfigs(Map.of(), Map.of()).getInt("message.max.bytes"))
+        assertThat(
+                        changed.withDynamicConfigs(Map.of(), Map.of())
+                                .getInt(SettingTable.require("message.max.bytes")))
                 .isEqualTo(1000);
     }
 
@@ -132,7 +138,7 @@ class BrokerConfigTest {
         var changed = config.withDynamicConfigs(Map.of(), Map.of("message.max.bytes", "a lot"));
 
         // then
-        assertThat(changed.getInt("message.max.bytes")).isEqualTo(1000);
+        assertThat(changed.getInt(SettingTable.require("message.max.bytes"))).isEqualTo(1000);
     }
 
     @Test
@@ -141,7 +147,7 @@ class BrokerConfigTest {
         var changed = load().withDynamicConfigs(Map.of("num.partitions", "9"), Map.of());
 
         // then
-        assertThat(changed.getInt("num.partitions")).isEqualTo(1);
+        assertThat(changed.getInt(LogSettings.NUM_PARTITIONS)).isEqualTo(1);
     }
 
     @ParameterizedTest
@@ -178,9 +184,9 @@ class BrokerConfigTest {
         var config = load();
 
         // then
-        assertThat(config.getLong("group.max.size")).isEqualTo(Integer.MAX_VALUE);
-        assertThat(config.getInt("offsets.topic.replication.factor")).isEqualTo(3);
-        assertThat(config.getInt("connections.max.idle.ms")).isEqualTo(600_000);
+        assertThat(config.getLong(GroupSettings.MAX_SIZE)).isEqualTo(Integer.MAX_VALUE);
+        assertThat(config.getInt(GroupSettings.OFFSETS_TOPIC_REPLICATION_FACTOR)).isEqualTo(3);
+        assertThat(config.getInt(NetworkSettings.CONNECTIONS_MAX_IDLE_MS)).isEqualTo(600_000);
     }
 
     @Test
@@ -198,6 +204,6 @@ class BrokerConfigTest {
 
         // then
         assertThat(config.nodeId()).isEqualTo(4);
-        assertThat(config.getInt("broker.id")).isEqualTo(4);
+        assertThat(config.getInt(SettingTable.require("broker.id"))).isEqualTo(4);
     }
 }

@@ -3,6 +3,7 @@ package io.moldau.broker.config;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.moldau.broker.config.definition.ClusterSettings;
 import io.moldau.env.HostPort;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -143,7 +144,8 @@ class ClusterConfigTest {
         var config =
                 BrokerConfig.load(SettingSources.of(Map.of("quorum.voter.replace.after", "10m")));
 
-        assertThat(config.getLong("quorum.voter.replace.after.ms")).isEqualTo(600_000);
+        assertThat(config.getLong(ClusterSettings.QUORUM_VOTER_REPLACE_AFTER_MS))
+                .isEqualTo(600_000);
         assertThat(config.warnings()).isEmpty();
     }
 

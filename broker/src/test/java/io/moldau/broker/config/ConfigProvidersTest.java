@@ -3,6 +3,7 @@ package io.moldau.broker.config;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.moldau.broker.config.definition.SettingTable;
 import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.MetadataCommand;
 import io.moldau.metadata.MetadataCommand.AlterConfigs;
@@ -86,8 +87,10 @@ class ConfigProvidersTest {
 
         assertThat(config.originals())
                 .containsEntry(JAAS, "Module required user_admin=\"p$1\\w\" user_b=\"b!\";");
-        assertThat(config.findPassword("ssl.keystore.password")).contains("from-file");
-        assertThat(config.findPassword("ssl.key.password")).contains("from-directory");
+        assertThat(config.findPassword(SettingTable.require("ssl.keystore.password")))
+                .contains("from-file");
+        assertThat(config.findPassword(SettingTable.require("ssl.key.password")))
+                .contains("from-directory");
         assertThat(config.nodeId()).isEqualTo(7);
         assertThat(config.warnings()).isEmpty();
     }
@@ -134,7 +137,8 @@ class ConfigProvidersTest {
 
         assertThatThrownBy(this::load).hasMessageContaining("add env to config.providers");
         file.put("ignored.settings", "config.providers");
-        assertThat(load().findPassword("ssl.key.password")).contains("${env:PW}");
+        assertThat(load().findPassword(SettingTable.require("ssl.key.password")))
+                .contains("${env:PW}");
     }
 
     @Test
@@ -142,7 +146,7 @@ class ConfigProvidersTest {
         var changed =
                 load().withPerBrokerConfig(Map.of("ssl.key.password", "${vault:new:password}"));
 
-        assertThat(changed.findPassword("ssl.key.password")).contains("new!");
+        assertThat(changed.findPassword(SettingTable.require("ssl.key.password"))).contains("new!");
     }
 
     @Test
@@ -155,7 +159,8 @@ class ConfigProvidersTest {
 
         service.onImageChanged(first, second);
 
-        assertThat(service.current().findPassword("ssl.key.password")).contains("new!");
+        assertThat(service.current().findPassword(SettingTable.require("ssl.key.password")))
+                .contains("new!");
         assertThatThrownBy(() -> new ConfigService(load()).start(second))
                 .isInstanceOf(InvalidSettingException.class)
                 .hasMessageContaining("sealed");

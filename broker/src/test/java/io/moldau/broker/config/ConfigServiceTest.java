@@ -2,6 +2,7 @@ package io.moldau.broker.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.moldau.broker.config.definition.SettingTable;
 import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.MetadataCommand;
 import io.moldau.metadata.MetadataCommand.AlterConfigs;
@@ -80,7 +81,8 @@ class ConfigServiceTest {
 
         // then
         assertThat(notifications).isEmpty();
-        assertThat(service.current().getLong("log.retention.ms")).isEqualTo(5000);
+        assertThat(service.current().getLong(SettingTable.require("log.retention.ms")))
+                .isEqualTo(5000);
     }
 
     @Test

@@ -2,6 +2,7 @@ package io.moldau.broker.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.moldau.broker.config.definition.GroupSettings;
 import io.moldau.env.HostPort;
 import java.net.URISyntaxException;
 import java.nio.file.Path;
@@ -45,7 +46,7 @@ class SettingsFilesTest {
         assertThat(config.interBrokerListener().name()).isEqualTo("CLIENT");
         assertThat(config.nodeId()).isEqualTo(-1);
         assertThat(config.logDirs()).containsExactly(Path.of("/bitnami/kafka/data"));
-        assertThat(config.getInt("group.initial.rebalance.delay.ms")).isZero();
+        assertThat(config.getInt(GroupSettings.INITIAL_REBALANCE_DELAY_MS)).isZero();
         assertThat(config.topicDefaults().flushMessages()).isEqualTo(10_000);
         assertThat(config.topicDefaults().flushMs()).isEqualTo(1_000);
         assertThat(config.topicDefaults().retentionBytes()).isEqualTo(1L << 30);
@@ -112,7 +113,8 @@ class SettingsFilesTest {
                         "LISTENER_DOCKER_INTERNAL :19091 -> kafka1:19091",
                         "LISTENER_DOCKER_EXTERNAL :9091 -> 127.0.0.1:9091");
         assertThat(config.nodeId()).isEqualTo(1);
-        assertThat(config.getShort("offsets.topic.replication.factor")).isEqualTo((short) 2);
+        assertThat(config.getShort(GroupSettings.OFFSETS_TOPIC_REPLICATION_FACTOR))
+                .isEqualTo((short) 2);
         assertThat(config.warnings())
                 .containsExactly(
                         "zookeeper.connect is not needed: the metadata quorum is built in.");

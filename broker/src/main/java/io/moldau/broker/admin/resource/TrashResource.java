@@ -10,6 +10,7 @@ import io.moldau.broker.admin.model.TrashModel.TrashRetention;
 import io.moldau.broker.admin.route.ApiException;
 import io.moldau.broker.admin.route.ApiRoutes;
 import io.moldau.broker.config.BrokerConfig;
+import io.moldau.broker.config.definition.LogSettings;
 import io.moldau.metadata.MetadataCommand.PurgeTopic;
 import io.moldau.metadata.TopicTrash;
 import io.moldau.metadata.TrashedTopic;
@@ -32,7 +33,8 @@ final class TrashResource {
                         new TrashRetention(
                                 call.topic(request.topic()).internal()
                                         ? 0
-                                        : settings.get().getLong("topic.trash.retention.ms")));
+                                        : settings.get()
+                                                .getLong(LogSettings.TOPIC_TRASH_RETENTION_MS)));
         handlers.onChange(ApiRoutes.RESTORE_TOPIC, TrashResource::restore);
         handlers.onChange(ApiRoutes.PURGE_TOPIC, TrashResource::purge);
     }

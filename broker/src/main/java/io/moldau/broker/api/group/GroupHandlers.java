@@ -3,6 +3,7 @@ package io.moldau.broker.api.group;
 import io.moldau.broker.api.HandlerDependencies;
 import io.moldau.broker.api.RequestContext;
 import io.moldau.broker.api.RequestHandler;
+import io.moldau.broker.config.definition.GroupSettings;
 import io.moldau.broker.group.GroupCoordinator;
 import io.moldau.broker.group.TopicAuthorizer;
 import java.util.List;
@@ -18,7 +19,9 @@ public final class GroupHandlers {
             Function<RequestContext, TopicAuthorizer> topicAuthorizers) {
         var store = node.store();
         boolean hasConsumerProtocol =
-                node.config().getList("group.coordinator.rebalance.protocols").contains("consumer");
+                node.config()
+                        .getList(GroupSettings.COORDINATOR_REBALANCE_PROTOCOLS)
+                        .contains("consumer");
         return List.of(
                 new FindCoordinatorHandler(
                         node.metadata(),
@@ -34,7 +37,7 @@ public final class GroupHandlers {
                 new OffsetCommitHandler(
                         groups,
                         store,
-                        () -> node.config().getInt("offset.metadata.max.bytes"),
+                        () -> node.config().getInt(GroupSettings.OFFSET_METADATA_MAX_BYTES),
                         node.clock()),
                 new OffsetFetchHandler(groups, store),
                 new OffsetDeleteHandler(groups, store),

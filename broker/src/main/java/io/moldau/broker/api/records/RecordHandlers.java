@@ -3,6 +3,9 @@ package io.moldau.broker.api.records;
 import io.moldau.broker.api.HandlerDependencies;
 import io.moldau.broker.api.ReadableTopics;
 import io.moldau.broker.api.RequestHandler;
+import io.moldau.broker.config.definition.LimitSettings;
+import io.moldau.broker.config.definition.NetworkSettings;
+import io.moldau.broker.config.definition.ReplicaSettings;
 import io.moldau.broker.fetch.FetchSessionCache;
 import io.moldau.broker.fetch.ReadReplicaSelector;
 import io.moldau.broker.partition.ReplicaManager;
@@ -22,8 +25,8 @@ public final class RecordHandlers {
         var config = node.config();
         var sessions =
                 new FetchSessionCache(
-                        config.getInt("max.incremental.fetch.session.cache.slots"),
-                        config.getInt("max.incremental.fetch.session.cache.partitions"),
+                        config.getInt(NetworkSettings.FETCH_SESSION_SLOTS),
+                        config.getInt(LimitSettings.FETCH_SESSION_PARTITIONS),
                         node.clock());
         return List.of(
                 new ProduceHandler(
@@ -33,9 +36,9 @@ public final class RecordHandlers {
                         node.metadata(),
                         sessions,
                         node.addresses(),
-                        config.getInt("fetch.max.bytes"),
+                        config.getInt(NetworkSettings.FETCH_MAX_BYTES),
                         ReadReplicaSelector.forClassName(
-                                config.find("replica.selector.class").orElse("")),
+                                config.find(ReplicaSettings.REPLICA_SELECTOR_CLASS).orElse("")),
                         readableTopics),
                 new ListOffsetsHandler(replicaManager),
                 new DeleteRecordsHandler(replicaManager),

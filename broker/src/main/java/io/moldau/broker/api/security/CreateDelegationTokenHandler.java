@@ -2,6 +2,7 @@ package io.moldau.broker.api.security;
 
 import io.moldau.broker.api.RequestContext;
 import io.moldau.broker.api.RequestHandler;
+import io.moldau.broker.config.definition.TokenSettings;
 import io.moldau.metadata.MetadataCommand.IssueToken;
 import io.moldau.metadata.TokenImage;
 import java.nio.ByteBuffer;
@@ -76,7 +77,7 @@ public final class CreateDelegationTokenHandler
 
     private TokenImage token(KafkaPrincipal requester, CreateDelegationTokenRequestData request) {
         long nowMs = tokens.clock().wallMs();
-        long lifetimeMs = tokens.settings().get().getLong("delegation.token.max.lifetime.ms");
+        long lifetimeMs = tokens.settings().get().getLong(TokenSettings.MAX_LIFETIME_MS);
         if (request.maxLifetimeMs() > 0) {
             lifetimeMs = Math.min(lifetimeMs, request.maxLifetimeMs());
         }

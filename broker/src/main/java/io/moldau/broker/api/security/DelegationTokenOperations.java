@@ -2,6 +2,7 @@ package io.moldau.broker.api.security;
 
 import io.moldau.broker.api.MetadataAccess;
 import io.moldau.broker.config.BrokerConfig;
+import io.moldau.broker.config.definition.TokenSettings;
 import io.moldau.broker.security.DelegationTokens;
 import io.moldau.env.Clock;
 import io.moldau.metadata.MetadataCommand;
@@ -39,7 +40,7 @@ public record DelegationTokenOperations(
     ///
     /// @param requestedMs zero or less for the maximum
     long renewPeriodMs(long requestedMs) {
-        long maxMs = settings.get().getLong("delegation.token.expiry.time.ms");
+        long maxMs = settings.get().getLong(TokenSettings.EXPIRY_TIME_MS);
         return requestedMs > 0 ? Math.min(requestedMs, maxMs) : maxMs;
     }
 

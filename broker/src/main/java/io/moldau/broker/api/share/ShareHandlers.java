@@ -2,6 +2,7 @@ package io.moldau.broker.api.share;
 
 import io.moldau.broker.api.HandlerDependencies;
 import io.moldau.broker.api.RequestHandler;
+import io.moldau.broker.config.definition.NetworkSettings;
 import io.moldau.broker.group.ShareGroupCoordinator;
 import io.moldau.metadata.share.ShareGroupImage;
 import io.moldau.proto.share.SharePartitionStatus;
@@ -24,7 +25,8 @@ public final class ShareHandlers {
         return Stream.<RequestHandler<?, ?>>of(
                         new ShareGroupHeartbeatHandler(groups),
                         new ShareGroupDescribeHandler(groups, store),
-                        new ShareFetchHandler(requests, node.config().getInt("fetch.max.bytes")),
+                        new ShareFetchHandler(
+                                requests, node.config().getInt(NetworkSettings.FETCH_MAX_BYTES)),
                         new ShareAcknowledgeHandler(requests),
                         new DescribeShareGroupOffsetsHandler(groups, store, describer),
                         new AlterShareGroupOffsetsHandler(groups, store),

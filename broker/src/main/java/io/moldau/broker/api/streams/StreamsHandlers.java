@@ -2,6 +2,7 @@ package io.moldau.broker.api.streams;
 
 import io.moldau.broker.api.HandlerDependencies;
 import io.moldau.broker.api.RequestHandler;
+import io.moldau.broker.config.definition.GroupSettings;
 import io.moldau.broker.group.StreamsGroupCoordinator;
 import io.moldau.metadata.Outcome;
 import java.util.List;
@@ -26,7 +27,7 @@ public final class StreamsHandlers {
                 new StreamsProtocolGate(
                         node.store(),
                         node.config()
-                                .getList("group.coordinator.rebalance.protocols")
+                                .getList(GroupSettings.COORDINATOR_REBALANCE_PROTOCOLS)
                                 .contains("streams"));
         var admission = new TopologyAdmission(node.store(), topologyLimit);
         return List.of(

@@ -6,6 +6,7 @@ import io.moldau.broker.api.MetadataAccess;
 import io.moldau.broker.api.RequestContext;
 import io.moldau.broker.api.RequestHandler;
 import io.moldau.broker.config.BrokerConfig;
+import io.moldau.broker.config.definition.LogSettings;
 import io.moldau.broker.quota.MutationQuota;
 import io.moldau.env.Clock;
 import io.moldau.metadata.ClusterImage;
@@ -61,7 +62,7 @@ public final class DeleteTopicsHandler
     @Override
     public CompletableFuture<DeleteTopicsResponseData> handle(
             RequestContext context, DeleteTopicsRequestData request) {
-        if (!settings.get().getBoolean("delete.topic.enable")) {
+        if (!settings.get().getBoolean(LogSettings.DELETE_TOPIC_ENABLE)) {
             var error =
                     context.apiVersion() < DELETION_DISABLED_VERSION
                             ? Errors.INVALID_REQUEST
@@ -170,7 +171,7 @@ public final class DeleteTopicsHandler
 
     /// Internal topics hold no records and are recreated automatically, so they are not kept.
     private MetadataCommand deletion(TopicImage topic) {
-        long retentionMs = settings.get().getLong("topic.trash.retention.ms");
+        long retentionMs = settings.get().getLong(LogSettings.TOPIC_TRASH_RETENTION_MS);
         if (retentionMs == 0 || topic.internal()) {
             return new DeleteTopic(topic.id());
         }

@@ -6,6 +6,8 @@ import io.moldau.broker.api.TopicNameRules;
 import io.moldau.broker.config.BrokerConfig;
 import io.moldau.broker.config.ConfigAlteration;
 import io.moldau.broker.config.ConfigChangeValidator;
+import io.moldau.broker.config.definition.LimitSettings;
+import io.moldau.broker.config.definition.LogSettings;
 import io.moldau.broker.quota.MutationQuota;
 import io.moldau.metadata.MetadataCommand.CreateTopic;
 import io.moldau.metadata.Outcome;
@@ -48,12 +50,12 @@ public final class TopicCreator {
     }
 
     boolean isAutoCreateEnabled() {
-        return settings.get().getBoolean("auto.create.topics.enable");
+        return settings.get().getBoolean(LogSettings.AUTO_CREATE_TOPICS_ENABLE);
     }
 
     /// The most auto-creations that may be in flight on this node.
     int autoCreationsMax() {
-        return settings.get().getInt("auto.create.topics.max.in.flight");
+        return settings.get().getInt(LimitSettings.AUTO_CREATE_TOPICS_MAX_IN_FLIGHT);
     }
 
     static int partitionsOf(CreateTopic command) {
@@ -168,9 +170,9 @@ public final class TopicCreator {
         return new CreateTopic(
                 name,
                 Uuid.randomUuid(),
-                partitions == USE_DEFAULT ? config.getInt("num.partitions") : partitions,
+                partitions == USE_DEFAULT ? config.getInt(LogSettings.NUM_PARTITIONS) : partitions,
                 replicationFactor == USE_DEFAULT
-                        ? (short) config.getInt("default.replication.factor")
+                        ? (short) config.getInt(LogSettings.DEFAULT_REPLICATION_FACTOR)
                         : replicationFactor,
                 assignment,
                 configs,

@@ -2,6 +2,7 @@ package io.moldau.broker.api.topic;
 
 import io.moldau.broker.api.HandlerDependencies;
 import io.moldau.broker.api.RequestHandler;
+import io.moldau.broker.config.definition.AccessSettings;
 import java.util.List;
 
 /// Lists the handlers for topics, partitions and their leaders.
@@ -20,7 +21,7 @@ public final class TopicHandlers {
                 new DescribeTopicPartitionsHandler(
                         metadata,
                         node.addresses(),
-                        node.config().getInt("max.request.partition.size.limit")),
+                        node.config().getInt(AccessSettings.MAX_REQUEST_PARTITION_SIZE_LIMIT)),
                 new CreateTopicsHandler(metadata, topicCreator, node.settings()),
                 new DeleteTopicsHandler(metadata, node.settings(), node.clock()),
                 new CreatePartitionsHandler(metadata),

@@ -2,6 +2,7 @@ package io.moldau.broker.api.txn;
 
 import io.moldau.broker.api.HandlerDependencies;
 import io.moldau.broker.api.RequestHandler;
+import io.moldau.broker.config.definition.GroupSettings;
 import io.moldau.broker.group.GroupCoordinator;
 import io.moldau.broker.partition.ReplicaManager;
 import io.moldau.broker.txn.TransactionCoordinator;
@@ -26,7 +27,7 @@ public final class TransactionHandlers {
                         groups,
                         node.store(),
                         transactions,
-                        () -> node.config().getInt("offset.metadata.max.bytes"),
+                        () -> node.config().getInt(GroupSettings.OFFSET_METADATA_MAX_BYTES),
                         node.clock()),
                 new EndTxnHandler(transactions),
                 new WriteTxnMarkersHandler(replicaManager, transactions),

@@ -12,55 +12,67 @@ import org.apache.kafka.common.config.ConfigDef.Range;
 /// Defines the settings for log compaction: the cleaner's threads, memory and I/O rate, and the
 /// defaults for topics.
 public final class CleanerSettings {
+    public static final Setting ENABLE =
+            ofBoolean(
+                    "log.cleaner.enable",
+                    true,
+                    "Whether this node compacts the logs whose cleanup policy includes"
+                            + " compact.");
+    public static final Setting THREADS =
+            ofInt("log.cleaner.threads", 1, "The number of logs that are compacted concurrently.")
+                    .withValidator(Range.atLeast(0))
+                    .clusterWide();
+    public static final Setting BACKOFF_MS =
+            ofLong(
+                            "log.cleaner.backoff.ms",
+                            15_000,
+                            "The interval between checks for logs that need compaction.")
+                    .withValidator(Range.atLeast(0))
+                    .clusterWide();
+    public static final Setting DEDUPE_BUFFER_SIZE =
+            ofLong(
+                            "log.cleaner.dedupe.buffer.size",
+                            134_217_728,
+                            "The memory for the key maps of all cleaner threads together,"
+                                    + " at 24 bytes per key. The node uses at most a quarter of"
+                                    + " the heap, and only as much as the keys need. A log with"
+                                    + " more keys than fit is compacted in several passes.")
+                    .clusterWide();
+    public static final Setting IO_BUFFER_SIZE =
+            ofInt(
+                            "log.cleaner.io.buffer.size",
+                            524_288,
+                            "The memory for the read and write buffers of all cleaner"
+                                    + " threads together.")
+                    .withValidator(Range.atLeast(0))
+                    .clusterWide();
+    public static final Setting IO_BUFFER_LOAD_FACTOR =
+            ofType(
+                            "log.cleaner.io.buffer.load.factor",
+                            ConfigDef.Type.DOUBLE,
+                            0.9,
+                            "The maximum load factor of the key map; the node uses a value"
+                                    + " between 0.1 and 0.95. A higher value means fewer but"
+                                    + " slower passes.")
+                    .clusterWide();
+    public static final Setting IO_MAX_BYTES_PER_SECOND =
+            ofType(
+                            "log.cleaner.io.max.bytes.per.second",
+                            ConfigDef.Type.DOUBLE,
+                            Double.MAX_VALUE,
+                            "The limit on the bytes per second that all cleaner threads"
+                                    + " together read and write.")
+                    .clusterWide();
+
     public static final List<Setting> CLEANER =
             List.of(
-                    ofBoolean(
-                            "log.cleaner.enable",
-                            true,
-                            "Whether this node compacts the logs whose cleanup policy includes"
-                                    + " compact."),
-                    ofInt(
-                                    "log.cleaner.threads",
-                                    1,
-                                    "The number of logs that are compacted concurrently.")
-                            .withValidator(Range.atLeast(0))
-                            .clusterWide(),
-                    ofLong(
-                                    "log.cleaner.backoff.ms",
-                                    15_000,
-                                    "The interval between checks for logs that need compaction.")
-                            .withValidator(Range.atLeast(0))
-                            .clusterWide(),
-                    ofLong(
-                                    "log.cleaner.dedupe.buffer.size",
-                                    134_217_728,
-                                    "The memory for the key maps of all cleaner threads together,"
-                                            + " at 24 bytes per key. The node uses at most a quarter of"
-                                            + " the heap, and only as much as the keys need. A log with"
-                                            + " more keys than fit is compacted in several passes.")
-                            .clusterWide(),
-                    ofInt(
-                                    "log.cleaner.io.buffer.size",
-                                    524_288,
-                                    "The memory for the read and write buffers of all cleaner"
-                                            + " threads together.")
-                            .withValidator(Range.atLeast(0))
-                            .clusterWide(),
-                    ofType(
-                                    "log.cleaner.io.buffer.load.factor",
-                                    ConfigDef.Type.DOUBLE,
-                                    0.9,
-                                    "The maximum load factor of the key map; the node uses a value"
-                                            + " between 0.1 and 0.95. A higher value means fewer but"
-                                            + " slower passes.")
-                            .clusterWide(),
-                    ofType(
-                                    "log.cleaner.io.max.bytes.per.second",
-                                    ConfigDef.Type.DOUBLE,
-                                    Double.MAX_VALUE,
-                                    "The limit on the bytes per second that all cleaner threads"
-                                            + " together read and write.")
-                            .clusterWide());
+                    ENABLE,
+                    THREADS,
+                    BACKOFF_MS,
+                    DEDUPE_BUFFER_SIZE,
+                    IO_BUFFER_SIZE,
+                    IO_BUFFER_LOAD_FACTOR,
+                    IO_MAX_BYTES_PER_SECOND);
 
     public static final List<Setting> TOPIC_DEFAULTS =
             List.of(

@@ -16,30 +16,206 @@ import org.apache.kafka.common.config.ConfigDef.ValidString;
 public final class ClusterSettings {
     public static final long STALL_TIMEOUT_MS_DEFAULT = 2_500;
 
+    public static final Setting LISTEN =
+            withoutDefault(
+                            "cluster.listen",
+                            ConfigDef.Type.STRING,
+                            "The address of the port between nodes, as HOST:PORT; all"
+                                    + " traffic between nodes uses this port. With Kafka's"
+                                    + " KRaft settings the default is the controller listener,"
+                                    + " or port 9700 + node.id mod 100 on a broker-only node."
+                                    + " Otherwise it is port 9094 on the host of the first"
+                                    + " listener; if that port is in use, a node without peers"
+                                    + " runs without it.")
+                    .withValidator(ClusterSettingParser.ADDRESS);
+    public static final Setting JOIN =
+            withoutDefault(
+                            "cluster.join",
+                            ConfigDef.Type.LIST,
+                            "The cluster.listen addresses of the other nodes, as HOST or"
+                                    + " HOST:PORT separated by commas; the list may include"
+                                    + " this node. New nodes that list each other bootstrap a"
+                                    + " cluster together, or join the cluster that already"
+                                    + " exists. Without this setting or a list of controllers,"
+                                    + " the node is a single-node cluster that other nodes may"
+                                    + " join. MOLDAU_JOIN and --join also set it.")
+                    .withValidator(ClusterSettingParser.ADDRESSES);
+    public static final Setting SECRET =
+            withoutDefault(
+                    "cluster.secret",
+                    ConfigDef.Type.PASSWORD,
+                    "A shared secret of at least 16 characters with which both ends of a"
+                            + " connection between nodes authenticate before any other traffic."
+                            + " It does not encrypt the connection; use cluster.tls.* for"
+                            + " that.");
+    public static final Setting SECRET_FILE =
+            withoutDefault(
+                    "cluster.secret.file",
+                    ConfigDef.Type.STRING,
+                    "A file whose first line is the cluster secret; an alternative to"
+                            + " cluster.secret.");
+    public static final Setting SECRET_REQUIRED =
+            ofBoolean(
+                    "cluster.secret.required",
+                    true,
+                    "Whether this node rejects nodes that do not authenticate with the"
+                            + " cluster secret. Set it to false only during the rolling"
+                            + " restarts that add or change the secret.");
+    public static final Setting PROTECTION =
+            ofType(
+                            "cluster.protection",
+                            ConfigDef.Type.STRING,
+                            "auto",
+                            "How the credentials of the controller or inter-broker listener"
+                                    + " protect the port between nodes when neither"
+                                    + " cluster.secret nor cluster.tls.* is set. auto: they are"
+                                    + " required, except in a cluster that was bootstrapped"
+                                    + " without protection. optional: they are used, but nodes"
+                                    + " without them are accepted, for a rolling change."
+                                    + " required: they are always required. none: anyone who"
+                                    + " reaches the port can join.")
+                    .withValidator(ValidString.in("auto", "optional", "required", "none"));
+    public static final Setting BROKER_SESSION_TIMEOUT_MS =
+            ofInt(
+                            "broker.session.timeout.ms",
+                            2000,
+                            "How long the controller waits for a heartbeat before it fences"
+                                    + " a node and elects other leaders for its partitions. A"
+                                    + " node whose process has exited is fenced immediately.")
+                    .withValidator(Range.atLeast(100));
+    public static final Setting CONTROLLER_QUORUM_ELECTION_TIMEOUT_MS =
+            ofInt(
+                            "controller.quorum.election.timeout.ms",
+                            1000,
+                            "A voter that receives no heartbeat from the controller starts an election after a random time between this and twice this. A value below 500 counts as 500.")
+                    .withValidator(Range.atLeast(0));
+    public static final Setting QUORUM_STALL_TIMEOUT_MS =
+            ofInt(
+                            "quorum.stall.timeout.ms",
+                            1000,
+                            "How long the controller may commit or apply nothing although changes are waiting, for example because its metadata disk hangs, before the other voters elect a new one. They wait longer if their own disks are slow.")
+                    .withValidator(Range.atLeast(500));
+    public static final Setting BROKER_STALL_TIMEOUT_MS =
+            ofLong(
+                            "broker.stall.timeout.ms",
+                            STALL_TIMEOUT_MS_DEFAULT,
+                            "How long a node may make no progress on the metadata log or a data"
+                                    + " directory, while most other nodes do, before the controller"
+                                    + " marks it as impaired and moves its leaderships. With -1, no"
+                                    + " node or directory is marked as impaired, for any cause.")
+                    .withValidator(ClusterSettingParser.STALL_TIMEOUT);
+    public static final Setting BROKER_SLOW_THRESHOLD_MS =
+            ofLong(
+                            "broker.slow.threshold.ms",
+                            400,
+                            "The shortest interval between heartbeats, or wait for a disk, that"
+                                    + " counts as a delay. A node or data directory is impaired if"
+                                    + " delays fill 60 % of three times broker.stall.timeout.ms.")
+                    .withValidator(Range.atLeast(300));
+    public static final Setting BROKER_RECOVERY_TIME_MS =
+            ofLong(
+                            "broker.recovery.time.ms",
+                            10_000,
+                            "How long an impaired node or data directory must work without"
+                                    + " delays before its replicas rejoin the ISR and may lead again."
+                                    + " The time doubles with each repetition, up to 32 times this value.")
+                    .withValidator(Range.atLeast(1_000));
+    public static final Setting QUORUM_VOTER_REPLACE_AFTER_MS =
+            ofLong(
+                            ClusterSettingParser.REPLACE_AFTER,
+                            600_000,
+                            "How long a voter of the metadata quorum may be offline before"
+                                    + " another node replaces it as a voter."
+                                    + " quorum.voter.replace.after accepts the same value with"
+                                    + " a unit, such as 10m.")
+                    .withValidator(Range.atLeast(0));
+    public static final Setting UPGRADE_FINALIZE_AFTER_MS =
+            ofLong(
+                            "cluster.upgrade.finalize.after.ms",
+                            86_400_000,
+                            "How long all nodes must have run a newer version before the"
+                                    + " controller finalizes its feature level; until then, any"
+                                    + " node can be downgraded to the previous version. The"
+                                    + " period restarts when the controller changes. With -1,"
+                                    + " only moldau cluster upgrade finalize completes the"
+                                    + " upgrade.")
+                    .withValidator(Range.atLeast(-1));
+    public static final Setting CONTROLLED_SHUTDOWN_ENABLE =
+            ofBoolean(
+                    "controlled.shutdown.enable",
+                    true,
+                    "Whether a node transfers the leadership of its partitions to other"
+                            + " nodes before it shuts down.");
+    public static final Setting AUTO_LEADER_REBALANCE_ENABLE =
+            ofBoolean(
+                    "auto.leader.rebalance.enable",
+                    true,
+                    "Whether leadership moves back to a partition's preferred replica, the"
+                            + " first in its assignment, once that replica is in sync.");
+    public static final Setting LEADER_IMBALANCE_CHECK_INTERVAL_SECONDS =
+            ofLong(
+                            "leader.imbalance.check.interval.seconds",
+                            300,
+                            "The interval between the controller's checks for partitions"
+                                    + " that their preferred replica does not lead. An"
+                                    + " additional check runs after a restart of the whole"
+                                    + " cluster.")
+                    .withValidator(Range.atLeast(1));
+    public static final Setting REPLICA_LAG_TIME_MAX_MS =
+            ofLong(
+                    "replica.lag.time.max.ms",
+                    30_000,
+                    "A follower is removed from the ISR if it has not caught up with the"
+                            + " leader's log end offset within this time.");
+    public static final Setting ADMIN_LISTEN =
+            withoutDefault(
+                            "admin.listen",
+                            ConfigDef.Type.STRING,
+                            "The address of the HTTP admin endpoint, as HOST:PORT; none"
+                                    + " disables it. It serves the probes, the metrics and the admin API. The default is"
+                                    + " 127.0.0.1:9644; if that port is in use, the node"
+                                    + " runs without the endpoint.")
+                    .withValidator(ClusterSettingParser.ADDRESS_OR_NONE);
+    public static final Setting ADMIN_ALLOWED_HOSTS =
+            ofType(
+                    "admin.allowed.hosts",
+                    ConfigDef.Type.LIST,
+                    "",
+                    "Host names that the admin endpoint accepts in the Host header, besides"
+                            + " IP addresses, localhost and the node's own names; *.suffix and"
+                            + " * are patterns. If empty, probes and metrics on an address"
+                            + " other than loopback accept any name.");
+    public static final Setting ADMIN_TLS =
+            ofBoolean(
+                    "admin.tls",
+                    false,
+                    "Serves the whole admin endpoint, including probes and metrics, over HTTPS. It uses the TLS settings of the first listener with TLS in admin.listener.name, or else among all listeners. The admin API needs this for clients on other machines.");
+    public static final Setting ADMIN_LISTENER_NAME =
+            withoutDefault(
+                    "admin.listener.name",
+                    ConfigDef.Type.STRING,
+                    "The listeners whose mechanisms and principal builders authenticate the users of the admin API, separated by commas and tried in that order. The default is the first listener with SASL_SSL, or else with SASL_PLAINTEXT, SSL or PLAINTEXT.");
+    public static final Setting ADMIN_DIAGNOSTICS_LOGIN_REQUIRED =
+            ofBoolean(
+                    "admin.diagnostics.login.required",
+                    true,
+                    "In a cluster with an authorizer, the diagnostic pages of the admin endpoint need the login and the permissions of the admin API, and the probes name topics and directories only to authorized users. If false, both are served as without an authorizer.");
+    public static final Setting ADMIN_METRICS_LOGIN_REQUIRED =
+            ofBoolean(
+                    "admin.metrics.login.required",
+                    false,
+                    "Whether /metrics, which names topics and groups, needs the login of the admin API and DESCRIBE on the cluster. In a cluster without authentication, only the node's machine can then read it.");
+    public static final Setting ADMIN_SESSION_TIMEOUT_MS =
+            ofLong(
+                            "admin.session.timeout.ms",
+                            28_800_000,
+                            "The time after a login at which a session of the admin API ends. A shorter connections.max.reauth.ms or token lifetime takes precedence.")
+                    .withValidator(Range.between(1, Integer.MAX_VALUE));
+
     public static final List<Setting> ALL =
             List.of(
-                    withoutDefault(
-                                    "cluster.listen",
-                                    ConfigDef.Type.STRING,
-                                    "The address of the port between nodes, as HOST:PORT; all"
-                                            + " traffic between nodes uses this port. With Kafka's"
-                                            + " KRaft settings the default is the controller listener,"
-                                            + " or port 9700 + node.id mod 100 on a broker-only node."
-                                            + " Otherwise it is port 9094 on the host of the first"
-                                            + " listener; if that port is in use, a node without peers"
-                                            + " runs without it.")
-                            .withValidator(ClusterSettingParser.ADDRESS),
-                    withoutDefault(
-                                    "cluster.join",
-                                    ConfigDef.Type.LIST,
-                                    "The cluster.listen addresses of the other nodes, as HOST or"
-                                            + " HOST:PORT separated by commas; the list may include"
-                                            + " this node. New nodes that list each other bootstrap a"
-                                            + " cluster together, or join the cluster that already"
-                                            + " exists. Without this setting or a list of controllers,"
-                                            + " the node is a single-node cluster that other nodes may"
-                                            + " join. MOLDAU_JOIN and --join also set it.")
-                            .withValidator(ClusterSettingParser.ADDRESSES),
+                    LISTEN,
+                    JOIN,
                     withoutDefault(
                             "cluster.tls.certificate",
                             ConfigDef.Type.STRING,
@@ -58,37 +234,10 @@ public final class ClusterSettings {
                             "The PEM file with the trusted certificates for connections between"
                                     + " nodes. Both ends of a connection verify the other's certificate"
                                     + " against it."),
-                    withoutDefault(
-                            "cluster.secret",
-                            ConfigDef.Type.PASSWORD,
-                            "A shared secret of at least 16 characters with which both ends of a"
-                                    + " connection between nodes authenticate before any other traffic."
-                                    + " It does not encrypt the connection; use cluster.tls.* for"
-                                    + " that."),
-                    withoutDefault(
-                            "cluster.secret.file",
-                            ConfigDef.Type.STRING,
-                            "A file whose first line is the cluster secret; an alternative to"
-                                    + " cluster.secret."),
-                    ofBoolean(
-                            "cluster.secret.required",
-                            true,
-                            "Whether this node rejects nodes that do not authenticate with the"
-                                    + " cluster secret. Set it to false only during the rolling"
-                                    + " restarts that add or change the secret."),
-                    ofType(
-                                    "cluster.protection",
-                                    ConfigDef.Type.STRING,
-                                    "auto",
-                                    "How the credentials of the controller or inter-broker listener"
-                                            + " protect the port between nodes when neither"
-                                            + " cluster.secret nor cluster.tls.* is set. auto: they are"
-                                            + " required, except in a cluster that was bootstrapped"
-                                            + " without protection. optional: they are used, but nodes"
-                                            + " without them are accepted, for a rolling change."
-                                            + " required: they are always required. none: anyone who"
-                                            + " reaches the port can join.")
-                            .withValidator(ValidString.in("auto", "optional", "required", "none")),
+                    SECRET,
+                    SECRET_FILE,
+                    SECRET_REQUIRED,
+                    PROTECTION,
                     ofType(
                             "ssl.endpoint.identification.algorithm",
                             ConfigDef.Type.STRING,
@@ -96,123 +245,25 @@ public final class ClusterSettings {
                             "Whether a node verifies the host name when it connects to another node"
                                     + " with a listener's certificates: https, or empty for no"
                                     + " verification."),
-                    ofInt(
-                                    "broker.session.timeout.ms",
-                                    2000,
-                                    "How long the controller waits for a heartbeat before it fences"
-                                            + " a node and elects other leaders for its partitions. A"
-                                            + " node whose process has exited is fenced immediately.")
-                            .withValidator(Range.atLeast(100)),
-                    ofInt(
-                                    "controller.quorum.election.timeout.ms",
-                                    1000,
-                                    "A voter that receives no heartbeat from the controller starts an election after a random time between this and twice this. A value below 500 counts as 500.")
-                            .withValidator(Range.atLeast(0)),
-                    ofInt(
-                                    "quorum.stall.timeout.ms",
-                                    1000,
-                                    "How long the controller may commit or apply nothing although changes are waiting, for example because its metadata disk hangs, before the other voters elect a new one. They wait longer if their own disks are slow.")
-                            .withValidator(Range.atLeast(500)),
-                    ofLong(
-                                    "broker.stall.timeout.ms",
-                                    STALL_TIMEOUT_MS_DEFAULT,
-                                    "How long a node may make no progress on the metadata log or a data"
-                                            + " directory, while most other nodes do, before the controller"
-                                            + " marks it as impaired and moves its leaderships. With -1, no"
-                                            + " node or directory is marked as impaired, for any cause.")
-                            .withValidator(ClusterSettingParser.STALL_TIMEOUT),
-                    ofLong(
-                                    "broker.slow.threshold.ms",
-                                    400,
-                                    "The shortest interval between heartbeats, or wait for a disk, that"
-                                            + " counts as a delay. A node or data directory is impaired if"
-                                            + " delays fill 60 % of three times broker.stall.timeout.ms.")
-                            .withValidator(Range.atLeast(300)),
-                    ofLong(
-                                    "broker.recovery.time.ms",
-                                    10_000,
-                                    "How long an impaired node or data directory must work without"
-                                            + " delays before its replicas rejoin the ISR and may lead again."
-                                            + " The time doubles with each repetition, up to 32 times this value.")
-                            .withValidator(Range.atLeast(1_000)),
-                    ofLong(
-                                    ClusterSettingParser.REPLACE_AFTER,
-                                    600_000,
-                                    "How long a voter of the metadata quorum may be offline before"
-                                            + " another node replaces it as a voter."
-                                            + " quorum.voter.replace.after accepts the same value with"
-                                            + " a unit, such as 10m.")
-                            .withValidator(Range.atLeast(0)),
-                    ofLong(
-                                    "cluster.upgrade.finalize.after.ms",
-                                    86_400_000,
-                                    "How long all nodes must have run a newer version before the"
-                                            + " controller finalizes its feature level; until then, any"
-                                            + " node can be downgraded to the previous version. The"
-                                            + " period restarts when the controller changes. With -1,"
-                                            + " only moldau cluster upgrade finalize completes the"
-                                            + " upgrade.")
-                            .withValidator(Range.atLeast(-1)),
-                    ofBoolean(
-                            "controlled.shutdown.enable",
-                            true,
-                            "Whether a node transfers the leadership of its partitions to other"
-                                    + " nodes before it shuts down."),
-                    ofBoolean(
-                            "auto.leader.rebalance.enable",
-                            true,
-                            "Whether leadership moves back to a partition's preferred replica, the"
-                                    + " first in its assignment, once that replica is in sync."),
-                    ofLong(
-                                    "leader.imbalance.check.interval.seconds",
-                                    300,
-                                    "The interval between the controller's checks for partitions"
-                                            + " that their preferred replica does not lead. An"
-                                            + " additional check runs after a restart of the whole"
-                                            + " cluster.")
-                            .withValidator(Range.atLeast(1)),
-                    ofLong(
-                            "replica.lag.time.max.ms",
-                            30_000,
-                            "A follower is removed from the ISR if it has not caught up with the"
-                                    + " leader's log end offset within this time."),
-                    withoutDefault(
-                                    "admin.listen",
-                                    ConfigDef.Type.STRING,
-                                    "The address of the HTTP admin endpoint, as HOST:PORT; none"
-                                            + " disables it. It serves the probes, the metrics and the admin API. The default is"
-                                            + " 127.0.0.1:9644; if that port is in use, the node"
-                                            + " runs without the endpoint.")
-                            .withValidator(ClusterSettingParser.ADDRESS_OR_NONE),
-                    ofType(
-                            "admin.allowed.hosts",
-                            ConfigDef.Type.LIST,
-                            "",
-                            "Host names that the admin endpoint accepts in the Host header, besides"
-                                    + " IP addresses, localhost and the node's own names; *.suffix and"
-                                    + " * are patterns. If empty, probes and metrics on an address"
-                                    + " other than loopback accept any name."),
-                    ofBoolean(
-                            "admin.tls",
-                            false,
-                            "Serves the whole admin endpoint, including probes and metrics, over HTTPS. It uses the TLS settings of the first listener with TLS in admin.listener.name, or else among all listeners. The admin API needs this for clients on other machines."),
-                    withoutDefault(
-                            "admin.listener.name",
-                            ConfigDef.Type.STRING,
-                            "The listeners whose mechanisms and principal builders authenticate the users of the admin API, separated by commas and tried in that order. The default is the first listener with SASL_SSL, or else with SASL_PLAINTEXT, SSL or PLAINTEXT."),
-                    ofBoolean(
-                            "admin.diagnostics.login.required",
-                            true,
-                            "In a cluster with an authorizer, the diagnostic pages of the admin endpoint need the login and the permissions of the admin API, and the probes name topics and directories only to authorized users. If false, both are served as without an authorizer."),
-                    ofBoolean(
-                            "admin.metrics.login.required",
-                            false,
-                            "Whether /metrics, which names topics and groups, needs the login of the admin API and DESCRIBE on the cluster. In a cluster without authentication, only the node's machine can then read it."),
-                    ofLong(
-                                    "admin.session.timeout.ms",
-                                    28_800_000,
-                                    "The time after a login at which a session of the admin API ends. A shorter connections.max.reauth.ms or token lifetime takes precedence.")
-                            .withValidator(Range.between(1, Integer.MAX_VALUE)));
+                    BROKER_SESSION_TIMEOUT_MS,
+                    CONTROLLER_QUORUM_ELECTION_TIMEOUT_MS,
+                    QUORUM_STALL_TIMEOUT_MS,
+                    BROKER_STALL_TIMEOUT_MS,
+                    BROKER_SLOW_THRESHOLD_MS,
+                    BROKER_RECOVERY_TIME_MS,
+                    QUORUM_VOTER_REPLACE_AFTER_MS,
+                    UPGRADE_FINALIZE_AFTER_MS,
+                    CONTROLLED_SHUTDOWN_ENABLE,
+                    AUTO_LEADER_REBALANCE_ENABLE,
+                    LEADER_IMBALANCE_CHECK_INTERVAL_SECONDS,
+                    REPLICA_LAG_TIME_MAX_MS,
+                    ADMIN_LISTEN,
+                    ADMIN_ALLOWED_HOSTS,
+                    ADMIN_TLS,
+                    ADMIN_LISTENER_NAME,
+                    ADMIN_DIAGNOSTICS_LOGIN_REQUIRED,
+                    ADMIN_METRICS_LOGIN_REQUIRED,
+                    ADMIN_SESSION_TIMEOUT_MS);
 
     private ClusterSettings() {}
 }

@@ -9,48 +9,153 @@ import org.apache.kafka.common.config.ConfigDef.Range;
 /// Defines the limits on the size of requests and on the state that clients can create. Kafka has
 /// none of these settings.
 public final class LimitSettings {
+    public static final Setting MAX_REQUEST_ENTRIES =
+            ofInt(
+                            "max.request.entries",
+                            120_000,
+                            "The maximum number of array elements and tagged fields in one"
+                                    + " request, including nested ones.")
+                    .withValidator(Range.atLeast(1000));
+    public static final Setting MAX_REQUEST_KEYED_ENTRIES =
+            ofInt(
+                            "max.request.keyed.entries",
+                            12_000,
+                            "The maximum number of elements in the long lists of one"
+                                    + " request that are indexed by key, such as the topics of"
+                                    + " Produce and CreateTopics.")
+                    .withValidator(Range.atLeast(1000));
+    public static final Setting MAX_REQUEST_FIELD_BYTES =
+            ofInt(
+                            "max.request.field.bytes",
+                            32 << 20,
+                            "The maximum total size of the strings and byte arrays in one"
+                                    + " request, excluding records.")
+                    .withValidator(Range.atLeast(1 << 20));
+    public static final Setting MAX_REQUEST_RESOURCES =
+            ofInt(
+                            "max.request.resources",
+                            10_000,
+                            "The maximum number of ACLs, users, quotas, groups or"
+                                    + " configuration resources that one request may change.")
+                    .withValidator(Range.atLeast(1))
+                    .clusterWide();
+    public static final Setting MAX_REQUEST_TOPICS =
+            ofInt(
+                            "max.request.topics",
+                            2_500,
+                            "The maximum number of topics that one request may create, delete or add partitions to.")
+                    .withValidator(Range.atLeast(1))
+                    .clusterWide();
+    public static final Setting AUTO_CREATE_TOPICS_MAX_IN_FLIGHT =
+            ofInt(
+                            "auto.create.topics.max.in.flight",
+                            500,
+                            "The maximum number of topics that one node auto-creates"
+                                    + " concurrently; further topics are created when clients"
+                                    + " request them again.")
+                    .withValidator(Range.atLeast(1))
+                    .clusterWide();
+    public static final Setting MAX_TOPICS =
+            ofInt("max.topics", 100_000, "The maximum number of topics in the cluster.")
+                    .withValidator(Range.atLeast(0))
+                    .clusterWide();
+    public static final Setting MAX_PARTITIONS =
+            ofInt("max.partitions", 500_000, "The maximum number of partitions in the cluster.")
+                    .withValidator(Range.atLeast(0))
+                    .clusterWide();
+    public static final Setting MAX_GROUPS =
+            ofInt(
+                            "max.groups",
+                            200_000,
+                            "The maximum number of groups in the cluster, including those"
+                                    + " that only have committed offsets.")
+                    .withValidator(Range.atLeast(0))
+                    .clusterWide();
+    public static final Setting MAX_GROUP_MEMBERS_PER_NODE =
+            ofInt(
+                            "max.group.members.per.node",
+                            200_000,
+                            "The maximum total number of members in the groups that one"
+                                    + " node coordinates.")
+                    .withValidator(Range.atLeast(0))
+                    .clusterWide();
+    public static final Setting MAX_GROUP_MEMBER_BYTES_PER_NODE =
+            ofLong(
+                            "max.group.member.bytes.per.node",
+                            -1,
+                            "The maximum total size of the metadata and assignments of the"
+                                    + " group members that one node coordinates and, separately,"
+                                    + " of the topologies of all streams groups; -1 means a"
+                                    + " quarter of the heap.")
+                    .withValidator(Range.atLeast(-1))
+                    .clusterWide();
+    public static final Setting MAX_COMMITTED_OFFSETS =
+            ofInt(
+                            "max.committed.offsets",
+                            10_000_000,
+                            "The maximum number of committed offsets in the cluster,"
+                                    + " counting one for each group and partition.")
+                    .withValidator(Range.atLeast(0))
+                    .clusterWide();
+    public static final Setting MAX_TRANSACTIONAL_IDS =
+            ofInt(
+                            "max.transactional.ids",
+                            500_000,
+                            "The maximum number of transactional ids in the cluster.")
+                    .withValidator(Range.atLeast(0))
+                    .clusterWide();
+    public static final Setting MAX_ACLS =
+            ofInt("max.acls", 500_000, "The maximum number of ACLs in the cluster.")
+                    .withValidator(Range.atLeast(0))
+                    .clusterWide();
+    public static final Setting MAX_SCRAM_USERS =
+            ofInt(
+                            "max.scram.users",
+                            100_000,
+                            "The maximum number of users with SCRAM credentials in the"
+                                    + " cluster.")
+                    .withValidator(Range.atLeast(0))
+                    .clusterWide();
+    public static final Setting MAX_DELEGATION_TOKENS =
+            ofInt(
+                            "max.delegation.tokens",
+                            100_000,
+                            "The maximum number of delegation tokens in the cluster.")
+                    .withValidator(Range.atLeast(0))
+                    .clusterWide();
+    public static final Setting MAX_QUOTA_ENTITIES =
+            ofInt(
+                            "max.quota.entities",
+                            100_000,
+                            "The maximum number of users, client ids and addresses with"
+                                    + " quotas in the cluster.")
+                    .withValidator(Range.atLeast(0))
+                    .clusterWide();
+    public static final Setting MAX_CONFIG_RESOURCES =
+            ofInt(
+                            "max.config.resources",
+                            100_000,
+                            "The maximum number of groups and client metrics subscriptions"
+                                    + " with a configuration in the cluster.")
+                    .withValidator(Range.atLeast(0))
+                    .clusterWide();
+    public static final Setting FETCH_SESSION_PARTITIONS =
+            ofInt(
+                            "max.incremental.fetch.session.cache.partitions",
+                            1_000_000,
+                            "The maximum number of partitions in all fetch sessions of one"
+                                    + " node. Clients that get no session send full fetch"
+                                    + " requests.")
+                    .withValidator(Range.atLeast(0));
+
     public static final List<Setting> ALL =
             List.of(
-                    ofInt(
-                                    "max.request.entries",
-                                    120_000,
-                                    "The maximum number of array elements and tagged fields in one"
-                                            + " request, including nested ones.")
-                            .withValidator(Range.atLeast(1000)),
-                    ofInt(
-                                    "max.request.keyed.entries",
-                                    12_000,
-                                    "The maximum number of elements in the long lists of one"
-                                            + " request that are indexed by key, such as the topics of"
-                                            + " Produce and CreateTopics.")
-                            .withValidator(Range.atLeast(1000)),
-                    ofInt(
-                                    "max.request.field.bytes",
-                                    32 << 20,
-                                    "The maximum total size of the strings and byte arrays in one"
-                                            + " request, excluding records.")
-                            .withValidator(Range.atLeast(1 << 20)),
-                    ofInt(
-                                    "max.request.resources",
-                                    10_000,
-                                    "The maximum number of ACLs, users, quotas, groups or"
-                                            + " configuration resources that one request may change.")
-                            .withValidator(Range.atLeast(1))
-                            .clusterWide(),
-                    ofInt(
-                                    "max.request.topics",
-                                    2_500,
-                                    "The maximum number of topics that one request may create, delete or add partitions to.")
-                            .withValidator(Range.atLeast(1))
-                            .clusterWide(),
-                    ofInt(
-                                    "auto.create.topics.max.in.flight",
-                                    500,
-                                    "The maximum number of topics that one node auto-creates"
-                                            + " concurrently; further topics are created when clients"
-                                            + " request them again.")
-                            .withValidator(Range.atLeast(1))
-                            .clusterWide(),
+                    MAX_REQUEST_ENTRIES,
+                    MAX_REQUEST_KEYED_ENTRIES,
+                    MAX_REQUEST_FIELD_BYTES,
+                    MAX_REQUEST_RESOURCES,
+                    MAX_REQUEST_TOPICS,
+                    AUTO_CREATE_TOPICS_MAX_IN_FLIGHT,
                     ofInt(
                                     "max.decompressed.batch.bytes",
                                     100 << 20,
@@ -59,51 +164,13 @@ public final class LimitSettings {
                                             + " is larger.")
                             .withValidator(Range.atLeast(1))
                             .clusterWide(),
-                    ofInt("max.topics", 100_000, "The maximum number of topics in the cluster.")
-                            .withValidator(Range.atLeast(0))
-                            .clusterWide(),
-                    ofInt(
-                                    "max.partitions",
-                                    500_000,
-                                    "The maximum number of partitions in the cluster.")
-                            .withValidator(Range.atLeast(0))
-                            .clusterWide(),
-                    ofInt(
-                                    "max.groups",
-                                    200_000,
-                                    "The maximum number of groups in the cluster, including those"
-                                            + " that only have committed offsets.")
-                            .withValidator(Range.atLeast(0))
-                            .clusterWide(),
-                    ofInt(
-                                    "max.group.members.per.node",
-                                    200_000,
-                                    "The maximum total number of members in the groups that one"
-                                            + " node coordinates.")
-                            .withValidator(Range.atLeast(0))
-                            .clusterWide(),
-                    ofLong(
-                                    "max.group.member.bytes.per.node",
-                                    -1,
-                                    "The maximum total size of the metadata and assignments of the"
-                                            + " group members that one node coordinates and, separately,"
-                                            + " of the topologies of all streams groups; -1 means a"
-                                            + " quarter of the heap.")
-                            .withValidator(Range.atLeast(-1))
-                            .clusterWide(),
-                    ofInt(
-                                    "max.committed.offsets",
-                                    10_000_000,
-                                    "The maximum number of committed offsets in the cluster,"
-                                            + " counting one for each group and partition.")
-                            .withValidator(Range.atLeast(0))
-                            .clusterWide(),
-                    ofInt(
-                                    "max.transactional.ids",
-                                    500_000,
-                                    "The maximum number of transactional ids in the cluster.")
-                            .withValidator(Range.atLeast(0))
-                            .clusterWide(),
+                    MAX_TOPICS,
+                    MAX_PARTITIONS,
+                    MAX_GROUPS,
+                    MAX_GROUP_MEMBERS_PER_NODE,
+                    MAX_GROUP_MEMBER_BYTES_PER_NODE,
+                    MAX_COMMITTED_OFFSETS,
+                    MAX_TRANSACTIONAL_IDS,
                     ofInt(
                                     "max.producer.ids.per.partition",
                                     1_000_000,
@@ -111,43 +178,12 @@ public final class LimitSettings {
                                             + " keeps.")
                             .withValidator(Range.atLeast(1))
                             .clusterWide(),
-                    ofInt("max.acls", 500_000, "The maximum number of ACLs in the cluster.")
-                            .withValidator(Range.atLeast(0))
-                            .clusterWide(),
-                    ofInt(
-                                    "max.scram.users",
-                                    100_000,
-                                    "The maximum number of users with SCRAM credentials in the"
-                                            + " cluster.")
-                            .withValidator(Range.atLeast(0))
-                            .clusterWide(),
-                    ofInt(
-                                    "max.delegation.tokens",
-                                    100_000,
-                                    "The maximum number of delegation tokens in the cluster.")
-                            .withValidator(Range.atLeast(0))
-                            .clusterWide(),
-                    ofInt(
-                                    "max.quota.entities",
-                                    100_000,
-                                    "The maximum number of users, client ids and addresses with"
-                                            + " quotas in the cluster.")
-                            .withValidator(Range.atLeast(0))
-                            .clusterWide(),
-                    ofInt(
-                                    "max.config.resources",
-                                    100_000,
-                                    "The maximum number of groups and client metrics subscriptions"
-                                            + " with a configuration in the cluster.")
-                            .withValidator(Range.atLeast(0))
-                            .clusterWide(),
-                    ofInt(
-                                    "max.incremental.fetch.session.cache.partitions",
-                                    1_000_000,
-                                    "The maximum number of partitions in all fetch sessions of one"
-                                            + " node. Clients that get no session send full fetch"
-                                            + " requests.")
-                            .withValidator(Range.atLeast(0)));
+                    MAX_ACLS,
+                    MAX_SCRAM_USERS,
+                    MAX_DELEGATION_TOKENS,
+                    MAX_QUOTA_ENTITIES,
+                    MAX_CONFIG_RESOURCES,
+                    FETCH_SESSION_PARTITIONS);
 
     private LimitSettings() {}
 }

@@ -71,6 +71,13 @@ public final class LogSettings {
                             .withValidator(Range.atLeast(0))
                             .clusterWide());
 
+    public static final Setting RETENTION_CHECK_INTERVAL_MS =
+            ofLong(
+                            "log.retention.check.interval.ms",
+                            300_000,
+                            "The interval between checks for segments to close or delete.")
+                    .withValidator(Range.atLeast(1));
+
     public static final List<Setting> RETENTION =
             List.of(
                     ofType(
@@ -106,11 +113,16 @@ public final class LogSettings {
                                     "The size of a partition's log above which its oldest segments"
                                             + " are deleted; -1 means no size limit.")
                             .clusterWide(),
-                    ofLong(
-                                    "log.retention.check.interval.ms",
-                                    300_000,
-                                    "The interval between checks for segments to close or delete.")
-                            .withValidator(Range.atLeast(1)));
+                    RETENTION_CHECK_INTERVAL_MS);
+
+    public static final Setting FLUSH_OFFSET_CHECKPOINT_INTERVAL_MS =
+            ofInt(
+                            "log.flush.offset.checkpoint.interval.ms",
+                            60_000,
+                            "The interval between checkpoints of each log's flushed offset"
+                                    + " and start offset. A recent checkpoint shortens"
+                                    + " recovery.")
+                    .withValidator(Range.atLeast(0));
 
     public static final List<Setting> FLUSHING =
             List.of(
@@ -132,13 +144,7 @@ public final class LogSettings {
                             "log.flush.scheduler.interval.ms",
                             Long.MAX_VALUE,
                             "The value of log.flush.interval.ms if that is not set."),
-                    ofInt(
-                                    "log.flush.offset.checkpoint.interval.ms",
-                                    60_000,
-                                    "The interval between checkpoints of each log's flushed offset"
-                                            + " and start offset. A recent checkpoint shortens"
-                                            + " recovery.")
-                            .withValidator(Range.atLeast(0)));
+                    FLUSH_OFFSET_CHECKPOINT_INTERVAL_MS);
 
     public static final List<Setting> RECORDS =
             List.of(
@@ -208,51 +214,66 @@ public final class LogSettings {
                             .withValidator(SettingValidators.ZSTD_LEVEL)
                             .clusterWide());
 
+    public static final Setting NUM_PARTITIONS =
+            ofInt(
+                            "num.partitions",
+                            1,
+                            "The number of partitions of a new topic that is auto-created"
+                                    + " or whose request specifies none.")
+                    .withValidator(Range.atLeast(1));
+    public static final Setting DEFAULT_REPLICATION_FACTOR =
+            ofInt(
+                    "default.replication.factor",
+                    1,
+                    "The replication factor of a new topic that is auto-created or whose"
+                            + " request specifies none.");
+    public static final Setting MIN_INSYNC_REPLICAS =
+            ofInt(
+                            "min.insync.replicas",
+                            1,
+                            "The number of in-sync replicas that a write with acks=all"
+                                    + " requires, capped by the replication factor.")
+                    .withValidator(Range.atLeast(1))
+                    .clusterWide();
+    public static final Setting AUTO_CREATE_TOPICS_ENABLE =
+            ofBoolean(
+                    "auto.create.topics.enable",
+                    true,
+                    "Whether a topic that does not exist is created when a client requests"
+                            + " its metadata.");
+    public static final Setting DELETE_TOPIC_ENABLE =
+            ofBoolean("delete.topic.enable", true, "Whether topics can be deleted.");
+    public static final Setting TOPIC_TRASH_RETENTION_MS =
+            ofLong(
+                            "topic.trash.retention.ms",
+                            0,
+                            "How long a deleted topic stays in the trash, from which 'moldau topics"
+                                    + " undelete' restores it with its records, settings and"
+                                    + " committed offsets. A nearly full disk empties the trash"
+                                    + " earlier. 0 deletes topics immediately.")
+                    .withValidator(Range.atLeast(0))
+                    .clusterWide();
+    public static final Setting UNCLEAN_LEADER_ELECTION_ENABLE =
+            ofBoolean(
+                            "unclean.leader.election.enable",
+                            false,
+                            "Whether a replica that may lack acknowledged records can"
+                                    + " become the leader. If false, the partition stays"
+                                    + " offline until a replica with all acknowledged records"
+                                    + " returns. If true, the first live replica is elected at"
+                                    + " once; the records that it lacks are lost, and the other"
+                                    + " replicas truncate their logs to match.")
+                    .clusterWide();
+
     public static final List<Setting> TOPICS =
             List.of(
-                    ofInt(
-                                    "num.partitions",
-                                    1,
-                                    "The number of partitions of a new topic that is auto-created"
-                                            + " or whose request specifies none.")
-                            .withValidator(Range.atLeast(1)),
-                    ofInt(
-                            "default.replication.factor",
-                            1,
-                            "The replication factor of a new topic that is auto-created or whose"
-                                    + " request specifies none."),
-                    ofInt(
-                                    "min.insync.replicas",
-                                    1,
-                                    "The number of in-sync replicas that a write with acks=all"
-                                            + " requires, capped by the replication factor.")
-                            .withValidator(Range.atLeast(1))
-                            .clusterWide(),
-                    ofBoolean(
-                            "auto.create.topics.enable",
-                            true,
-                            "Whether a topic that does not exist is created when a client requests"
-                                    + " its metadata."),
-                    ofBoolean("delete.topic.enable", true, "Whether topics can be deleted."),
-                    ofLong(
-                                    "topic.trash.retention.ms",
-                                    0,
-                                    "How long a deleted topic stays in the trash, from which 'moldau topics"
-                                            + " undelete' restores it with its records, settings and"
-                                            + " committed offsets. A nearly full disk empties the trash"
-                                            + " earlier. 0 deletes topics immediately.")
-                            .withValidator(Range.atLeast(0))
-                            .clusterWide(),
-                    ofBoolean(
-                                    "unclean.leader.election.enable",
-                                    false,
-                                    "Whether a replica that may lack acknowledged records can"
-                                            + " become the leader. If false, the partition stays"
-                                            + " offline until a replica with all acknowledged records"
-                                            + " returns. If true, the first live replica is elected at"
-                                            + " once; the records that it lacks are lost, and the other"
-                                            + " replicas truncate their logs to match.")
-                            .clusterWide());
+                    NUM_PARTITIONS,
+                    DEFAULT_REPLICATION_FACTOR,
+                    MIN_INSYNC_REPLICAS,
+                    AUTO_CREATE_TOPICS_ENABLE,
+                    DELETE_TOPIC_ENABLE,
+                    TOPIC_TRASH_RETENTION_MS,
+                    UNCLEAN_LEADER_ELECTION_ENABLE);
 
     private LogSettings() {}
 }

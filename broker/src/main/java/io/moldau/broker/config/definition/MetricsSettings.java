@@ -21,40 +21,50 @@ public final class MetricsSettings {
             LambdaValidator.with(
                     (name, value) -> checkEndpoint(name, (String) value), () -> "http://host:port");
 
+    public static final Setting TELEMETRY_MAX_BYTES =
+            ofInt(
+                            "telemetry.max.bytes",
+                            1024 * 1024,
+                            "The maximum size of the metrics that a client may send in one"
+                                    + " PushTelemetry request. Clients send metrics if they"
+                                    + " match a subscription created with"
+                                    + " kafka-client-metrics.")
+                    .withValidator(Range.atLeast(1));
+    public static final Setting OTEL_EXPORTER_OTLP_ENDPOINT =
+            withoutDefault(
+                            "otel.exporter.otlp.endpoint",
+                            ConfigDef.Type.STRING,
+                            "The base URL of an OpenTelemetry collector, such as"
+                                    + " http://localhost:4318, to which this node exports the"
+                                    + " metrics of /metrics over HTTP."
+                                    + " OTEL_EXPORTER_OTLP_ENDPOINT also sets it.")
+                    .withValidator(ENDPOINT);
+    public static final Setting OTEL_EXPORTER_OTLP_METRICS_ENDPOINT =
+            withoutDefault(
+                            "otel.exporter.otlp.metrics.endpoint",
+                            ConfigDef.Type.STRING,
+                            "The complete URL for metrics, used unchanged. Overrides"
+                                    + " otel.exporter.otlp.endpoint.")
+                    .withValidator(ENDPOINT);
+    public static final Setting OTEL_METRICS_EXPORTER =
+            withoutDefault(
+                    "otel.metrics.exporter",
+                    ConfigDef.Type.STRING,
+                    "A value that does not list otlp, such as none, turns the export off.");
+    public static final Setting OTEL_METRIC_EXPORT_INTERVAL =
+            ofInt(
+                            "otel.metric.export.interval",
+                            60_000,
+                            "The interval between exports to the collector, in" + " milliseconds.")
+                    .withValidator(Range.atLeast(1));
+
     private static final List<Setting> GENERAL =
             List.of(
-                    ofInt(
-                                    "telemetry.max.bytes",
-                                    1024 * 1024,
-                                    "The maximum size of the metrics that a client may send in one"
-                                            + " PushTelemetry request. Clients send metrics if they"
-                                            + " match a subscription created with"
-                                            + " kafka-client-metrics.")
-                            .withValidator(Range.atLeast(1)),
-                    withoutDefault(
-                                    "otel.exporter.otlp.endpoint",
-                                    ConfigDef.Type.STRING,
-                                    "The base URL of an OpenTelemetry collector, such as"
-                                            + " http://localhost:4318, to which this node exports the"
-                                            + " metrics of /metrics over HTTP."
-                                            + " OTEL_EXPORTER_OTLP_ENDPOINT also sets it.")
-                            .withValidator(ENDPOINT),
-                    withoutDefault(
-                                    "otel.exporter.otlp.metrics.endpoint",
-                                    ConfigDef.Type.STRING,
-                                    "The complete URL for metrics, used unchanged. Overrides"
-                                            + " otel.exporter.otlp.endpoint.")
-                            .withValidator(ENDPOINT),
-                    withoutDefault(
-                            "otel.metrics.exporter",
-                            ConfigDef.Type.STRING,
-                            "A value that does not list otlp, such as none, turns the export off."),
-                    ofInt(
-                                    "otel.metric.export.interval",
-                                    60_000,
-                                    "The interval between exports to the collector, in"
-                                            + " milliseconds.")
-                            .withValidator(Range.atLeast(1)));
+                    TELEMETRY_MAX_BYTES,
+                    OTEL_EXPORTER_OTLP_ENDPOINT,
+                    OTEL_EXPORTER_OTLP_METRICS_ENDPOINT,
+                    OTEL_METRICS_EXPORTER,
+                    OTEL_METRIC_EXPORT_INTERVAL);
 
     public static final List<Setting> ALL =
             Stream.of(

@@ -11,129 +11,168 @@ import org.apache.kafka.common.config.ConfigDef.Range;
 
 /// Defines the settings for listeners, sockets, threads and connection limits.
 public final class NetworkSettings {
+    public static final Setting LISTENERS =
+            ofType(
+                    "listeners",
+                    ConfigDef.Type.LIST,
+                    "PLAINTEXT://:9092",
+                    "The addresses that the node binds, as NAME://host:port separated by"
+                            + " commas; an empty host means all interfaces.");
+    public static final Setting ADVERTISED_LISTENERS =
+            withoutDefault(
+                    "advertised.listeners",
+                    ConfigDef.Type.LIST,
+                    "The addresses that Metadata responses give to clients, as"
+                            + " NAME://host:port for each listener. A listener without an entry"
+                            + " advertises its bound address or, if it is bound to all"
+                            + " interfaces, the address that the client connected to.");
+    public static final Setting LISTENER_SECURITY_PROTOCOL_MAP =
+            ofType(
+                    "listener.security.protocol.map",
+                    ConfigDef.Type.STRING,
+                    "SASL_SSL:SASL_SSL,PLAINTEXT:PLAINTEXT,SSL:SSL,SASL_PLAINTEXT:SASL_PLAINTEXT",
+                    "The security protocol of each listener, as NAME:PROTOCOL separated by"
+                            + " commas.");
+    public static final Setting SECURITY_INTER_BROKER_PROTOCOL =
+            ofType(
+                            "security.inter.broker.protocol",
+                            ConfigDef.Type.STRING,
+                            "PLAINTEXT",
+                            "Selects the inter-broker listener by its security protocol, if"
+                                    + " inter.broker.listener.name is not set.")
+                    .withValidator(
+                            ConfigDef.ValidString.in(
+                                    "PLAINTEXT", "SSL", "SASL_PLAINTEXT", "SASL_SSL"));
+    public static final Setting INTER_BROKER_LISTENER_NAME =
+            withoutDefault(
+                    "inter.broker.listener.name",
+                    ConfigDef.Type.STRING,
+                    "The inter-broker listener. Nodes do not replicate through it, but its"
+                            + " host is the default host of cluster.listen, and its credentials"
+                            + " can protect that port; see cluster.protection.");
+    public static final Setting CONTROLLER_LISTENER_NAMES =
+            withoutDefault(
+                    "controller.listener.names",
+                    ConfigDef.Type.LIST,
+                    "The listeners that do not serve clients. With controller.quorum.voters"
+                            + " or controller.quorum.bootstrap.servers, the first one is the"
+                            + " port between nodes.");
+    public static final Setting NUM_NETWORK_THREADS =
+            ofInt(
+                            "num.network.threads",
+                            1,
+                            "The minimum number of shard threads, which also read requests from sockets and"
+                                    + " write responses; see num.io.threads. With a listener prefix, the number of"
+                                    + " separate threads for the connections of that listener.")
+                    .withValidator(Range.atLeast(1));
+    public static final Setting NUM_IO_THREADS =
+            ofInt(
+                            "num.io.threads",
+                            Math.max(1, Runtime.getRuntime().availableProcessors() - 1),
+                            "The number of shard threads. Each partition and each connection belongs to one"
+                                    + " of them. The default is one less than the number of processors, and at"
+                                    + " least 1; Kafka's is 8. Use the same number on all nodes. With several log directories,"
+                                    + " this many serve the connections, and as many again are divided among the directories.")
+                    .withValidator(Range.atLeast(1));
+    public static final Setting SOCKET_SEND_BUFFER_BYTES =
+            ofInt(
+                    "socket.send.buffer.bytes",
+                    -1,
+                    "The size of the send buffer (SO_SNDBUF) of client connections. With -1, the"
+                            + " operating system adapts it to the connection. Kafka's default is 102400.");
+    public static final Setting SOCKET_RECEIVE_BUFFER_BYTES =
+            ofInt(
+                    "socket.receive.buffer.bytes",
+                    -1,
+                    "The size of the receive buffer (SO_RCVBUF) of client connections. With -1, the"
+                            + " operating system adapts it to the connection. Kafka's default is 102400.");
+    public static final Setting SOCKET_REQUEST_MAX_BYTES =
+            ofInt(
+                            "socket.request.max.bytes",
+                            104857600,
+                            "The maximum size of a request. A connection is closed if it"
+                                    + " announces a larger one.")
+                    .withValidator(Range.atLeast(1));
+    public static final Setting SOCKET_LISTEN_BACKLOG_SIZE =
+            ofInt(
+                            "socket.listen.backlog.size",
+                            50,
+                            "The length of each listener's queue of connections that have"
+                                    + " not been accepted yet.")
+                    .withValidator(Range.atLeast(1));
+    public static final Setting QUEUED_MAX_REQUEST_BYTES =
+            ofLong(
+                    "queued.max.request.bytes",
+                    -1,
+                    "The total size of in-flight requests at which the node stops reading"
+                            + " from sockets; -1 means a third of the JVM's direct memory"
+                            + " limit, at least 16 MiB.");
+    public static final Setting MAX_CONNECTIONS =
+            ofInt(
+                            "max.connections",
+                            Integer.MAX_VALUE,
+                            "The maximum number of concurrent client connections to this"
+                                    + " node. The limit on open files of the process can lower"
+                                    + " it.")
+                    .withValidator(Range.atLeast(0));
+    public static final Setting MAX_CONNECTIONS_PER_IP =
+            ofInt(
+                            "max.connections.per.ip",
+                            Integer.MAX_VALUE,
+                            "The maximum number of concurrent connections from one IP"
+                                    + " address. With 0, only the addresses in"
+                                    + " max.connections.per.ip.overrides can connect.")
+                    .withValidator(Range.atLeast(0));
+    public static final Setting MAX_CONNECTIONS_PER_IP_OVERRIDES =
+            ofType(
+                            "max.connections.per.ip.overrides",
+                            ConfigDef.Type.STRING,
+                            "",
+                            "Overrides of max.connections.per.ip for individual addresses,"
+                                    + " as host:count separated by commas.")
+                    .withValidator(SettingValidators.CONNECTIONS_PER_HOST);
+    public static final Setting CONNECTIONS_MAX_IDLE_MS =
+            ofLong(
+                    "connections.max.idle.ms",
+                    600_000,
+                    "A client connection is closed after it has been idle for this long.");
+    public static final Setting FETCH_MAX_BYTES =
+            ofInt(
+                            "fetch.max.bytes",
+                            57671680,
+                            "The maximum size of the records in one Fetch response, even if"
+                                    + " the client requests more. The first batch is always"
+                                    + " returned in full.")
+                    .withValidator(Range.atLeast(1024));
+    public static final Setting FETCH_SESSION_SLOTS =
+            ofInt(
+                            "max.incremental.fetch.session.cache.slots",
+                            1000,
+                            "The maximum number of fetch sessions on one node. Clients that"
+                                    + " get no session send full fetch requests.")
+                    .withValidator(Range.atLeast(0));
+
     public static final List<Setting> ALL =
             List.of(
-                    ofType(
-                            "listeners",
-                            ConfigDef.Type.LIST,
-                            "PLAINTEXT://:9092",
-                            "The addresses that the node binds, as NAME://host:port separated by"
-                                    + " commas; an empty host means all interfaces."),
-                    withoutDefault(
-                            "advertised.listeners",
-                            ConfigDef.Type.LIST,
-                            "The addresses that Metadata responses give to clients, as"
-                                    + " NAME://host:port for each listener. A listener without an entry"
-                                    + " advertises its bound address or, if it is bound to all"
-                                    + " interfaces, the address that the client connected to."),
-                    ofType(
-                            "listener.security.protocol.map",
-                            ConfigDef.Type.STRING,
-                            "SASL_SSL:SASL_SSL,PLAINTEXT:PLAINTEXT,SSL:SSL,SASL_PLAINTEXT:SASL_PLAINTEXT",
-                            "The security protocol of each listener, as NAME:PROTOCOL separated by"
-                                    + " commas."),
-                    ofType(
-                                    "security.inter.broker.protocol",
-                                    ConfigDef.Type.STRING,
-                                    "PLAINTEXT",
-                                    "Selects the inter-broker listener by its security protocol, if"
-                                            + " inter.broker.listener.name is not set.")
-                            .withValidator(
-                                    ConfigDef.ValidString.in(
-                                            "PLAINTEXT", "SSL", "SASL_PLAINTEXT", "SASL_SSL")),
-                    withoutDefault(
-                            "inter.broker.listener.name",
-                            ConfigDef.Type.STRING,
-                            "The inter-broker listener. Nodes do not replicate through it, but its"
-                                    + " host is the default host of cluster.listen, and its credentials"
-                                    + " can protect that port; see cluster.protection."),
-                    withoutDefault(
-                            "controller.listener.names",
-                            ConfigDef.Type.LIST,
-                            "The listeners that do not serve clients. With controller.quorum.voters"
-                                    + " or controller.quorum.bootstrap.servers, the first one is the"
-                                    + " port between nodes."),
-                    ofInt(
-                                    "num.network.threads",
-                                    1,
-                                    "The minimum number of shard threads, which also read requests from sockets and"
-                                            + " write responses; see num.io.threads. With a listener prefix, the number of"
-                                            + " separate threads for the connections of that listener.")
-                            .withValidator(Range.atLeast(1)),
-                    ofInt(
-                                    "num.io.threads",
-                                    Math.max(1, Runtime.getRuntime().availableProcessors() - 1),
-                                    "The number of shard threads. Each partition and each connection belongs to one"
-                                            + " of them. The default is one less than the number of processors, and at"
-                                            + " least 1; Kafka's is 8. Use the same number on all nodes. With several log directories,"
-                                            + " this many serve the connections, and as many again are divided among the directories.")
-                            .withValidator(Range.atLeast(1)),
-                    ofInt(
-                            "socket.send.buffer.bytes",
-                            -1,
-                            "The size of the send buffer (SO_SNDBUF) of client connections. With -1, the"
-                                    + " operating system adapts it to the connection. Kafka's default is 102400."),
-                    ofInt(
-                            "socket.receive.buffer.bytes",
-                            -1,
-                            "The size of the receive buffer (SO_RCVBUF) of client connections. With -1, the"
-                                    + " operating system adapts it to the connection. Kafka's default is 102400."),
-                    ofInt(
-                                    "socket.request.max.bytes",
-                                    104857600,
-                                    "The maximum size of a request. A connection is closed if it"
-                                            + " announces a larger one.")
-                            .withValidator(Range.atLeast(1)),
-                    ofInt(
-                                    "socket.listen.backlog.size",
-                                    50,
-                                    "The length of each listener's queue of connections that have"
-                                            + " not been accepted yet.")
-                            .withValidator(Range.atLeast(1)),
-                    ofLong(
-                            "queued.max.request.bytes",
-                            -1,
-                            "The total size of in-flight requests at which the node stops reading"
-                                    + " from sockets; -1 means a third of the JVM's direct memory"
-                                    + " limit, at least 16 MiB."),
-                    ofInt(
-                                    "max.connections",
-                                    Integer.MAX_VALUE,
-                                    "The maximum number of concurrent client connections to this"
-                                            + " node. The limit on open files of the process can lower"
-                                            + " it.")
-                            .withValidator(Range.atLeast(0)),
-                    ofInt(
-                                    "max.connections.per.ip",
-                                    Integer.MAX_VALUE,
-                                    "The maximum number of concurrent connections from one IP"
-                                            + " address. With 0, only the addresses in"
-                                            + " max.connections.per.ip.overrides can connect.")
-                            .withValidator(Range.atLeast(0)),
-                    ofType(
-                                    "max.connections.per.ip.overrides",
-                                    ConfigDef.Type.STRING,
-                                    "",
-                                    "Overrides of max.connections.per.ip for individual addresses,"
-                                            + " as host:count separated by commas.")
-                            .withValidator(SettingValidators.CONNECTIONS_PER_HOST),
-                    ofLong(
-                            "connections.max.idle.ms",
-                            600_000,
-                            "A client connection is closed after it has been idle for this long."),
-                    ofInt(
-                                    "fetch.max.bytes",
-                                    57671680,
-                                    "The maximum size of the records in one Fetch response, even if"
-                                            + " the client requests more. The first batch is always"
-                                            + " returned in full.")
-                            .withValidator(Range.atLeast(1024)),
-                    ofInt(
-                                    "max.incremental.fetch.session.cache.slots",
-                                    1000,
-                                    "The maximum number of fetch sessions on one node. Clients that"
-                                            + " get no session send full fetch requests.")
-                            .withValidator(Range.atLeast(0)));
+                    LISTENERS,
+                    ADVERTISED_LISTENERS,
+                    LISTENER_SECURITY_PROTOCOL_MAP,
+                    SECURITY_INTER_BROKER_PROTOCOL,
+                    INTER_BROKER_LISTENER_NAME,
+                    CONTROLLER_LISTENER_NAMES,
+                    NUM_NETWORK_THREADS,
+                    NUM_IO_THREADS,
+                    SOCKET_SEND_BUFFER_BYTES,
+                    SOCKET_RECEIVE_BUFFER_BYTES,
+                    SOCKET_REQUEST_MAX_BYTES,
+                    SOCKET_LISTEN_BACKLOG_SIZE,
+                    QUEUED_MAX_REQUEST_BYTES,
+                    MAX_CONNECTIONS,
+                    MAX_CONNECTIONS_PER_IP,
+                    MAX_CONNECTIONS_PER_IP_OVERRIDES,
+                    CONNECTIONS_MAX_IDLE_MS,
+                    FETCH_MAX_BYTES,
+                    FETCH_SESSION_SLOTS);
 
     private NetworkSettings() {}
 }

@@ -13,6 +13,26 @@ import org.apache.kafka.common.config.ConfigDef.Range;
 /// Defines the settings for SASL authentication. As with [TlsSettings], a listener prefix overrides
 /// a setting for one listener.
 public final class SaslSettings {
+    public static final Setting SASL_MECHANISM_INTER_BROKER_PROTOCOL =
+            ofType(
+                            "sasl.mechanism.inter.broker.protocol",
+                            ConfigDef.Type.STRING,
+                            "GSSAPI",
+                            "The mechanism whose JAAS password authenticates nodes to each"
+                                    + " other if a SASL inter-broker listener protects the port"
+                                    + " between nodes; see cluster.protection. Only PLAIN and"
+                                    + " SCRAM can be used for that.")
+                    .perBroker();
+    public static final Setting SASL_MECHANISM_CONTROLLER_PROTOCOL =
+            ofType(
+                    "sasl.mechanism.controller.protocol",
+                    ConfigDef.Type.STRING,
+                    "GSSAPI",
+                    "The mechanism whose JAAS password authenticates nodes to each other if"
+                            + " a SASL controller listener protects the port between nodes; see"
+                            + " cluster.protection. Only PLAIN and SCRAM can be used for"
+                            + " that.");
+
     public static final List<Setting> ALL =
             List.of(
                     ofType(
@@ -139,23 +159,8 @@ public final class SaslSettings {
                                             + " rule applies. DEFAULT takes the first component of a"
                                             + " principal in the node's default realm.")
                             .perBroker(),
-                    ofType(
-                                    "sasl.mechanism.inter.broker.protocol",
-                                    ConfigDef.Type.STRING,
-                                    "GSSAPI",
-                                    "The mechanism whose JAAS password authenticates nodes to each"
-                                            + " other if a SASL inter-broker listener protects the port"
-                                            + " between nodes; see cluster.protection. Only PLAIN and"
-                                            + " SCRAM can be used for that.")
-                            .perBroker(),
-                    ofType(
-                            "sasl.mechanism.controller.protocol",
-                            ConfigDef.Type.STRING,
-                            "GSSAPI",
-                            "The mechanism whose JAAS password authenticates nodes to each other if"
-                                    + " a SASL controller listener protects the port between nodes; see"
-                                    + " cluster.protection. Only PLAIN and SCRAM can be used for"
-                                    + " that."));
+                    SASL_MECHANISM_INTER_BROKER_PROTOCOL,
+                    SASL_MECHANISM_CONTROLLER_PROTOCOL);
 
     /// Kafka reads these only as `listener.name.NAME.MECHANISM.KEY`.
     ///

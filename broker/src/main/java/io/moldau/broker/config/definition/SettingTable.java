@@ -48,6 +48,12 @@ public final class SettingTable {
         return Optional.ofNullable(BROKER.get(name));
     }
 
+    /// Returns the broker setting with a computed name. Other callers use the setting's constant.
+    public static Setting require(String name) {
+        return broker(name)
+                .orElseThrow(() -> new IllegalArgumentException("unknown setting " + name));
+    }
+
     public static Collection<Setting> broker() {
         return BROKER.values();
     }

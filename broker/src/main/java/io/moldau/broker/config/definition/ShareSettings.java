@@ -33,29 +33,59 @@ public final class ShareSettings {
     private static final Set<String> ASSIGNORS =
             Set.of("simple", "org.apache.kafka.coordinator.group.assignor.SimpleAssignor");
 
+    public static final Setting SESSION_TIMEOUT_MS =
+            broker("session.timeout.ms", 45_000, Range.atLeast(1), SESSION);
+    public static final Setting HEARTBEAT_INTERVAL_MS =
+            broker("heartbeat.interval.ms", 5_000, Range.atLeast(1), HEARTBEAT);
+    public static final Setting ASSIGNMENT_INTERVAL_MS =
+            broker("assignment.interval.ms", 1_000, Range.atLeast(0), ASSIGNMENT).clusterWide();
+    public static final Setting RECORD_LOCK_DURATION_MS =
+            broker("record.lock.duration.ms", 30_000, Range.between(1_000, 3_600_000), LOCK);
+    public static final Setting DELIVERY_COUNT_LIMIT =
+            broker("delivery.count.limit", 5, Range.between(2, 10), DELIVERIES);
+    public static final Setting PARTITION_MAX_RECORD_LOCKS =
+            broker("partition.max.record.locks", 2_000, Range.between(100, 10_000), LOCKS);
+    public static final Setting MAX_SIZE =
+            broker(
+                    "max.size",
+                    200,
+                    Range.between(1, 1_000),
+                    "The maximum number of members in a share group.");
+    public static final Setting MAX_SHARE_SESSIONS =
+            broker(
+                    "max.share.sessions",
+                    2_000,
+                    Range.atLeast(1),
+                    "The maximum number of share sessions on a node. A member has one on each node that it fetches from.");
+    public static final Setting DEAD_LETTER_PREFIX =
+            ofType(
+                    "errors.deadletterqueue.topic.name.prefix",
+                    ConfigDef.Type.STRING,
+                    "dlq.",
+                    "The prefix that the name of a share group's dead-letter topic must have; empty allows any name.");
+    public static final Setting DEAD_LETTER_AUTO_CREATE =
+            ofBoolean(
+                    "errors.deadletterqueue.auto.create.topics.enable",
+                    false,
+                    "Whether a share group's dead-letter topic is created if it does not exist.");
+    public static final Setting MAX_SHARE_PARTITIONS =
+            ofInt(
+                            "max.share.partitions",
+                            100_000,
+                            "The maximum number of share partitions in the cluster. A share group has one for each partition of the topics that it has subscribed to.")
+                    .withValidator(Range.atLeast(0))
+                    .clusterWide();
+
     public static final List<Setting> ALL =
             List.of(
-                    broker("session.timeout.ms", 45_000, Range.atLeast(1), SESSION),
-                    broker("heartbeat.interval.ms", 5_000, Range.atLeast(1), HEARTBEAT),
-                    broker("assignment.interval.ms", 1_000, Range.atLeast(0), ASSIGNMENT)
-                            .clusterWide(),
-                    broker(
-                            "record.lock.duration.ms",
-                            30_000,
-                            Range.between(1_000, 3_600_000),
-                            LOCK),
-                    broker("delivery.count.limit", 5, Range.between(2, 10), DELIVERIES),
-                    broker("partition.max.record.locks", 2_000, Range.between(100, 10_000), LOCKS),
-                    broker(
-                            "max.size",
-                            200,
-                            Range.between(1, 1_000),
-                            "The maximum number of members in a share group."),
-                    broker(
-                            "max.share.sessions",
-                            2_000,
-                            Range.atLeast(1),
-                            "The maximum number of share sessions on a node. A member has one on each node that it fetches from."),
+                    SESSION_TIMEOUT_MS,
+                    HEARTBEAT_INTERVAL_MS,
+                    ASSIGNMENT_INTERVAL_MS,
+                    RECORD_LOCK_DURATION_MS,
+                    DELIVERY_COUNT_LIMIT,
+                    PARTITION_MAX_RECORD_LOCKS,
+                    MAX_SIZE,
+                    MAX_SHARE_SESSIONS,
                     min("session.timeout.ms", 45_000, Range.atLeast(1)),
                     max("session.timeout.ms", 60_000, Range.atLeast(1)),
                     min("heartbeat.interval.ms", 5_000, Range.atLeast(1)),
@@ -76,21 +106,9 @@ public final class ShareSettings {
                             .withValidator(
                                     LambdaValidator.with(
                                             ShareSettings::validateAssignors, () -> "")),
-                    ofType(
-                            "errors.deadletterqueue.topic.name.prefix",
-                            ConfigDef.Type.STRING,
-                            "dlq.",
-                            "The prefix that the name of a share group's dead-letter topic must have; empty allows any name."),
-                    ofBoolean(
-                            "errors.deadletterqueue.auto.create.topics.enable",
-                            false,
-                            "Whether a share group's dead-letter topic is created if it does not exist."),
-                    ofInt(
-                                    "max.share.partitions",
-                                    100_000,
-                                    "The maximum number of share partitions in the cluster. A share group has one for each partition of the topics that it has subscribed to.")
-                            .withValidator(Range.atLeast(0))
-                            .clusterWide());
+                    DEAD_LETTER_PREFIX,
+                    DEAD_LETTER_AUTO_CREATE,
+                    MAX_SHARE_PARTITIONS);
 
     /// The configs of a group. The first six default to the broker's, with the prefix `group.`.
     public static final List<Setting> OF_GROUP =

@@ -24,76 +24,97 @@ public final class StreamsSettings {
                     STICKY,
                     "org.apache.kafka.coordinator.group.streams.assignor.StickyTaskAssignor");
 
+    public static final Setting SESSION_TIMEOUT_MS =
+            atLeast(
+                    1,
+                    "session.timeout.ms",
+                    45_000,
+                    "A member of a streams group is removed if it sends no heartbeat for"
+                            + " this long.");
+    public static final Setting HEARTBEAT_INTERVAL_MS =
+            atLeast(
+                    1,
+                    "heartbeat.interval.ms",
+                    5_000,
+                    "The interval at which members of a streams group must send" + " heartbeats.");
+    public static final Setting ASSIGNMENT_INTERVAL_MS =
+            atLeast(
+                            0,
+                            "assignment.interval.ms",
+                            1_000,
+                            "The minimum time between two computations of a streams group's"
+                                    + " target assignment.")
+                    .clusterWide();
+    public static final Setting INITIAL_REBALANCE_DELAY_MS =
+            atLeast(
+                    0,
+                    "initial.rebalance.delay.ms",
+                    3_000,
+                    "How long an empty streams group waits for more members before it"
+                            + " assigns tasks.");
+    public static final Setting NUM_STANDBY_REPLICAS =
+            atLeast(
+                    0,
+                    "num.standby.replicas",
+                    0,
+                    "The number of standby tasks for each stateful task.");
+    public static final Setting NUM_WARMUP_REPLICAS =
+            atLeast(
+                    0,
+                    "num.warmup.replicas",
+                    2,
+                    "The maximum number of warm-up tasks in a streams group. With 0, tasks"
+                            + " move without a warm-up.");
+    public static final Setting ACCEPTABLE_RECOVERY_LAG =
+            ofLong(
+                            "group.streams.acceptable.recovery.lag",
+                            10_000,
+                            "A warm-up or standby task has caught up, and can become"
+                                    + " active, when its changelogs lag by at most this many"
+                                    + " offsets.")
+                    .withValidator(Range.atLeast(0));
+    public static final Setting TASK_OFFSET_INTERVAL_MS =
+            atLeast(
+                    1,
+                    "task.offset.interval.ms",
+                    60_000,
+                    "The interval at which members report the changelog offsets of their"
+                            + " tasks. A warm-up task that has caught up is reported"
+                            + " immediately.");
+    public static final Setting RACK_AWARE_ASSIGNMENT_TAGS =
+            ofType(
+                            "group.streams.rack.aware.assignment.tags",
+                            ConfigDef.Type.LIST,
+                            "",
+                            "The client tags (client.tag.NAME) in which the instances with"
+                                    + " an active task and its standby tasks should differ.")
+                    .withValidator(
+                            ConfigDef.LambdaValidator.with(
+                                    StreamsSettings::validateTags, () -> ""));
+
     /// The broker settings that a group can override.
     private static final List<Setting> DEFAULTS =
             List.of(
-                    atLeast(
-                            1,
-                            "session.timeout.ms",
-                            45_000,
-                            "A member of a streams group is removed if it sends no heartbeat for"
-                                    + " this long."),
-                    atLeast(
-                            1,
-                            "heartbeat.interval.ms",
-                            5_000,
-                            "The interval at which members of a streams group must send"
-                                    + " heartbeats."),
-                    atLeast(
-                                    0,
-                                    "assignment.interval.ms",
-                                    1_000,
-                                    "The minimum time between two computations of a streams group's"
-                                            + " target assignment.")
-                            .clusterWide(),
-                    atLeast(
-                            0,
-                            "initial.rebalance.delay.ms",
-                            3_000,
-                            "How long an empty streams group waits for more members before it"
-                                    + " assigns tasks."),
-                    atLeast(
-                            0,
-                            "num.standby.replicas",
-                            0,
-                            "The number of standby tasks for each stateful task."),
-                    atLeast(
-                            0,
-                            "num.warmup.replicas",
-                            2,
-                            "The maximum number of warm-up tasks in a streams group. With 0, tasks"
-                                    + " move without a warm-up."),
-                    ofLong(
-                                    "group.streams.acceptable.recovery.lag",
-                                    10_000,
-                                    "A warm-up or standby task has caught up, and can become"
-                                            + " active, when its changelogs lag by at most this many"
-                                            + " offsets.")
-                            .withValidator(Range.atLeast(0)),
-                    atLeast(
-                            1,
-                            "task.offset.interval.ms",
-                            60_000,
-                            "The interval at which members report the changelog offsets of their"
-                                    + " tasks. A warm-up task that has caught up is reported"
-                                    + " immediately."),
-                    ofType(
-                                    "group.streams.rack.aware.assignment.tags",
-                                    ConfigDef.Type.LIST,
-                                    "",
-                                    "The client tags (client.tag.NAME) in which the instances with"
-                                            + " an active task and its standby tasks should differ.")
-                            .withValidator(
-                                    ConfigDef.LambdaValidator.with(
-                                            StreamsSettings::validateTags, () -> "")));
+                    SESSION_TIMEOUT_MS,
+                    HEARTBEAT_INTERVAL_MS,
+                    ASSIGNMENT_INTERVAL_MS,
+                    INITIAL_REBALANCE_DELAY_MS,
+                    NUM_STANDBY_REPLICAS,
+                    NUM_WARMUP_REPLICAS,
+                    ACCEPTABLE_RECOVERY_LAG,
+                    TASK_OFFSET_INTERVAL_MS,
+                    RACK_AWARE_ASSIGNMENT_TAGS);
+
+    public static final Setting MAX_SIZE =
+            atLeast(
+                    1,
+                    "max.size",
+                    Integer.MAX_VALUE,
+                    "The maximum number of members in a streams group.");
 
     private static final List<Setting> OTHERS =
             List.of(
-                    atLeast(
-                            1,
-                            "max.size",
-                            Integer.MAX_VALUE,
-                            "The maximum number of members in a streams group."),
+                    MAX_SIZE,
                     ofType(
                                     ASSIGNORS,
                                     ConfigDef.Type.LIST,

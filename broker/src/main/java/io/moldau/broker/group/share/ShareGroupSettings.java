@@ -1,7 +1,8 @@
 package io.moldau.broker.group.share;
 
+import io.moldau.broker.config.BrokerConfig;
+import io.moldau.broker.config.definition.ShareSettings;
 import java.util.Map;
-import java.util.function.ToIntFunction;
 
 /// The effective coordinator settings of a share group.
 ///
@@ -20,14 +21,13 @@ public record ShareGroupSettings(
     /// The heartbeat interval of a member that waits for the next assignment.
     private static final int WAITING_INTERVAL_MS = 500;
 
-    /// Reads the broker settings by name.
-    public static ShareGroupSettings read(ToIntFunction<String> setting) {
+    public static ShareGroupSettings read(BrokerConfig config) {
         return new ShareGroupSettings(
-                setting.applyAsInt("group.share.session.timeout.ms"),
-                setting.applyAsInt("group.share.heartbeat.interval.ms"),
-                setting.applyAsInt("group.share.assignment.interval.ms"),
-                setting.applyAsInt("group.share.max.size"),
-                setting.applyAsInt("max.share.partitions"));
+                config.getInt(ShareSettings.SESSION_TIMEOUT_MS),
+                config.getInt(ShareSettings.HEARTBEAT_INTERVAL_MS),
+                config.getInt(ShareSettings.ASSIGNMENT_INTERVAL_MS),
+                config.getInt(ShareSettings.MAX_SIZE),
+                config.getInt(ShareSettings.MAX_SHARE_PARTITIONS));
     }
 
     /// @param configs the group's validated overrides

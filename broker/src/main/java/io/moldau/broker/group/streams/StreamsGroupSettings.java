@@ -1,9 +1,9 @@
 package io.moldau.broker.group.streams;
 
+import io.moldau.broker.config.BrokerConfig;
+import io.moldau.broker.config.definition.StreamsSettings;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Function;
-import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 
 /// The effective settings of a streams group. Each is the broker setting `group.streams.NAME`,
@@ -44,21 +44,19 @@ public record StreamsGroupSettings(
                 new Replicas(0, 2, 10_000, List.of()));
     }
 
-    /// Reads the broker settings by their Kafka names.
-    public static StreamsGroupSettings read(
-            ToLongFunction<String> number, Function<String, List<String>> list) {
+    public static StreamsGroupSettings read(BrokerConfig config) {
         return new StreamsGroupSettings(
-                (int) number.applyAsLong("group.streams.session.timeout.ms"),
-                (int) number.applyAsLong("group.streams.heartbeat.interval.ms"),
-                (int) number.applyAsLong("group.streams.assignment.interval.ms"),
-                (int) number.applyAsLong("group.streams.initial.rebalance.delay.ms"),
-                (int) number.applyAsLong("group.streams.task.offset.interval.ms"),
-                (int) number.applyAsLong("group.streams.max.size"),
+                config.getInt(StreamsSettings.SESSION_TIMEOUT_MS),
+                config.getInt(StreamsSettings.HEARTBEAT_INTERVAL_MS),
+                config.getInt(StreamsSettings.ASSIGNMENT_INTERVAL_MS),
+                config.getInt(StreamsSettings.INITIAL_REBALANCE_DELAY_MS),
+                config.getInt(StreamsSettings.TASK_OFFSET_INTERVAL_MS),
+                config.getInt(StreamsSettings.MAX_SIZE),
                 new Replicas(
-                        (int) number.applyAsLong("group.streams.num.standby.replicas"),
-                        (int) number.applyAsLong("group.streams.num.warmup.replicas"),
-                        number.applyAsLong("group.streams.acceptable.recovery.lag"),
-                        list.apply("group.streams.rack.aware.assignment.tags")));
+                        config.getInt(StreamsSettings.NUM_STANDBY_REPLICAS),
+                        config.getInt(StreamsSettings.NUM_WARMUP_REPLICAS),
+                        config.getLong(StreamsSettings.ACCEPTABLE_RECOVERY_LAG),
+                        config.getList(StreamsSettings.RACK_AWARE_ASSIGNMENT_TAGS)));
     }
 
     /// @param configs the group's validated config overrides, by their Kafka names

@@ -2,6 +2,7 @@ package io.moldau.broker.link.sync;
 
 import static io.moldau.broker.text.NameLists.summary;
 
+import io.moldau.broker.config.definition.GroupSettings;
 import io.moldau.broker.link.client.SourceConfig;
 import io.moldau.broker.link.common.LinkContext;
 import io.moldau.broker.link.common.LinkException;
@@ -63,7 +64,7 @@ final class OffsetSync {
         // The source does not reveal when an offset expires, so the period starts at the promotion.
         long retentionMs =
                 TimeUnit.MINUTES.toMillis(
-                        link.settings().get().getInt("offsets.retention.minutes"));
+                        link.settings().get().getInt(GroupSettings.OFFSETS_RETENTION_MINUTES));
         long renewBeforeMs =
                 isFinal
                         ? Long.MAX_VALUE

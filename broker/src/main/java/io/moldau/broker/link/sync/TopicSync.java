@@ -2,6 +2,7 @@ package io.moldau.broker.link.sync;
 
 import static io.moldau.broker.text.NameLists.summary;
 
+import io.moldau.broker.config.definition.LogSettings;
 import io.moldau.broker.link.client.SourceConfig;
 import io.moldau.broker.link.common.LinkContext;
 import io.moldau.broker.link.common.LinkException;
@@ -152,7 +153,7 @@ final class TopicSync {
         int wanted =
                 Math.max(
                         description.partitions().getFirst().replicas().size(),
-                        link.settings().get().getInt("default.replication.factor"));
+                        link.settings().get().getInt(LogSettings.DEFAULT_REPLICATION_FACTOR));
         var unplaced =
                 CreateTopic.withAutomaticPlacement(
                         description.name(),

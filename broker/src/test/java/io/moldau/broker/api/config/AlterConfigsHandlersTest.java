@@ -5,6 +5,7 @@ import static io.moldau.broker.api.HandlerFixture.error;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.broker.api.HandlerFixture;
+import io.moldau.broker.config.definition.SettingTable;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.clients.admin.AlterConfigOp.OpType;
@@ -224,7 +225,8 @@ class AlterConfigsHandlersTest extends ConfigHandlersTestBase {
 
         // then
         assertThat(error(set.errorCode())).isEqualTo(Errors.NONE);
-        assertThat(fixture.config().getInt("message.max.bytes")).isEqualTo(2_000_000);
+        assertThat(fixture.config().getInt(SettingTable.require("message.max.bytes")))
+                .isEqualTo(2_000_000);
     }
 
     @Test

@@ -97,8 +97,7 @@ class TransactionHandlersTest {
                         TransactionFixture.NODE,
                         shards,
                         fixture.store,
-                        GroupCoordinatorSettings.read(
-                                _ -> 1_000, "bidirectional", List.of("uniform")),
+                        GroupCoordinatorSettings.defaults(),
                         Clock.system());
         groups.start();
         endTxn = new EndTxnHandler(fixture.transactions);

@@ -117,7 +117,7 @@ public final class SimBroker implements ClusterAccess, ReplicationTransport {
                 new SimTransactionApis(
                         partitions,
                         context.hooks().transactionStore(new NodeMetadataStore()),
-                        TransactionLimits.read(DEFAULTS::getLong),
+                        TransactionLimits.read(DEFAULTS),
                         shards.all().getFirst(),
                         clock,
                         () -> node.image().appliedIndex(),
