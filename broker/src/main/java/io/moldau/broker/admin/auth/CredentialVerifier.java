@@ -3,7 +3,9 @@ package io.moldau.broker.admin.auth;
 import io.moldau.env.Clock;
 import io.moldau.env.RateLimitedLogger;
 import java.util.ArrayList;
+import java.util.EnumMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -21,11 +23,15 @@ final class CredentialVerifier {
     private static final long FAILURE_MS = 250;
 
     private final LoginPolicy policy;
-    private final LoginThrottle throttle;
+
+    /// Separate, so that the rejected tokens of a proxy do not lock out its users' passwords.
+    private final Map<AuthScheme, LoginThrottle> throttles = new EnumMap<>(AuthScheme.class);
 
     CredentialVerifier(LoginPolicy policy, Clock clock) {
         this.policy = policy;
-        this.throttle = new LoginThrottle(clock);
+        for (var scheme : AuthScheme.values()) {
+            throttles.put(scheme, new LoginThrottle(clock));
+        }
     }
 
     /// Returns the schemes for which a listener has a mechanism.
@@ -50,10 +56,12 @@ final class CredentialVerifier {
                 new CompletableFuture<Void>()
                         .completeOnTimeout(null, FAILURE_MS, TimeUnit.MILLISECONDS);
         var verified =
-                throttle.attempt(
-                        peer.address().getAddress(),
-                        credentials.user(),
-                        () -> tryListeners(peer, credentials));
+                throttles
+                        .get(credentials.scheme())
+                        .attempt(
+                                peer.address().getAddress(),
+                                credentials.user(),
+                                () -> tryListeners(peer, credentials));
         if (verified.isEmpty()) {
             minimumDuration.join();
         } else {

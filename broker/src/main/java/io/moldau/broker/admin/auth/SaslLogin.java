@@ -119,7 +119,7 @@ final class SaslLogin {
                             server,
                             mechanism,
                             callbacks -> supply(callbacks, credentials, isDelegationToken));
-                } else {
+                } else if (!isDelegationToken) { // A PLAIN handler may pass the HMAC on.
                     send(server, ("\0" + credentials.user() + "\0" + secret).getBytes(UTF_8));
                 }
             }
