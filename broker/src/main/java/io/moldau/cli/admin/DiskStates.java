@@ -22,7 +22,7 @@ final class DiskStates {
     private static final Logger LOGGER = LoggerFactory.getLogger(DiskStates.class);
 
     /// The state of a node that is not fenced but does not respond.
-    private static final String NO_RESPONSE = "no response";
+    static final String NO_RESPONSE = "no response";
 
     private static final String FULL = "full";
     private static final int TIMEOUT_MS = 5_000;

@@ -43,9 +43,8 @@ final class HealthCommand extends AdminCommand {
         var reported = "";
         while (true) {
             var result = reader.read();
-            var worst =
-                    result.problems().stream().max(Comparator.comparing(HealthCommand::healthOf));
-            health = worst.map(HealthCommand::healthOf).orElse(Health.HEALTHY);
+            var worst = result.problems().stream().max(Comparator.comparing(ProblemKind::healthOf));
+            health = worst.map(ProblemKind::healthOf).orElse(Health.HEALTHY);
             if (health == Health.HEALTHY || deadline - System.nanoTime() <= 0) {
                 print(result);
                 return;
@@ -56,10 +55,6 @@ final class HealthCommand extends AdminCommand {
             }
             Thread.sleep(POLL_INTERVAL);
         }
-    }
-
-    private static Health healthOf(Problem problem) {
-        return ProblemKind.of(problem).map(kind -> kind.health).orElse(Health.HEALTHY);
     }
 
     private static String checkOf(Problem problem) {
@@ -98,8 +93,8 @@ final class HealthCommand extends AdminCommand {
     /// The nodes that fail the same check share a row, which counts them.
     static Table tableOf(List<Problem> problems) {
         var rows = new LinkedHashMap<String, List<Problem>>();
-        for (var problem : problems) {
-            var key = problem.node() == null ? problem.message() : checkOf(problem);
+        for (var problem : withAllUnderReplicated(problems)) {
+            var key = checkOf(problem) + (problem.node() == null ? problem.message() : "");
             rows.computeIfAbsent(key, _ -> new ArrayList<>()).add(problem);
         }
         var table = new Table("status", "check", "count", "message");
@@ -107,13 +102,34 @@ final class HealthCommand extends AdminCommand {
             var first = row.getFirst();
             int nodes = (int) row.stream().map(Problem::node).distinct().count();
             table.row(
-                    healthOf(first) == Health.HEALTHY
+                    ProblemKind.healthOf(first) == Health.HEALTHY
                             ? "warning"
-                            : JsonType.nameOf(healthOf(first)),
+                            : JsonType.nameOf(ProblemKind.healthOf(first)),
                     checkOf(first),
                     Objects.requireNonNullElse(first.partitions(), nodes),
                     row.stream().map(Problem::message).collect(Collectors.joining(" ")));
         }
         return table;
+    }
+
+    /// The check `under-replicated-partitions` also counts the partitions under min ISR.
+    private static List<Problem> withAllUnderReplicated(List<Problem> problems) {
+        var kind = ProblemKind.UNDER_REPLICATED;
+        var kinds = List.of(kind.id(), ProblemKind.UNDER_MIN_ISR.id());
+        var counted = problems.stream().filter(problem -> kinds.contains(problem.kind())).toList();
+        if (counted.isEmpty()) {
+            return problems;
+        }
+        var message = counted.stream().map(Problem::message).collect(Collectors.joining(" "));
+        int partitions = counted.stream().mapToInt(Problem::partitions).sum();
+        var all = new ArrayList<>(problems);
+        int last = all.indexOf(counted.getLast());
+        all.add(
+                last + 1,
+                new Problem(kind.severity, kind.id(), message, null, null, null, partitions));
+        if (all.get(last).kind().equals(kind.id())) {
+            all.remove(last);
+        }
+        return all;
     }
 }

@@ -13,6 +13,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Properties;
 import java.util.concurrent.ExecutionException;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.DescribeMetadataQuorumOptions;
 import org.apache.kafka.clients.admin.TopicDescription;
@@ -75,7 +76,25 @@ public record ProblemReader(Admin admin, Properties settings) {
         int node =
                 brokers.isEmpty() || brokers.contains(controller) ? controller : brokers.getFirst();
         var page = new ListenerPages(admin, settings).read(node, PageFormats.PROBLEMS_PATH);
-        return PageFormats.PROBLEMS.read(page.lines().toList());
+        return withUnreachable(brokers, PageFormats.PROBLEMS.read(page.lines().toList()));
+    }
+
+    /// Adds the brokers whose Kafka listener does not respond to this client, which no node can
+    /// know.
+    private List<Problem> withUnreachable(List<Integer> brokers, List<Problem> reported)
+            throws InterruptedException {
+        var unchecked = new HashSet<>(brokers);
+        reported.stream()
+                .filter(problem -> ProblemKind.healthOf(problem) != ProblemKind.Health.HEALTHY)
+                .forEach(problem -> unchecked.remove(problem.node()));
+        var unreachable = new ProblemList();
+        DiskStates.describe(admin, unchecked)
+                .forEach((id, state) -> {
+                    if (state.equals(DiskStates.NO_RESPONSE)) {
+                        DiskStates.check(id, state, unreachable);
+                    }
+                });
+        return Stream.concat(reported.stream(), unreachable.build(all -> all).stream()).toList();
     }
 
     /// Returns the problems that the Kafka protocol shows.

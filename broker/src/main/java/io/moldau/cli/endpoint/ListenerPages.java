@@ -65,13 +65,13 @@ public final class ListenerPages {
                     "it responded with " + ClusterClient.describe(envelope.errorCode()));
         }
         var page = PageResponse.parseFrom(envelope.responseData());
-        if (page.getStatus() == 0) {
+        if (page.getStatus() == 0 && !target.equals(PageFormats.PROBLEMS_PATH)) {
             throw new IOException(
                     "it runs an earlier version, and another node uses the port of its admin.listen");
         }
         hasResponded = true;
         var body = page.getBody().toStringUtf8();
-        if (page.getStatus() == 404 && target.equals(PageFormats.PROBLEMS_PATH)) {
+        if (page.getStatus() == 0) {
             throw new IOException("it runs an earlier version");
         }
         if (page.getStatus() != 200) {

@@ -23,6 +23,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.DescribeClusterOptions;
 import org.apache.kafka.common.Node;
+import org.apache.kafka.common.errors.AuthorizationException;
 import org.jspecify.annotations.Nullable;
 
 /// Scrapes the metrics of all nodes concurrently, so that an unresponsive node does not delay the
@@ -72,17 +73,31 @@ final class ClusterMetricsScraper implements AutoCloseable {
             problemRead = threads.submit(problemReader::read);
         }
         try {
-            problems = problems == null ? problemRead.get() : problemRead.get(1, TimeUnit.SECONDS);
+            problems =
+                    problemRead.get(
+                            problems == null ? 2 * FIRST_RESPONSE_TIMEOUT_MS : 1_000,
+                            TimeUnit.MILLISECONDS);
         } catch (TimeoutException _) {
+            if (problems == null) {
+                problems = unknown("a node did not respond in time.");
+            }
             return problems;
         } catch (ExecutionException failure) {
             var reason = CliErrors.toCliException(failure).getMessage();
-            var unknown = new ProblemList();
-            unknown.add(ProblemKind.NODE_UNAVAILABLE, null, "Cannot list the problems: " + reason);
-            problems = new ProblemReader.Result(unknown.build(all -> all), "");
+            problems =
+                    failure.getCause().getCause() instanceof AuthorizationException
+                            ? new ProblemReader.Result(
+                                    List.of(), "Problems were not checked. " + reason)
+                            : unknown(reason);
         }
         problemRead = null;
         return problems;
+    }
+
+    private static ProblemReader.Result unknown(String reason) {
+        var unknown = new ProblemList();
+        unknown.add(ProblemKind.NODE_UNAVAILABLE, null, "Cannot list the problems: " + reason);
+        return new ProblemReader.Result(unknown.build(all -> all), "");
     }
 
     /// Returns the longest response time of a node in the last scrape.

@@ -46,8 +46,25 @@ class ClusterHealthCommandTest {
         try (var node = new CliFixture(directory)) {
             node.run("topics create orders");
 
-            assertThat(node.run("cluster health --wait 10"))
-                    .containsExactly("The cluster is healthy.");
+            assertThat(node.run("cluster health --wait 10")).startsWith("The cluster is healthy.");
+        }
+    }
+
+    @Test
+    @Tag(Tier.FULL)
+    void aBrokerThatClientsCannotReachDegradesTheCluster() {
+        try (var nodes = new KraftNodes(directory)) {
+            nodes.configure(1, "broker,controller", nodes.voters(1));
+            nodes.configure(
+                    2,
+                    "broker",
+                    nodes.voters(1),
+                    "cluster.listen=" + nodes.controllerAddress(2),
+                    "advertised.listeners=PLAINTEXT://" + nodes.clientAddress(3));
+
+            nodes.start(1, 2);
+
+            awaitHealth(nodes, ExitStatus.DEGRADED, "unresponsive-nodes", "Node 2");
         }
     }
 
@@ -70,7 +87,11 @@ class ClusterHealthCommandTest {
                     "orders-2");
 
             run(nodes, "configs set topic orders min.insync.replicas=3");
-            awaitHealth(nodes, ExitStatus.UNAVAILABLE, "under-min-isr-partitions");
+            awaitHealth(
+                    nodes,
+                    ExitStatus.UNAVAILABLE,
+                    "under-min-isr-partitions",
+                    "under-replicated-partitions");
 
             nodes.start(3);
             assertThat(run(nodes, "cluster health --wait 60").status()).isZero();

@@ -55,6 +55,13 @@ public enum ProblemKind {
         return name().toLowerCase(Locale.ROOT);
     }
 
+    /// A kind of a later release degrades the cluster if it is critical.
+    public static Health healthOf(Problem problem) {
+        return of(problem)
+                .map(kind -> kind.health)
+                .orElse(problem.severity() == Severity.CRITICAL ? Health.DEGRADED : Health.HEALTHY);
+    }
+
     /// Returns empty for a kind of a later release.
     public static Optional<ProblemKind> of(Problem problem) {
         return Stream.of(values()).filter(kind -> kind.id().equals(problem.kind())).findFirst();
