@@ -72,4 +72,9 @@ public final class LogTransactions {
         var states = producers.loaded();
         return states == null ? List.of() : states.open();
     }
+
+    /// Returns true if the producer state is in memory, so that a query needs no I/O.
+    public boolean isLoaded() {
+        return producers.loaded() != null;
+    }
 }

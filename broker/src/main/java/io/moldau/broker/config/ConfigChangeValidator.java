@@ -185,13 +185,16 @@ public final class ConfigChangeValidator {
             List<ConfigAlteration.Operation> operations,
             ResourceRules rules) {
         Set<String> seen = new HashSet<>();
-        Map<String, String> settings = new HashMap<>(current);
+
         for (ConfigAlteration.Operation operation : operations) {
             if (!seen.add(operation.name())) {
                 return new ConfigAlteration.Rejected(
                         Errors.INVALID_REQUEST,
                         operation.name() + " is changed twice in one request");
             }
+        }
+        Map<String, String> settings = new HashMap<>(current);
+        for (ConfigAlteration.Operation operation : operations) {
             Optional<ConfigAlteration.Rejected> rejected = apply(operation, settings, rules);
             if (rejected.isPresent()) {
                 return rejected.get();

@@ -1,6 +1,7 @@
 package io.moldau.broker.net;
 
 import io.moldau.broker.api.RecordPayload;
+import io.moldau.broker.api.RepeatedTopics;
 import io.moldau.broker.api.VersionedErrors;
 import io.moldau.broker.shard.WorkTime;
 import io.moldau.env.RateLimitedLogger;
@@ -52,6 +53,7 @@ final class ResponseWriter {
         long bytes = 0;
         try {
             VersionedErrors.replaceIn(response, inFlight.responseVersion);
+            RepeatedTopics.mergeIn(response);
             for (var part :
                     ResponseEncoder.encode(
                             ctx.alloc(), inFlight.context, inFlight.responseVersion, response)) {

@@ -29,6 +29,7 @@ public final class FetchItem {
     private volatile boolean changed;
     private boolean keepsFile = true;
     private boolean postponed;
+    private boolean firstBatchTooLarge;
     private boolean anyReplica;
     private boolean readCommitted;
     private int nearestReplica = -1;
@@ -155,7 +156,10 @@ public final class FetchItem {
         releaseSlice();
         this.error = Errors.NONE;
         this.highWatermark = highWatermark;
-        this.lastStableOffset = log.lastStableOffset(highWatermark);
+        this.lastStableOffset =
+                readCommitted || log.transactions().isLoaded()
+                        ? log.lastStableOffset(highWatermark)
+                        : highWatermark;
         this.aborted = List.of();
         this.logStartOffset = log.logStartOffset();
         this.leaderId = leadership.leader();
@@ -308,6 +312,8 @@ public final class FetchItem {
         return highWatermark;
     }
 
+    /// Returns the last stable offset. A `read_uncommitted` fetch does not load the producer state,
+    /// and has the high watermark instead until something else has loaded it.
     public long lastStableOffset() {
         return lastStableOffset;
     }
@@ -347,6 +353,7 @@ public final class FetchItem {
         int limitBytes = isFirst ? Integer.MAX_VALUE : Math.min(bytesLeft, bytesMax);
         if (records.length() > limitBytes && !ShortenedSlice.hasWholeBatch(records, limitBytes)) {
             records.release();
+            firstBatchTooLarge = limitBytes > 0;
             aborted = List.of();
             return null;
         }
@@ -354,6 +361,11 @@ public final class FetchItem {
                 records.length() <= limitBytes ? records : new ShortenedSlice(records, limitBytes);
         partition.traffic().sent(taken.length());
         return taken;
+    }
+
+    /// Returns true if [#takeSlice] had space left, but less than the first batch needs.
+    public boolean isFirstBatchTooLarge() {
+        return firstBatchTooLarge;
     }
 
     /// Records the completed fetch in the topic's metrics.

@@ -131,6 +131,10 @@ public final class SaslAuthenticator {
         return state instanceof State.Authenticating authenticating && authenticating.rawTokens();
     }
 
+    public boolean isAuthenticated() {
+        return state instanceof State.Authenticated;
+    }
+
     /// Returns true if the client has a session that never expires, and therefore cannot
     /// re-authenticate.
     public boolean hasPermanentSession() {

@@ -20,6 +20,7 @@ import io.moldau.metadata.PartitionId;
 import io.moldau.metadata.PartitionImage;
 import io.moldau.metadata.ProducerEpoch;
 import io.moldau.metadata.TransactionImage;
+import io.moldau.metadata.TransactionImage.OperationType;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
@@ -205,6 +206,18 @@ public final class TransactionCoordinator implements ImageListener {
             String transactionalId, ProducerEpoch producer, boolean isCommit, boolean bumpEpoch) {
         return submit(
                 new EndTransaction(transactionalId, producer, isCommit, bumpEpoch, clock.wallMs()));
+    }
+
+    /// Returns true if the producer is current, and its last transaction has ended with this
+    /// outcome.
+    public boolean hasEnded(String transactionalId, ProducerEpoch producer, boolean isCommit) {
+        var current = metadata.image().transactions().get(transactionalId);
+        return current != null
+                && current.producer().equals(producer)
+                && current.open() == null
+                && current.past() != null
+                && current.past().type()
+                        == (isCommit ? OperationType.COMMITTED : OperationType.ABORTED);
     }
 
     /// Completes with true once all markers are written, or with false after [#MARKER_WAIT_MS_MAX].

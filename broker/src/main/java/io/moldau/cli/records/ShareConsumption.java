@@ -127,7 +127,7 @@ final class ShareConsumption {
                 return false;
             }
         }
-        // A partition that never had a record has no start offset.
+        // Kafka describes a partition that never had a record without a start offset.
         return admin.listOffsets(unstarted).all().get().values().stream()
                 .allMatch(end -> end.offset() == 0);
     }

@@ -22,6 +22,10 @@ import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatResponseData;
 import org.apache.kafka.common.message.CreateDelegationTokenRequestData;
 import org.apache.kafka.common.message.CreateDelegationTokenResponseData;
+import org.apache.kafka.common.message.DeleteRecordsRequestData;
+import org.apache.kafka.common.message.DeleteRecordsRequestData.DeleteRecordsPartition;
+import org.apache.kafka.common.message.DeleteRecordsRequestData.DeleteRecordsTopic;
+import org.apache.kafka.common.message.DeleteRecordsResponseData;
 import org.apache.kafka.common.message.DescribeGroupsRequestData;
 import org.apache.kafka.common.message.DescribeGroupsResponseData;
 import org.apache.kafka.common.message.DescribeShareGroupOffsetsRequestData;
@@ -30,6 +34,8 @@ import org.apache.kafka.common.message.DescribeShareGroupOffsetsResponseData;
 import org.apache.kafka.common.message.DescribeTransactionsRequestData;
 import org.apache.kafka.common.message.DescribeTransactionsResponseData;
 import org.apache.kafka.common.message.DescribeTransactionsResponseData.TransactionState;
+import org.apache.kafka.common.message.EndTxnRequestData;
+import org.apache.kafka.common.message.EndTxnResponseData;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchRequestData.FetchPartition;
 import org.apache.kafka.common.message.FetchRequestData.FetchTopic;
@@ -85,7 +91,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// Checks details in which a node's responses agree with Kafka's, and which the Java clients hide.
+/// Checks details of a node's responses that the Java clients hide.
 class ResponseDetailsTest {
     @TempDir static Path directory;
     private static MonitoredNodeFixture node;
@@ -140,11 +146,8 @@ class ResponseDetailsTest {
     }
 
     @Test
-    void aSharePartitionHasNoStartOffsetUntilItHasARecord() throws Exception {
+    void anEmptySharePartitionHasAStartOffsetThatALinkCanCopy() throws Exception {
         pollEmptyTopic("idle");
-        assertThat(shareStartOffset("idle")).isEqualTo(-1);
-
-        produce("idle", 1);
 
         await().untilAsserted(() -> assertThat(shareStartOffset("idle")).isZero());
     }
@@ -325,6 +328,96 @@ class ResponseDetailsTest {
                 .isEqualTo(
                         new OffsetDeleteResponseData()
                                 .setErrorCode(Errors.GROUP_ID_NOT_FOUND.code()));
+    }
+
+    @Test
+    void onlyTheLastEntryOfAPartitionDeletesRecords() throws Exception {
+        create("trimmed", Map.of());
+        produce("trimmed", 5);
+        var request = new DeleteRecordsRequestData().setTimeoutMs(10_000);
+        for (long offset : List.of(4L, 2L)) {
+            request.topics()
+                    .add(
+                            new DeleteRecordsTopic()
+                                    .setName("trimmed")
+                                    .setPartitions(
+                                            List.of(
+                                                    new DeleteRecordsPartition()
+                                                            .setOffset(offset))));
+        }
+
+        var response = send(2, request, new DeleteRecordsResponseData());
+
+        assertThat(response.topics()).hasSize(1);
+        assertThat(response.topics().find("trimmed").partitions())
+                .extracting(each -> each.lowWatermark())
+                .containsExactly(2L);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"t, 2", "missing, 1"})
+    void aCommitListsARepeatedTopicOnceIfItIsUnknown(String name, int entries) {
+        var topic =
+                new OffsetCommitRequestTopic()
+                        .setName(name)
+                        .setPartitions(List.of(new OffsetCommitRequestPartition()));
+
+        var response =
+                send(
+                        8,
+                        new OffsetCommitRequestData()
+                                .setGroupId("repeats")
+                                .setTopics(List.of(topic, topic)),
+                        new OffsetCommitResponseData());
+
+        assertThat(response.topics())
+                .hasSize(entries)
+                .flatMap(each -> each.partitions())
+                .hasSize(2);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false, NONE", "true, INVALID_TXN_STATE"})
+    void anOldVersionMayRepeatOnlyTheLastOutcome(boolean commits, Errors expected) {
+        var producer = initProducer("ender");
+        var request =
+                new EndTxnRequestData()
+                        .setTransactionalId("ender")
+                        .setProducerId(producer.producerId())
+                        .setProducerEpoch(producer.producerEpoch());
+        short epoch = send(5, request, new EndTxnResponseData()).producerEpoch();
+
+        var response =
+                send(
+                        4,
+                        request.setProducerEpoch(epoch).setCommitted(commits),
+                        new EndTxnResponseData());
+
+        assertThat(response.errorCode()).isEqualTo(expected.code());
+    }
+
+    @Test
+    void aFencedProducerIsReportedBeforeAnUnknownMember() {
+        var fenced = initProducer("replaced");
+        initProducer("replaced");
+        var topic =
+                new TxnOffsetCommitRequestTopic()
+                        .setName("t")
+                        .setPartitions(List.of(new TxnOffsetCommitRequestPartition()));
+        var request =
+                new TxnOffsetCommitRequestData()
+                        .setTransactionalId("replaced")
+                        .setProducerId(fenced.producerId())
+                        .setProducerEpoch(fenced.producerEpoch())
+                        .setGroupId("first")
+                        .setMemberId("gone")
+                        .setGenerationIdOrMemberEpoch(3)
+                        .setTopics(List.of(topic));
+
+        var response = send(3, request, new TxnOffsetCommitResponseData());
+
+        assertThat(response.topics().getFirst().partitions().getFirst().errorCode())
+                .isEqualTo(Errors.INVALID_PRODUCER_EPOCH.code());
     }
 
     private static <S extends ApiMessage> S send(int version, ApiMessage request, S response) {

@@ -191,6 +191,23 @@ class SocketServerAuthenticationTest {
     }
 
     @Test
+    void aReauthenticationWithAnUnknownMechanismGetsNoResponse() {
+        try (var fixture = startWithSaslPlain()) {
+            var client = fixture.client();
+            authenticate(client, "shop", "s");
+
+            client.send(
+                    Frames.frame(
+                            ApiKeys.SASL_HANDSHAKE,
+                            1,
+                            3,
+                            new SaslHandshakeRequestData().setMechanism("OTHER")));
+
+            assertThat(client.receive()).isEmpty();
+        }
+    }
+
+    @Test
     void apiVersionsDuringTheExchangeFailsTheAuthentication() {
         try (var fixture = startWithSaslPlain()) {
             var client = fixture.client();

@@ -69,6 +69,19 @@ class ColdReadTest {
     }
 
     @Test
+    void aReadUncommittedFetchDoesNotLoadTheProducerState() {
+        diskHasRead.complete(null);
+
+        fetch(0).join();
+
+        boolean isLoaded =
+                cluster.node(1)
+                        .onShard(partition ->
+                                partition.query(log -> log.transactions().isLoaded(), true));
+        assertThat(isLoaded).isFalse();
+    }
+
+    @Test
     void aFollowerThatCatchesUpDoesNotDelayProducers() {
         cluster.start(2);
         diskIsReading.join();

@@ -8,7 +8,8 @@ import static io.moldau.chaos.differential.IntendedDifferences.MEMBER;
 import static io.moldau.chaos.differential.IntendedDifferences.NOTHING;
 import static io.moldau.chaos.differential.IntendedDifferences.NUMBER;
 import static io.moldau.chaos.differential.IntendedDifferences.SOMETHING;
-import static io.moldau.chaos.differential.IntendedDifferences.because;
+import static io.moldau.chaos.differential.IntendedDifferences.byDesign;
+import static io.moldau.chaos.differential.IntendedDifferences.safer;
 
 import java.util.List;
 
@@ -18,7 +19,7 @@ final class ConsumerGroupDifferences {
 
     static List<IntendedDifferences.Entry> all() {
         return List.of(
-                because(
+                byDesign(
                                 "A group that has neither members nor offsets is deleted immediately. Kafka keeps it for several minutes.")
                         .rule("DescribeGroups", ERROR, "NONE", "GROUP_ID_NOT_FOUND")
                         .when(DifferenceConditions::concernsUnusedGroup)
@@ -38,9 +39,10 @@ final class ConsumerGroupDifferences {
                         .when(DifferenceConditions::concernsUnusedGroup)
                         .rule("OffsetDelete", "topics\\[.*", SOMETHING, NOTHING)
                         .when(DifferenceConditions::concernsUnusedGroup),
-                because(
+                byDesign(
                                 "After the leader of a classic group has left, Moldau and Kafka may choose different members as the new leader.")
                         .rule("JoinGroup", "leader", MEMBER, MEMBER)
+                        .when(fact("(leader has changed)"))
                         .thenDiverges()
                         .rule(
                                 "JoinGroup",
@@ -52,7 +54,7 @@ final class ConsumerGroupDifferences {
                                 !each.expectedResponse()
                                         .get("leader")
                                         .equals(each.actualResponse().get("leader"))),
-                because(
+                byDesign(
                                 "A classic member of a consumer group must rejoin only if its partitions change, and its heartbeat computes a pending target assignment. In Kafka it rejoins for every group epoch.")
                         .rule(
                                 "ConsumerGroupDescribe",
@@ -61,14 +63,14 @@ final class ConsumerGroupDifferences {
                                 "Reconciling",
                                 "Stable")
                         .rule("ListGroups", ".*group_state", "Reconciling", "Stable")
+                        .when(fact("(mixed group)"))
                         .rule("Heartbeat|SyncGroup", ERROR, "REBALANCE_IN_PROGRESS", "NONE")
+                        .when(fact("(mixed group)"))
                         .thenDiverges()
                         .rule("Heartbeat", "\\(target assignment\\)", ANY, ANY)
+                        .when(fact("(mixed group)"))
                         .thenDiverges(),
-                because(
-                                "A member that subscribes to nothing has no target assignment. Kafka's uniform assignor may give it partitions.")
-                        .withoutRule("ConsumerGroupHeartbeat"),
-                because(
+                safer(
                                 "A heartbeat with the member's previous epoch means that the member missed a response. It is accepted regardless of the partitions that it reports, and the assignment is sent again. The previous epoch is the one that the member reported when it received its current one.")
                         .rule(
                                 "ConsumerGroupHeartbeat",
@@ -90,7 +92,7 @@ final class ConsumerGroupDifferences {
                                 "assignment.*",
                                 "null|" + NOTHING,
                                 ANY),
-                because(
+                safer(
                                 "A heartbeat to a group that has become a classic group gets UNKNOWN_MEMBER_ID, so that the consumer rejoins. Kafka returns GROUP_ID_NOT_FOUND, which is fatal for the consumer.")
                         .rule(
                                 "ConsumerGroupHeartbeat",
@@ -99,7 +101,7 @@ final class ConsumerGroupDifferences {
                                 "GROUP_ID_NOT_FOUND",
                                 "UNKNOWN_MEMBER_ID")
                         .when(fact("(classic group)")),
-                because(
+                safer(
                                 "Every change of a group's protocol starts a higher generation or epoch, with a new assignment. Kafka resets it in an empty group, and keeps it if the last consumer leaves, a static member is replaced, or the joining consumer subscribes to nothing.")
                         .rule(
                                 "JoinGroup",
@@ -145,14 +147,14 @@ final class ConsumerGroupDifferences {
                                 !each.field().equals("member_epoch")
                                         || DifferenceConditions.isHigher(each))
                         .thenDiverges(),
-                because(
+                safer(
                                 "A rejected JoinGroup leaves an empty consumer group unchanged. Kafka deletes the group.")
                         .withoutRule("JoinGroup"),
-                because(
-                                "The server-side assignor may choose a different assignment, which is at least as balanced as Kafka's.")
-                        .withoutRule("ConsumerGroupHeartbeat"),
-                because(
-                                "A static member may join again with its current member id, as it does after it was fenced. Kafka returns UNRELEASED_INSTANCE_ID.")
+                byDesign(
+                                "The assignors may choose a different assignment, which is at least as balanced as Kafka's. Unlike Kafka's uniform assignor, they give nothing to a member without a subscription.")
+                        .withoutRule("ConsumerGroupHeartbeat|StreamsGroupHeartbeat"),
+                safer(
+                                "A static member may join again with its current member id, as it does after it was fenced. Kafka returns UNRELEASED_INSTANCE_ID, which is fatal for the consumer.")
                         .rule(
                                 "ConsumerGroupHeartbeat",
                                 "member_epoch=0, instance_id=(?!null)",
@@ -161,13 +163,13 @@ final class ConsumerGroupDifferences {
                                 "NONE")
                         .thenDiverges()
                         .when(fact("(own instance id)")),
-                because(
+                byDesign(
                                 "A member that waits for an assignment, a revocation, internal topics or a warm-up gets a heartbeat interval of 500 ms. Kafka returns the configured interval.")
                         .rule("ConsumerGroupHeartbeat", "heartbeat_interval_ms", "5000", "500")
                         .when(fact("(rebalancing)"))
                         .rule("StreamsGroupHeartbeat", "heartbeat_interval_ms", "[56]000", "500")
                         .when(fact("(rebalancing)")),
-                because(
+                byDesign(
                                 "A regex subscription is resolved during the heartbeat. Kafka resolves it asynchronously, in a later group epoch.")
                         .rule(
                                 "ConsumerGroupHeartbeat|ConsumerGroupDescribe",

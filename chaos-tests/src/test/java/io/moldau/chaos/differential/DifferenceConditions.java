@@ -2,10 +2,13 @@ package io.moldau.chaos.differential;
 
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 
 /// The conditions of [IntendedDifferences] that relate several fields, or refer to [RequestFacts].
 final class DifferenceConditions {
     private static final Pattern GROUP_ELEMENT = Pattern.compile("^(?:groups|results)\\[([^]#]*)");
+
+    private static final int OFFSET_METADATA_CHARS_MAX = 4096;
 
     private DifferenceConditions() {}
 
@@ -30,11 +33,27 @@ final class DifferenceConditions {
                                 .get(difference.field().replace("error_message", "error_code")));
     }
 
-    static boolean requestHasDuplicate(ResponseDifference difference) {
-        return difference.request().entrySet().stream()
-                .anyMatch(field ->
-                        field.getKey().contains("#2]")
-                                || field.getValue()
+    static boolean hasOversizedMetadata(ResponseDifference difference) {
+        return difference
+                        .request()
+                        .getOrDefault(difference.sibling("committed_metadata"), "")
+                        .length()
+                > OFFSET_METADATA_CHARS_MAX;
+    }
+
+    static boolean isKafkasErrorForAnotherPartition(ResponseDifference difference) {
+        return difference.expectedResponse().containsValue(difference.actual());
+    }
+
+    /// Returns true if the partitions of a new topic are not numbered from 0, or one has a node
+    /// twice.
+    static boolean hasInvalidAssignment(ResponseDifference difference) {
+        var request = difference.request();
+        var paths = request.keySet().stream().filter(path -> path.endsWith(".broker_ids")).toList();
+        return IntStream.range(0, paths.size())
+                .anyMatch(index ->
+                        !paths.get(index).contains("assignments[" + index + "]")
+                                || request.get(paths.get(index))
                                         .matches(IntendedDifferences.LIST_WITH_DUPLICATE));
     }
 

@@ -28,8 +28,13 @@ final class IntendedDifferences {
             broker as the controller, a share fetch can acquire the records that it releases, and the records of a
             closed share session are available when the response is sent.
 
-            | difference | responses to |
-            |---|---|
+            Each difference is kept for one of two reasons:
+
+            - *safer:* Kafka's behavior can lose, misreport or disclose data, accepts a stale or invalid request, or stops a client.
+            - *design:* it follows from how Moldau stores its state or processes requests, or from a feature that Kafka lacks.
+
+            | difference | kept as | responses to |
+            |---|---|---|
             """;
 
     static final String ANY = ".*";
@@ -52,7 +57,8 @@ final class IntendedDifferences {
     /// One documented difference, and the rules that match it.
     ///
     /// @param reason the text for `docs/differences.md`
-    record Entry(String reason, List<Rule> rules) {
+    /// @param category why the difference is kept
+    record Entry(String reason, String category, List<Rule> rules) {
         Entry rule(String api, String field, String expected, String actual) {
             return rule(api, "", field, expected, actual);
         }
@@ -132,15 +138,10 @@ final class IntendedDifferences {
 
     private static final List<Entry> GENERAL =
             List.of(
-                    because(
-                                    "If a request names a topic or partition twice, the response may have two entries for it where Kafka's has one, or the reverse.")
-                            .rule(
-                                    "AddPartitionsToTxn|CreatePartitions|CreateTopics|DeleteTopics|DeleteRecords|ElectLeaders|ListOffsets|Metadata|OffsetCommit|OffsetDelete|Produce|TxnOffsetCommit",
-                                    ".*#2\\]",
-                                    NOTHING + "|" + SOMETHING,
-                                    NOTHING + "|" + SOMETHING)
-                            .when(DifferenceConditions::requestHasDuplicate),
-                    because(
+                    byDesign(
+                                    "A `read_uncommitted` fetch does not load a partition's producer state from the disk. After a restart, it returns the high watermark as the last stable offset until another request has loaded that state.")
+                            .withoutRule("Fetch"),
+                    safer(
                                     "A follower returns OFFSET_NOT_AVAILABLE, with its offsets, for a fetch outside its own range, so that the consumer asks the leader. Kafka returns OFFSET_OUT_OF_RANGE, which resets the consumer's position.")
                             .rule("Fetch", ERROR, "OFFSET_OUT_OF_RANGE", "OFFSET_NOT_AVAILABLE")
                             .when(DifferenceConditions::isRedirectedByFollower)
@@ -150,7 +151,7 @@ final class IntendedDifferences {
                                     "-1",
                                     NUMBER)
                             .when(DifferenceConditions::isRedirectedByFollower),
-                    because(
+                    safer(
                                     "A lookup of the maximum timestamp (-3) ignores deleted records. Kafka may return an offset below the log start offset.")
                             .rule(
                                     "ListOffsets",
@@ -159,7 +160,7 @@ final class IntendedDifferences {
                                     ANY,
                                     ANY)
                             .when(DifferenceConditions::onlyKafkaFoundDeletedRecord),
-                    because(
+                    byDesign(
                                     "The coordinators store their state in the metadata quorum, so `__consumer_offsets` and `__transaction_state` are empty, and `__share_group_state` does not exist.")
                             .rule(
                                     "DescribeLogDirs",
@@ -171,7 +172,7 @@ final class IntendedDifferences {
                                     ".*__share_group_state[^]]*\\]",
                                     SOMETHING,
                                     NOTHING),
-                    because(
+                    safer(
                                     "An expired delegation token fails authentication. Kafka accepts it and closes the connection at the first request.")
                             .rule(
                                     ANY,
@@ -179,22 +180,10 @@ final class IntendedDifferences {
                                     Pattern.quote(RecordedExchange.CLOSED),
                                     "\\(authentication failed: SASL_AUTHENTICATION_FAILED\\)")
                             .when(fact("(token)")),
-                    because(
-                                    "A re-authentication with an unknown mechanism gets an error before the connection is closed. Kafka sends no response.")
-                            .rule(
-                                    "SaslHandshake",
-                                    "mechanism=(?!SCRAM-SHA-(256|512)).* => .*"
-                                            + Pattern.quote(RecordedExchange.CLOSED),
-                                    "|mechanisms|error_code",
-                                    ANY,
-                                    ANY)
-                            .when(each ->
-                                    each.actualResponse()
-                                            .containsValue("UNSUPPORTED_SASL_MECHANISM")),
-                    because(
+                    safer(
                                     "Deleting a topic needs DELETE on that topic. Kafka also accepts DELETE on the cluster, which with `allow.everyone.if.no.acl.found` lets every client delete a topic whose ACLs deny it.")
                             .withoutRule("DeleteTopics"),
-                    because(
+                    safer(
                                     "One request may change a user's credentials for both SCRAM mechanisms, so that a password changes atomically. Kafka rejects that as a duplicate.")
                             .rule(
                                     "AlterUserScramCredentials",
@@ -209,8 +198,8 @@ final class IntendedDifferences {
                                     ERROR,
                                     "DUPLICATE_RESOURCE",
                                     "RESOURCE_NOT_FOUND|UNACCEPTABLE_CREDENTIAL|UNSUPPORTED_SASL_MECHANISM"),
-                    because(
-                                    "The fetch that exceeds a quota still returns its first batch. Kafka returns no partitions.")
+                    byDesign(
+                                    "The fetch that exceeds a quota still returns its first batch. Kafka returns no partitions until the usage is within the quota.")
                             .rule(
                                     "Fetch",
                                     "=> \\{throttle_time_ms=\\(throttled",
@@ -218,38 +207,33 @@ final class IntendedDifferences {
                                     NOTHING,
                                     SOMETHING)
                             .when(DifferenceConditions::hasOneBatchAtMost),
-                    because(
-                                    "A duplicate batch has no log append time in a topic with `CreateTime`, as the protocol specifies. Kafka returns the timestamp of the first copy.")
+                    safer(
+                                    "A duplicate batch has no log append time in a topic with `CreateTime`, as the protocol specifies. Kafka returns the timestamp of the first copy, which the Java producer then reports for all of its records.")
                             .rule("Produce", ".*log_append_time_ms", "T\\+\\d+", "-1"),
-                    because(
-                                    "Removing an unknown voter returns VOTER_NOT_FOUND. Kafka may return NOT_LEADER_OR_FOLLOWER.")
+                    safer(
+                                    "Removing an unknown voter returns VOTER_NOT_FOUND. Kafka may return NOT_LEADER_OR_FOLLOWER, even on a single node.")
                             .rule(
                                     "RemoveRaftVoter",
+                                    "voter_id=99,",
                                     ERROR,
                                     "NOT_LEADER_OR_FOLLOWER",
                                     "VOTER_NOT_FOUND"),
-                    because(
-                                    "Groups lack the settings of background assignors, which Moldau does not have.")
-                            .rule(
-                                    "DescribeConfigs",
-                                    "results\\[32/.*configs\\[(share|consumer)\\.assignor\\.offload\\.enable\\]",
-                                    SOMETHING,
-                                    NOTHING),
-                    because("The documentation of a setting is Moldau's own text.")
+                    byDesign("The documentation of a setting is Moldau's own text.")
                             .rule(
                                     "DescribeConfigs",
                                     "include_documentation=true",
                                     ".*documentation",
                                     ANY,
                                     "(?!null$).+"),
-                    because(
-                                    "The SUBTRACT operation of IncrementalAlterConfigs ignores whitespace around list elements. Kafka does not remove an element that has surrounding whitespace.")
+                    safer(
+                                    "The SUBTRACT operation of IncrementalAlterConfigs ignores whitespace around list elements. Kafka does not remove an element that has surrounding whitespace, so a topic can keep its `delete` policy unnoticed.")
                             .rule(
                                     "DescribeConfigs",
                                     ".*cleanup\\.policy.*value",
                                     "(delete,compact|compact,delete)",
-                                    "delete|compact|"),
-                    because(
+                                    "delete|compact|")
+                            .when(fact("(subtraction)")),
+                    byDesign(
                                     "Broker settings and loggers differ from Kafka's; `settings.md` lists Moldau's. The default of a broker setting that Moldau lacks is not listed as a synonym.")
                             .rule("DescribeConfigs", "results\\[[48]/.*configs.*", ANY, ANY)
                             .rule(
@@ -257,9 +241,11 @@ final class IntendedDifferences {
                                     ".*synonyms\\[(log\\.(preallocate|local\\.retention\\.\\w+|remote\\.copy\\.lag\\.\\w+))/5\\]",
                                     SOMETHING,
                                     NOTHING),
-                    because(
-                                    "The APIs of Kafka's share coordinator and UnregisterController are not advertised. Upgrades use the feature `moldau.version`, so the features `metadata.version`, `kraft.version` and `eligible.leader.replicas.version` have fixed levels.")
-                            .rule("ApiVersions", "api_keys\\[(8[3-7]|94)\\]", SOMETHING, NOTHING)
+                    byDesign(
+                                    "The APIs of Kafka's share coordinator and UnregisterController are not advertised.")
+                            .rule("ApiVersions", "api_keys\\[(8[3-7]|94)\\]", SOMETHING, NOTHING),
+                    byDesign(
+                                    "Upgrades use the feature `moldau.version`, so the features `metadata.version`, `kraft.version` and `eligible.leader.replicas.version` have fixed levels.")
                             .rule("ApiVersions", "finalized_features_epoch", "\\d+", "\\d+")
                             .rule(
                                     "ApiVersions",
@@ -276,7 +262,7 @@ final class IntendedDifferences {
                                     ".*_features\\[(moldau|kraft|eligible\\.leader\\.replicas)\\.version\\]",
                                     NOTHING,
                                     SOMETHING),
-                    because(
+                    byDesign(
                                     "The metadata quorum is a Raft group of its own, not a topic, so its leader, offsets, epochs, timestamps and listeners differ from Kafka's.")
                             .rule("DescribeQuorum", ".*leader_id", NODE, NODE)
                             .rule(
@@ -309,8 +295,12 @@ final class IntendedDifferences {
 
     private IntendedDifferences() {}
 
-    static Entry because(String reason) {
-        return new Entry(reason, new ArrayList<>());
+    static Entry safer(String reason) {
+        return new Entry(reason, "safer", new ArrayList<>());
+    }
+
+    static Entry byDesign(String reason) {
+        return new Entry(reason, "design", new ArrayList<>());
     }
 
     /// Returns the content of `docs/differences.md`.
@@ -323,7 +313,7 @@ final class IntendedDifferences {
                             .distinct()
                             .toList();
             var apiList = apis.contains(ANY) ? "all" : String.join(", ", apis);
-            text.append("| %s | %s |%n".formatted(entry.reason(), apiList));
+            text.append("| %s | %s | %s |%n".formatted(entry.reason(), entry.category(), apiList));
         }
         return text.toString();
     }

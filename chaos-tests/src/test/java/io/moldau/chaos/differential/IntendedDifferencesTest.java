@@ -23,6 +23,12 @@ class IntendedDifferencesTest {
         "DESCRIBE_SHARE_GROUP_OFFSETS, start_offset, 0, 4, '', false",
         "DELETE_GROUPS, results[g].error_code, NONE, GROUP_ID_NOT_FOUND, (unused group g), true",
         "DELETE_GROUPS, results[g].error_code, NONE, GROUP_ID_NOT_FOUND, (unused group h), false",
+        "HEARTBEAT, error_code, REBALANCE_IN_PROGRESS, NONE, (mixed group), true",
+        "HEARTBEAT, error_code, REBALANCE_IN_PROGRESS, NONE, '', false",
+        "FETCH, error_code, FENCED_LEADER_EPOCH, NOT_LEADER_OR_FOLLOWER, (also NOT_LEADER_OR_FOLLOWER), true",
+        "FETCH, error_code, FENCED_LEADER_EPOCH, NOT_LEADER_OR_FOLLOWER, '', false",
+        "OFFSET_COMMIT, error_code, NONE, STALE_MEMBER_EPOCH, (streams group), false",
+        "STREAMS_GROUP_HEARTBEAT, error_code, NONE, STREAMS_INVALID_TOPOLOGY, topology.epoch, false",
         "FETCH, high_watermark, -1, 7, '', false"
     })
     void aRuleAppliesOnlyInTheCaseThatItDescribes(
@@ -43,6 +49,36 @@ class IntendedDifferencesTest {
                         facts,
                         Map.of(field, kafka),
                         facts,
+                        Map.of(field, moldau));
+
+        assertThat(IntendedDifferences.unexplained(List.of(difference)).isEmpty())
+                .isEqualTo(isIntended);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "0:2 1:2 2:2, 0:2 1:2, true",
+        "0:2 1:2 2:2, 0:2, false",
+        "0:2 1:2 2:2, 0:2 2:2, false",
+        "0:2, 0:2 1:2 2:2, false",
+        "0:1 1:1 2:1, 0:1 1:1, false",
+        "0:4 1:4, 0:4, true",
+        "0:5, 0:5 1:5, false"
+    })
+    void aRedeliveryMustFollowItsLimits(String kafka, String moldau, boolean isIntended) {
+        var field = "partitions[0].acquired_records";
+        var request =
+                Map.of("max_records", "2", "share_acquire_mode", "1", "(delivery limit)", "5");
+        var difference =
+                new ResponseDifference(
+                        ApiKeys.SHARE_FETCH,
+                        (short) 2,
+                        field,
+                        kafka,
+                        moldau,
+                        request,
+                        Map.of(field, kafka),
+                        request,
                         Map.of(field, moldau));
 
         assertThat(IntendedDifferences.unexplained(List.of(difference)).isEmpty())

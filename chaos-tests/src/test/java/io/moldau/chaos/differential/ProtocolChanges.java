@@ -11,7 +11,7 @@ import org.apache.kafka.common.requests.FindCoordinatorRequest.CoordinatorType;
 
 /// Detects the joins that convert a group to the other protocol.
 final class ProtocolChanges {
-    private static final byte CONSUMER_PROTOCOL = 1;
+    static final byte CONSUMER_PROTOCOL = 1;
 
     private ProtocolChanges() {}
 

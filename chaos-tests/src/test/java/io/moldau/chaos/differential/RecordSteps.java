@@ -16,6 +16,8 @@ import org.apache.kafka.common.record.internal.RecordBatch;
 
 /// Generates requests that produce, fetch, look up and delete records.
 final class RecordSteps {
+    static final int BATCH_RECORDS_MAX = 4;
+
     private static final List<Compression> CODECS =
             List.of(
                     Compression.NONE,
@@ -71,7 +73,7 @@ final class RecordSteps {
     private Batch batch(boolean isTransactional) {
         return new Batch(
                 generator.below(CODECS.size()),
-                1 + generator.below(4),
+                1 + generator.below(BATCH_RECORDS_MAX),
                 generator.any(0, 10, 10, 100, 1000),
                 generator.below(1_000),
                 isTransactional || generator.chance(0.4),

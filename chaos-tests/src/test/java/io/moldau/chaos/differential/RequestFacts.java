@@ -6,11 +6,14 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.FetchRequestData;
+import org.apache.kafka.common.message.HeartbeatRequestData;
+import org.apache.kafka.common.message.JoinGroupRequestData;
 import org.apache.kafka.common.message.ListGroupsRequestData;
 import org.apache.kafka.common.message.ListGroupsResponseData;
 import org.apache.kafka.common.message.OffsetFetchRequestData;
 import org.apache.kafka.common.message.OffsetFetchResponseData;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData;
+import org.apache.kafka.common.message.SyncGroupRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 
@@ -39,7 +42,16 @@ record RequestFacts(
     }
 
     void addBefore(RequestStep step, ApiMessage request) {
+        state.pastEvents().forEach(event -> add(event, true));
         add("(token)", step.user().equals(RequestStep.TOKEN));
+        if (step.key() == ApiKeys.PRODUCE) {
+            state.withOnlyRejectedBatches(step.client())
+                    .forEach(partition ->
+                            add(
+                                    "responses[%s].partition_responses[%s].(only rejected batches)"
+                                            .formatted(partition.topic(), partition.index()),
+                                    true));
+        }
         if (step.key() == ApiKeys.LIST_OFFSETS) {
             state.logStartOffsets()
                     .forEach((partition, offset) ->
@@ -113,6 +125,18 @@ record RequestFacts(
                                                     .describe(cluster)
                                                     .groupState()
                                                     .equals("Stable")));
+            case JoinGroupRequestData join -> {
+                var group = names.withoutPrefix(join.groupId());
+                // A consumer group has no leader.
+                add(
+                        "(leader has changed)",
+                        state.hasHadSeveralLeaders(group)
+                                || state.consumers().hasHadMembers(group));
+            }
+            case HeartbeatRequestData heartbeat -> addIfMixed(heartbeat.groupId());
+            case SyncGroupRequestData sync -> addIfMixed(sync.groupId());
+            case ListGroupsRequestData _ ->
+                    List.of("g", "h").forEach(group -> addIfMixed(names.onWire(group)));
             case FetchRequestData _ ->
                     response.forEach((path, value) -> {
                         var error = FETCH_ERROR.matcher(path);
@@ -125,5 +149,14 @@ record RequestFacts(
                     });
             default -> {}
         }
+    }
+
+    private void addIfMixed(String group) {
+        add(
+                "(mixed group)",
+                state.consumers().hasHadMembers(names.withoutPrefix(group))
+                        && cluster.describeConsumerGroup(group).members().stream()
+                                .anyMatch(member ->
+                                        member.memberType() != ProtocolChanges.CONSUMER_PROTOCOL));
     }
 }

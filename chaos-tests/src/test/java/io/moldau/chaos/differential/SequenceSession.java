@@ -21,6 +21,7 @@ import org.apache.kafka.common.message.MetadataRequestData.MetadataRequestTopic;
 import org.apache.kafka.common.message.MetadataResponseData;
 import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.message.ShareGroupHeartbeatRequestData;
+import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.SyncGroupRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
@@ -85,6 +86,7 @@ final class SequenceSession implements AutoCloseable {
     private final SequenceState state;
     private final ClientConnections connections;
     private final TransactionTracker transactions;
+    private final StreamsFacts streamsFacts;
     private final boolean isReference;
     private boolean hasAcls;
 
@@ -96,6 +98,7 @@ final class SequenceSession implements AutoCloseable {
         this.names = new SequenceNames(sequence, cluster.ports());
         this.times = times;
         this.state = new SequenceState(names, times);
+        this.streamsFacts = new StreamsFacts(cluster, names, state.streams());
         this.connections = new ClientConnections(cluster, state);
         this.transactions =
                 new TransactionTracker(
@@ -150,6 +153,7 @@ final class SequenceSession implements AutoCloseable {
         var facts = new RequestFacts(cluster, names, state, requestFields);
         facts.addBefore(step, request);
         facts.add("(aborted epoch)", transactions.repeatsAbort(request));
+        facts.add("(group not added)", transactions.commitsWithoutAddedGroup(request));
         if (isReference) {
             facts.addUnusedGroups(step.key());
         }
@@ -188,6 +192,9 @@ final class SequenceSession implements AutoCloseable {
         if (response.containsValue(MessageFields.THROTTLED)
                 || step.key() == ApiKeys.SASL_HANDSHAKE) {
             connections.disconnect(key);
+        } else if (isReference && OtherErrors.hasError(response)) {
+            new OtherErrors(facts, connections.get(key), key.node()).addFor(request, response);
+            facts.add("(also PRODUCER_FENCED)", transactions.endsInOtherEpoch(request));
         }
         var divergence =
                 transactions
@@ -211,12 +218,18 @@ final class SequenceSession implements AutoCloseable {
         }
         awaitEffects(step, request, succeeded);
         var targets = targets(step);
+        if (succeeded && request instanceof StreamsGroupHeartbeatRequestData heartbeat) {
+            streamsFacts.onHeartbeat(step.client(), thread.assigned(), heartbeat, targets, facts);
+        } else if (!succeeded
+                && state.streams().hasHadMembers()
+                && (step.key() == ApiKeys.OFFSET_COMMIT
+                        || step.key() == ApiKeys.TXN_OFFSET_COMMIT)) {
+            streamsFacts.onRejectedCommit(facts);
+        }
         if (StreamsClients.changesRole(thread, targets)) {
             requestFields.put("(role change)", "true");
         }
-        if (StreamsClients.regainsTask(thread, targets)) {
-            requestFields.put("(regains a task)", "true");
-        }
+
         return new RecordedExchange(step, requestFields, response, targets, divergence);
     }
 

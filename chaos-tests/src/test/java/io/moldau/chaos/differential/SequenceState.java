@@ -4,18 +4,24 @@ import io.moldau.chaos.differential.RequestStep.About;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatResponseData;
 import org.apache.kafka.common.message.CreateDelegationTokenResponseData;
 import org.apache.kafka.common.message.CreateTopicsResponseData;
 import org.apache.kafka.common.message.DeleteRecordsResponseData;
+import org.apache.kafka.common.message.DeleteTopicsResponseData;
 import org.apache.kafka.common.message.EndTxnResponseData;
 import org.apache.kafka.common.message.FetchResponseData;
+import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData;
+import org.apache.kafka.common.message.IncrementalAlterConfigsResponseData;
 import org.apache.kafka.common.message.InitProducerIdResponseData;
 import org.apache.kafka.common.message.JoinGroupRequestData;
 import org.apache.kafka.common.message.JoinGroupResponseData;
@@ -49,6 +55,9 @@ final class SequenceState {
 
     private final Map<About.Partition, Long> logStartOffsets = new HashMap<>();
     private final List<Token> tokens = new ArrayList<>();
+    private final Set<About.Partition> withRejectedBatch = new HashSet<>();
+    private final Set<String> pastEvents = new HashSet<>();
+    private final Map<String, Set<String>> groupLeaders = new HashMap<>();
     private final ConsumerMembers consumers;
     private final StreamsClients streams;
     private final ShareClients shares;
@@ -110,6 +119,24 @@ final class SequenceState {
     /// Returns the offsets below which the sequence has deleted records.
     Map<About.Partition, Long> logStartOffsets() {
         return logStartOffsets;
+    }
+
+    /// Returns the [RequestFacts] that hold for the rest of the sequence.
+    Set<String> pastEvents() {
+        return pastEvents;
+    }
+
+    /// Returns the partitions that have rejected a transactional batch, and have accepted none in
+    /// the client's current epoch.
+    List<About.Partition> withOnlyRejectedBatches(String client) {
+        var accepted = producer(client).nextSequences().keySet();
+        return withRejectedBatch.stream()
+                .filter(each -> !accepted.contains(each.topic() + "-" + each.index()))
+                .toList();
+    }
+
+    boolean hasHadSeveralLeaders(String group) {
+        return groupLeaders.getOrDefault(group, Set.of()).size() > 1;
     }
 
     SequenceTimestamps times() {
@@ -189,6 +216,16 @@ final class SequenceState {
                                                                     each.partitionIndex()),
                                                             each.lowWatermark(),
                                                             Math::max)));
+            case DeleteTopicsResponseData deleted ->
+                    deleted.responses().stream()
+                            .filter(topic -> topic.errorCode() == 0)
+                            .forEach(topic ->
+                                    pastEvents.add(
+                                            "(deleted %s)"
+                                                    .formatted(names.withoutPrefix(topic.name()))));
+            case IncrementalAlterConfigsResponseData _
+                    when subtracts((IncrementalAlterConfigsRequestData) request) ->
+                    pastEvents.add("(subtraction)");
             case ProduceResponseData produced ->
                     onProduceResponse(client, (ProduceRequestData) request, produced);
             case FetchResponseData fetched when fetched.sessionId() != 0 ->
@@ -201,6 +238,14 @@ final class SequenceState {
                     onJoinGroupResponse(client, (JoinGroupRequestData) request, joined);
             default -> {}
         }
+    }
+
+    private static boolean subtracts(IncrementalAlterConfigsRequestData request) {
+        return !request.validateOnly()
+                && request.resources().stream()
+                        .flatMap(resource -> resource.configs().stream())
+                        .anyMatch(config ->
+                                config.configOperation() == AlterConfigOp.OpType.SUBTRACT.id());
     }
 
     private void recordTopicId(String onWire, Uuid id) {
@@ -250,6 +295,9 @@ final class SequenceState {
         for (var topic : request.topicData()) {
             for (var data : topic.partitionData()) {
                 var partition = partition(topic.name(), topic.topicId(), data.index());
+                if (!offsets.containsKey(partition) && request.transactionalId() != null) {
+                    withRejectedBatch.add(partition);
+                }
                 if (offsets.containsKey(partition)) {
                     var batch = ((MemoryRecords) data.records()).batches().iterator().next();
                     appended.put(partition, offsets.get(partition) + batch.lastOffset() + 1);
@@ -293,6 +341,9 @@ final class SequenceState {
             String client, JoinGroupRequestData request, JoinGroupResponseData response) {
         var group = names.withoutPrefix(request.groupId());
         var members = groups.computeIfAbsent(group, _ -> new TreeMap<>());
+        if (response.errorCode() == 0) {
+            groupLeaders.computeIfAbsent(group, _ -> new HashSet<>()).add(response.leader());
+        }
         switch (Errors.forCode(response.errorCode())) {
             case NONE, MEMBER_ID_REQUIRED -> {
                 names.register(response.memberId(), "(id of " + client + ")");

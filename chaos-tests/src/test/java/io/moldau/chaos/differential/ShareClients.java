@@ -271,6 +271,9 @@ final class ShareClients {
 
     /// Adds the facts that [ShareGroupDifferences] refers to, as they are after the response.
     void addFacts(ApiKeys key, Map<String, String> facts) {
+        if (key == ApiKeys.SHARE_FETCH) {
+            facts.put("(delivery limit)", Integer.toString(progress.deliveryLimit()));
+        }
         if ((key == ApiKeys.SHARE_GROUP_HEARTBEAT
                         || (key == ApiKeys.SHARE_GROUP_DESCRIBE && isDescribedAsReceived))
                 && assignedPartitions().keySet().stream().allMatch(this::isBalanced)) {

@@ -5,7 +5,8 @@ import static io.moldau.chaos.differential.IntendedDifferences.ANY;
 import static io.moldau.chaos.differential.IntendedDifferences.NOTHING;
 import static io.moldau.chaos.differential.IntendedDifferences.NUMBER;
 import static io.moldau.chaos.differential.IntendedDifferences.SOMETHING;
-import static io.moldau.chaos.differential.IntendedDifferences.because;
+import static io.moldau.chaos.differential.IntendedDifferences.byDesign;
+import static io.moldau.chaos.differential.IntendedDifferences.safer;
 
 import java.util.List;
 
@@ -19,7 +20,7 @@ final class ShareGroupDifferences {
 
     static List<IntendedDifferences.Entry> all() {
         return List.of(
-                because(
+                byDesign(
                                 "A member of a share group gets its assignment with the heartbeat that subscribes. Kafka first initializes the share partitions, so its epochs are higher. The same partitions are assigned, but each topic is divided evenly among its subscribers.")
                         .rule(HEARTBEAT, "member_epoch", "[1-9]\\d*", "[1-9]\\d*")
                         .when(DifferenceConditions::isLower)
@@ -29,30 +30,31 @@ final class ShareGroupDifferences {
                         .when(DifferenceConditions::isLower)
                         .rule("ShareGroupDescribe", ".*assignment\\.topic_partitions.*", ANY, ANY)
                         .when(fact("(balanced assignment)")),
-                because(
-                                "The start offset and lag of a share partition that has had records are current from the first fetch on. Kafka returns those of an earlier write of its state, or -1 before the first.")
+                safer(
+                                "The start offset and lag of a share partition are current from the first fetch on, even if it is empty, so a group that moves through a cluster link skips no record. Kafka returns those of an earlier write of its state, or -1 before the first.")
                         .rule("DescribeShareGroupOffsets", ".*(start_offset|lag)", NUMBER, "\\d+")
                         .when(fact("(current offsets)")),
-                because(
-                                "A redelivery has as many records as a first delivery, and is halved from half the delivery limit on. Kafka repeats the records of an earlier response together, whatever the record limit, and reduces them in other steps.")
-                        .rule(
-                                FETCH,
-                                "max_records=[125],.* => .*acquired_records=\\[\\d+:[2-9]| => .*acquired_records=\\[[^]]*:[3-9]",
-                                ".*\\.(records\\[[1-9]\\d*\\]|acquired_records)",
-                                ANY,
-                                ANY)
+                byDesign(
+                                "A redelivery follows the record limit like a first delivery. From half the delivery limit on, it has only records with the same delivery count, and on the last attempt only one. Kafka starts with the same records, but may return more or fewer.")
+                        .rule(FETCH, ".*\\.(records\\[[1-9]\\d*\\]|acquired_records)", ANY, ANY)
+                        .when(Redeliveries::differOnlyInLength)
                         .thenDiverges(),
-                because(
+                safer(
                                 "Altered and deleted offsets of a share group take effect at once. Kafka's partition leader may continue with the state that it has loaded.")
                         .withoutRule(FETCH + "|ShareAcknowledge"),
-                because(
+                safer(
                                 "The offsets of a partition that does not exist are -1. Kafka may never respond.")
                         .withoutRule("DescribeShareGroupOffsets"),
-                because(
+                safer(
                                 "The error for a topic that the client may not read has no topic id. Kafka returns the id.")
                         .withoutRule("AlterShareGroupOffsets"),
-                because(
-                                "Groups are described with seven more settings: four for the redelivery back-off and the lock limit of share groups, and three for warm-up tasks, which Kafka treats as internal.")
+                byDesign(
+                                "Groups have seven more settings: four for the redelivery back-off and the lock limit of share groups, and three for warm-up tasks, which Kafka treats as internal. They lack the two for Kafka's background assignors.")
+                        .rule(
+                                "DescribeConfigs",
+                                "results\\[32/.*configs\\[(share|consumer)\\.assignor\\.offload\\.enable\\]",
+                                SOMETHING,
+                                NOTHING)
                         .rule(
                                 "DescribeConfigs",
                                 "results\\[32/.*configs\\[share\\.(redelivery\\.|partition\\.(lock|fair))[^]]*\\]",

@@ -47,6 +47,10 @@ final class ShareProgress {
         return wasDescribedAsCurrent;
     }
 
+    int deliveryLimit() {
+        return deliveryLimit;
+    }
+
     void onAppended(Uuid topicId, int index, long endOffset) {
         endOffsets.merge(new PartitionId(topicId, index), endOffset, Math::max);
     }

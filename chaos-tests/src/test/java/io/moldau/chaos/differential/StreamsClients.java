@@ -47,7 +47,7 @@ final class StreamsClients {
     private int assignmentEpoch;
 
     private boolean isCreatingTopics;
-    private boolean hasMutatedJoin;
+
     private boolean hasBeenEmpty;
     private boolean hasShutdownInFirstJoin;
 
@@ -93,13 +93,7 @@ final class StreamsClients {
             ApiMessage request,
             ComparedCluster cluster,
             Map<String, String> fields) {
-        hasMutatedJoin |=
-                step.mutationSeed() != 0
-                        && request instanceof StreamsGroupHeartbeatRequestData join
-                        && join.topology() != null;
-        if (hasMutatedJoin) {
-            fields.put("(mutated join)", "true");
-        }
+
         if (hasShutdownInFirstJoin) {
             fields.put("(shutdown in the first join)", "true");
         }
@@ -125,7 +119,7 @@ final class StreamsClients {
         }
         hasBeenEmpty |= group.groupState().equals("Empty");
         if (hasBeenEmpty) {
-            fields.put("(has been empty)", "true");
+            fields.put("(no description since empty)", "true");
         }
         if (!group.members().isEmpty()
                 && group.members().stream().allMatch(member -> member.memberEpoch() == -2)) {
@@ -143,6 +137,7 @@ final class StreamsClients {
         }
         isCreatingTopics = createsTopics(response);
         requestsDescription = response.topologyDescriptionRequired();
+        hasBeenEmpty &= !requestsDescription;
         if (requestsDescription && firstDescriptionRequestNs.isEmpty()) {
             firstDescriptionRequestNs = OptionalLong.of(System.nanoTime());
         }
@@ -255,15 +250,6 @@ final class StreamsClients {
                 .anyMatch(tasks ->
                         containsAny(target, "standby ", tasks.active())
                                 || containsAny(target, "active ", tasks.standby()));
-    }
-
-    /// Returns true if the member's target has an active task that the member was revoking.
-    static boolean regainsTask(Member member, DescribedTargetAssignment targets) {
-        return targets.partitions().getOrDefault(member.id(), Set.of()).stream()
-                .map(Set::of)
-                .anyMatch(task ->
-                        containsAny(task, "active ", member.owned().active())
-                                && !containsAny(task, "active ", member.assigned().active()));
     }
 
     private static boolean containsAny(Set<String> target, String role, List<TaskIds> tasks) {

@@ -7,7 +7,8 @@ import static io.moldau.chaos.differential.IntendedDifferences.LIST_WITH_DUPLICA
 import static io.moldau.chaos.differential.IntendedDifferences.NOTHING;
 import static io.moldau.chaos.differential.IntendedDifferences.NUMBER;
 import static io.moldau.chaos.differential.IntendedDifferences.SOMETHING;
-import static io.moldau.chaos.differential.IntendedDifferences.because;
+import static io.moldau.chaos.differential.IntendedDifferences.byDesign;
+import static io.moldau.chaos.differential.IntendedDifferences.safer;
 
 import java.util.List;
 
@@ -16,21 +17,34 @@ final class StreamsGroupDifferences {
     private static final String HEARTBEAT = "StreamsGroupHeartbeat";
     private static final String TASKS = "(active|standby|warmup)_tasks.*";
 
+    private static final String INVALID_TOPOLOGY =
+            String.join(
+                    "|",
+                    "topology\\.epoch=-",
+                    "\\.partitions=-",
+                    "subtopology_id=x{65}",
+                    "(subtopologies|repartition_source_topics)\\[[^]]*#2\\]",
+                    "repartition_source_topics\\[odd\\]",
+                    "\\.source_topics=\\[(\\w, )?(?<topic>[a-z]), (\\w, )?\\k<topic>\\]");
+
     private StreamsGroupDifferences() {}
 
     static List<IntendedDifferences.Entry> all() {
         return List.of(
-                because(
+                byDesign(
                                 "After the creation of an internal topic has failed, the next heartbeat tries again. Kafka does not retry that topic for some time.")
                         .rule(
                                 HEARTBEAT,
                                 "\\(failed creation\\).*=>.*status\\[3\\]",
-                                "(?!error_code).*",
+                                TASKS
+                                        + "|status\\[3\\]|member_epoch|partitions_by_user_endpoint.*|\\(target assignment\\)",
                                 ANY,
                                 ANY)
+                        .when(each -> !each.actualResponse().containsKey("status[3].status_code"))
+                        .when(StreamsGroupDifferences::isCloserToTarget)
                         .thenDiverges(),
-                because(
-                                "A member with an older topology epoch gets no endpoints and no topic names, because it was not authorized for the topics of the group's topology, and it creates none of them.")
+                safer(
+                                "A member with an older topology epoch gets no endpoints and no topic names, because it was not authorized for the topics of the group's topology, and it neither creates them nor is asked for their description.")
                         .rule(
                                 HEARTBEAT,
                                 "status\\[0\\]",
@@ -51,17 +65,20 @@ final class StreamsGroupDifferences {
                                 "[56]000",
                                 "500")
                         .thenDiverges(),
-                because(
+                byDesign(
                                 "Topologies are compared without regard to the order or the repetition of their elements. Kafka rejects a member whose lists differ.")
-                        .rule(HEARTBEAT, "\\(mutated join\\)", ERROR, "INVALID_REQUEST", "NONE")
+                        .rule(HEARTBEAT, ERROR, "INVALID_REQUEST", "NONE")
+                        .when(fact("(equivalent topology)"))
                         .thenDiverges()
                         .rule(
                                 "StreamsGroupDescribe",
-                                "\\(mutated join\\)",
                                 ".*topology.*_topics",
                                 LIST_WITH_DUPLICATE,
-                                "(?!%s)\\[.+\\]".formatted(LIST_WITH_DUPLICATE)),
-                because(
+                                ANY)
+                        .when(each ->
+                                StreamsFacts.withoutRepetitions(each.expected())
+                                        .equals(each.actual())),
+                safer(
                                 "A request to shut the application down is kept if it is part of the join that creates the group. Kafka loses it.")
                         .rule(
                                 HEARTBEAT,
@@ -70,8 +87,8 @@ final class StreamsGroupDifferences {
                                 NOTHING,
                                 SOMETHING)
                         .thenDiverges(),
-                because(
-                                "After a stream thread has joined again, its earlier epoch is fenced. Kafka accepts it as the previous epoch.")
+                safer(
+                                "After a stream thread has joined again, its earlier epoch is fenced, so that a delayed heartbeat cannot confirm a revocation. Kafka accepts it as the previous epoch.")
                         .rule(
                                 HEARTBEAT,
                                 "\\(epoch before a rejoin\\)",
@@ -79,42 +96,33 @@ final class StreamsGroupDifferences {
                                 "NONE",
                                 "FENCED_MEMBER_EPOCH")
                         .thenDiverges(),
-                because(
-                                "A topology is validated completely when a member joins. One that reads a topic twice, or has a negative epoch or partition count or a very long subtopology id, gets STREAMS_INVALID_TOPOLOGY.")
-                        .rule(
-                                HEARTBEAT,
-                                "\\(mutated join\\)",
-                                ERROR,
-                                ANY,
-                                "STREAMS_INVALID_TOPOLOGY")
-                        .thenDiverges()
-                        .when(each -> each.request().containsKey("topology.epoch")),
-                because(
+                safer(
+                                "A topology is validated completely when a member joins. One that reads a topic twice or a repartition topic that nothing writes, or has a negative epoch or partition count or a very long subtopology id, gets STREAMS_INVALID_TOPOLOGY.")
+                        .rule(HEARTBEAT, INVALID_TOPOLOGY, ERROR, ANY, "STREAMS_INVALID_TOPOLOGY")
+                        .thenDiverges(),
+                safer(
                                 "A group that has become empty requests the topology description again from its first member, because the processors may have changed.")
-                        .rule(
-                                HEARTBEAT,
-                                "\\(has been empty\\)",
-                                "topology_description_required",
-                                "false",
-                                "true"),
-                because(
+                        .rule(HEARTBEAT, "topology_description_required", "false", "true")
+                        .when(fact("(no description since empty)")),
+                byDesign(
                                 "An empty streams group is described with the current partition counts of its internal topics. Kafka returns those of the last heartbeat.")
                         .rule(
                                 "StreamsGroupDescribe",
                                 "\\(streams group\\)=Empty",
                                 ".*(state_changelog|repartition_source)_topics.*\\.partitions",
                                 NUMBER,
-                                NUMBER),
-                because(
+                                NUMBER)
+                        .when(each -> each.expected().equals("0") || each.actual().equals("0")),
+                safer(
                                 "A request to shut the application down ends when only static members that have left remain, so that they can start again. In Kafka it lasts until their sessions have timed out.")
                         .rule(
                                 HEARTBEAT,
                                 "\\(all left temporarily\\).*=>.*status\\[4\\]",
-                                "status.*",
-                                ANY,
-                                ANY)
+                                "status\\[4\\]",
+                                SOMETHING,
+                                NOTHING)
                         .thenDiverges(),
-                because(
+                safer(
                                 "A static member of a streams group keeps its tasks when a request with its instance id and another member id is rejected. Kafka revokes them until the next assignment.")
                         .rule(
                                 HEARTBEAT,
@@ -122,11 +130,12 @@ final class StreamsGroupDifferences {
                                 TASKS + "|member_epoch",
                                 ANY,
                                 ANY)
+                        .when(StreamsGroupDifferences::isCloserToTarget)
                         .thenDiverges(),
-                because(
-                                "A stateful task moves to a member that reports task offsets only after a warm-up. Kafka 4.4.0 assigns no warm-up tasks. The assignor may also choose a different, equally balanced assignment.")
+                byDesign(
+                                "A stateful task moves to a member that reports task offsets only after a warm-up. Kafka 4.4.0 assigns no warm-up tasks.")
                         .withoutRule(HEARTBEAT),
-                because(
+                byDesign(
                                 "A task changes its role on a member, such as from standby to active, in one response. Kafka revokes the task first.")
                         .rule(
                                 HEARTBEAT,
@@ -134,8 +143,9 @@ final class StreamsGroupDifferences {
                                 TASKS + "|member_epoch|partitions_by_user_endpoint.*",
                                 ANY,
                                 ANY)
+                        .when(StreamsGroupDifferences::isCloserToTarget)
                         .thenDiverges(),
-                because(
+                byDesign(
                                 "A member gets a task back with the heartbeat that reports its revocation. Kafka may return it one heartbeat later.")
                         .rule(
                                 HEARTBEAT,
@@ -143,24 +153,33 @@ final class StreamsGroupDifferences {
                                 "partitions_by_user_endpoint.*active_partitions.*",
                                 NOTHING,
                                 SOMETHING)
+                        .thenDiverges()
+                        .rule(HEARTBEAT, "\\(regains a task\\)", TASKS, ANY, ANY)
+                        .when(StreamsGroupDifferences::isCloserToTarget)
                         .thenDiverges(),
-                because(
+                safer(
                                 "A heartbeat that reports other tasks than the assigned ones gets the assignment again, because the member may have missed it.")
                         .rule(HEARTBEAT, "=> .*active_tasks=null", TASKS, "null|" + NOTHING, ANY)
-                        .when(fact("(unchanged tasks)")),
-                because(
+                        .when(fact("(unchanged tasks)").and(fact("(reports other tasks)"))),
+                byDesign(
                                 "The endpoint information epoch is a checksum of the endpoints and their partitions, so it stays valid after a coordinator failover.")
-                        .rule(HEARTBEAT, "endpoint_information_epoch", NUMBER, NUMBER),
-                because(
+                        .rule(HEARTBEAT, "endpoint_information_epoch", NUMBER, "\\d+")
+                        .when(each ->
+                                each.actual().equals("0")
+                                        == each.actualResponse().keySet().stream()
+                                                .noneMatch(path ->
+                                                        path.startsWith(
+                                                                "partitions_by_user_endpoint["))),
+                byDesign(
                                 "An empty streams group accepts a new topology, unless its epoch is lower. In Kafka the group must be deleted first, together with its offsets.")
                         .rule(
                                 HEARTBEAT,
-                                "\\(streams group\\)=Empty",
+                                "member_epoch=0, .*topology\\.epoch=.*\\(streams group\\)=Empty",
                                 ERROR,
                                 "INVALID_REQUEST",
                                 "NONE")
                         .thenDiverges(),
-                because(
+                safer(
                                 "A member of a streams group cannot commit an offset for a task that is active on another member. Kafka accepts that with the member's current epoch.")
                         .rule(
                                 "OffsetCommit|TxnOffsetCommit",
@@ -168,6 +187,14 @@ final class StreamsGroupDifferences {
                                 ERROR,
                                 "NONE",
                                 "STALE_MEMBER_EPOCH|ILLEGAL_GENERATION")
+                        .when(fact("(task of another member)"))
                         .thenDiverges());
+    }
+
+    /// Returns true if Moldau's member has only tasks of its target, and its epoch is not behind.
+    private static boolean isCloserToTarget(ResponseDifference difference) {
+        return fact("(tasks of the target)").test(difference)
+                && (!difference.field().equals("member_epoch")
+                        || DifferenceConditions.isHigher(difference));
     }
 }

@@ -4,7 +4,8 @@ import static io.moldau.chaos.differential.DifferenceConditions.fact;
 import static io.moldau.chaos.differential.IntendedDifferences.ERROR;
 import static io.moldau.chaos.differential.IntendedDifferences.NOTHING;
 import static io.moldau.chaos.differential.IntendedDifferences.SOMETHING;
-import static io.moldau.chaos.differential.IntendedDifferences.because;
+import static io.moldau.chaos.differential.IntendedDifferences.byDesign;
+import static io.moldau.chaos.differential.IntendedDifferences.safer;
 
 import java.util.List;
 
@@ -19,7 +20,7 @@ final class TransactionDifferences {
 
     static List<IntendedDifferences.Entry> all() {
         return List.of(
-                because(
+                byDesign(
                                 "Only an open transaction has a start time and matches a duration filter. Kafka keeps the start time of the last transaction, or -1, which matches every filter.")
                         .rule(
                                 "DescribeTransactions",
@@ -33,10 +34,10 @@ final class TransactionDifferences {
                                 "transaction_states\\[.*",
                                 "\\(there\\).*transaction_state=(Empty|Complete.*)",
                                 NOTHING),
-                because(
+                safer(
                                 "InitProducerId with an old epoch is rejected without effect. Kafka also aborts the current producer's transaction.")
                         .withoutRule("InitProducerId"),
-                because(
+                safer(
                                 "Aborting a transaction that is already aborted, as after its timeout, succeeds in every version. Kafka fences a producer of transaction version 1.")
                         .rule(
                                 "EndTxn",
@@ -45,7 +46,7 @@ final class TransactionDifferences {
                                 "INVALID_PRODUCER_EPOCH|PRODUCER_FENCED",
                                 "NONE")
                         .when(fact("(aborted epoch)")),
-                because(
+                byDesign(
                                 "Before transaction version 2, each group must be added to the transaction. Kafka only checks that the group's partition of `__consumer_offsets` was added.")
                         .rule(
                                 "TxnOffsetCommit",
@@ -53,8 +54,16 @@ final class TransactionDifferences {
                                 "NONE",
                                 "INVALID_TXN_STATE|TRANSACTION_ABORTABLE")
                         .thenDiverges()
-                        .when(each -> each.version() < IMPLICIT_ADD_VERSION),
-                because(
+                        .when(each -> each.version() < IMPLICIT_ADD_VERSION)
+                        .when(fact("(group not added)"))
+                        .rule(
+                                "TxnOffsetCommit",
+                                "^v[34] ",
+                                ERROR,
+                                "FENCED_INSTANCE_ID|ILLEGAL_GENERATION|UNKNOWN_MEMBER_ID",
+                                "INVALID_TXN_STATE|TRANSACTION_ABORTABLE")
+                        .when(fact("(group not added)")),
+                safer(
                                 "Request versions that do not define TRANSACTION_ABORTABLE get INVALID_TXN_STATE. Kafka sometimes returns TRANSACTION_ABORTABLE in these versions too.")
                         .rule(
                                 "Produce",
@@ -68,7 +77,7 @@ final class TransactionDifferences {
                                 ERROR,
                                 "TRANSACTION_ABORTABLE",
                                 "INVALID_TXN_STATE"),
-                because(
+                safer(
                                 "A request must always name the producer's own transactional id. Kafka does not check it once the partition or group is in the transaction.")
                         .rule(
                                 "Produce|TxnOffsetCommit",
@@ -89,7 +98,7 @@ final class TransactionDifferences {
                                 ".*log_start_offset",
                                 "\\d+",
                                 "-1"),
-                because(
+                safer(
                                 "After a transaction has ended in transaction version 1, EndTxn with the preceding epoch is fenced. Kafka takes it for a retry in version 2, and returns the current epoch.")
                         .rule(
                                 "EndTxn",
@@ -98,15 +107,27 @@ final class TransactionDifferences {
                                 "NONE",
                                 "PRODUCER_FENCED")
                         .thenDiverges(),
-                because(
+                byDesign(
                                 "Every node responds for every transactional id as Kafka's coordinator does. Kafka returns NOT_COORDINATOR on the other nodes.")
                         .withoutRule(COORDINATOR_REQUESTS + "|DescribeTransactions"),
-                because(
-                                "Since transaction version 2, a batch that is sent to a follower adds its partition to the transaction, although it is rejected.")
+                byDesign(
+                                "Since transaction version 2, a batch that is sent to a follower adds its partition to the transaction, although it is rejected: the follower first waits to see whether it becomes the leader.")
                         .withoutRule("Produce"),
-                because("A deleted topic is removed from open transactions.")
-                        .rule("DescribeTransactions", ".*topics\\[c\\]", SOMETHING, NOTHING),
-                because(
+                byDesign(
+                                "A partition keeps no state for a batch that it has rejected as outside a transaction. Before transaction version 2, the producer's first accepted batch may then have any sequence. Kafka rejects one above that of the rejected batch.")
+                        .rule(
+                                "Produce",
+                                "^v([3-9]|1[01]) .*sequence [1-9]\\d*, transactional",
+                                ERROR,
+                                "OUT_OF_ORDER_SEQUENCE_NUMBER",
+                                "NONE")
+                        .when(each ->
+                                each.request().containsKey(each.sibling("(only rejected batches)")))
+                        .thenDiverges(),
+                byDesign("A deleted topic is removed from open transactions.")
+                        .rule("DescribeTransactions", ".*topics\\[c\\]", SOMETHING, NOTHING)
+                        .when(fact("(deleted c)")),
+                byDesign(
                                 "No marker is written to a partition in which the transaction has no records, so later offsets are lower than in Kafka.")
                         .withoutRule("EndTxn|InitProducerId"));
     }

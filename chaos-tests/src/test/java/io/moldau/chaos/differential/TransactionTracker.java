@@ -11,6 +11,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.ToIntBiFunction;
 import org.apache.kafka.common.internals.Topic;
+import org.apache.kafka.common.message.AddOffsetsToTxnRequestData;
 import org.apache.kafka.common.message.AddPartitionsToTxnRequestData;
 import org.apache.kafka.common.message.CreateTopicsRequestData;
 import org.apache.kafka.common.message.DescribeProducersRequestData;
@@ -21,6 +22,7 @@ import org.apache.kafka.common.message.EndTxnRequestData;
 import org.apache.kafka.common.message.InitProducerIdRequestData;
 import org.apache.kafka.common.message.MetadataRequestData;
 import org.apache.kafka.common.message.ProduceRequestData;
+import org.apache.kafka.common.message.TxnOffsetCommitRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
@@ -49,6 +51,9 @@ final class TransactionTracker {
 
     /// The epoch of each id whose last transaction ended without an epoch bump.
     private final Map<String, Integer> version1EndEpochs = new HashMap<>();
+
+    /// The groups that each id has added since it last ended a transaction.
+    private final Map<String, Set<String>> addedGroups = new HashMap<>();
 
     private boolean mayBeEnding;
 
@@ -93,7 +98,32 @@ final class TransactionTracker {
                 && transaction.producerEpoch() == end.producerEpoch() + 1;
     }
 
+    boolean commitsWithoutAddedGroup(ApiMessage request) {
+        return request instanceof TxnOffsetCommitRequestData commit
+                && !groupsOf(commit.transactionalId()).contains(commit.groupId());
+    }
+
+    private Set<String> groupsOf(String id) {
+        return addedGroups.computeIfAbsent(id, _ -> new HashSet<>());
+    }
+
+    /// Returns true if this is an EndTxn with another epoch than the producer's current one.
+    boolean endsInOtherEpoch(ApiMessage request) {
+        return request instanceof EndTxnRequestData end
+                && timeoutsMs.containsKey(end.transactionalId())
+                && describe(end.transactionalId()).producerEpoch() != end.producerEpoch();
+    }
+
     void onSuccess(ApiMessage request, short version) {
+        switch (request) {
+            case AddOffsetsToTxnRequestData add ->
+                    groupsOf(add.transactionalId()).add(add.groupId());
+            case TxnOffsetCommitRequestData commit ->
+                    groupsOf(commit.transactionalId()).add(commit.groupId());
+            case EndTxnRequestData end -> addedGroups.remove(end.transactionalId());
+            case InitProducerIdRequestData init -> addedGroups.remove(init.transactionalId());
+            default -> {}
+        }
         if (request instanceof EndTxnRequestData end) {
             if (version < EPOCH_BUMP_VERSION) {
                 version1EndEpochs.put(end.transactionalId(), (int) end.producerEpoch());

@@ -78,6 +78,12 @@ final class MetadataAuthorization {
                     if (isAllTopics(context, request)) {
                         return ALL_TOPICS.apply(context, request, next);
                     }
+                    if (context.client().apiVersion() < TOPIC_ID_VERSION
+                            && request.topics().stream()
+                                    .anyMatch(topic -> !topic.topicId().equals(Uuid.ZERO_UUID))) {
+                        return CompletableFuture.completedFuture(
+                                context.errorResponse(request, Errors.INVALID_REQUEST));
+                    }
                     boolean mayCreate =
                             request.allowAutoTopicCreation() && autoCreateTopics.getAsBoolean();
                     return (mayCreate

@@ -97,7 +97,9 @@ public final class ConsumerGroupHeartbeatHandler
             return Optional.of("The group id is empty.");
         }
         if (request.memberId().isEmpty()
-                && (version >= CLIENT_GENERATED_ID_VERSION || !isJoining)) {
+                && (version >= CLIENT_GENERATED_ID_VERSION
+                        || epoch > 0
+                        || epoch == ConsumerHeartbeat.LEAVING)) {
             return Optional.of("The member id is empty.");
         }
         if (isEmpty(request.instanceId()) || isEmpty(request.rackId())) {

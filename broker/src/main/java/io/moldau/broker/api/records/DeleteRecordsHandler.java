@@ -1,5 +1,6 @@
 package io.moldau.broker.api.records;
 
+import io.moldau.broker.api.RepeatedTopics;
 import io.moldau.broker.api.RequestContext;
 import io.moldau.broker.api.RequestHandler;
 import io.moldau.broker.partition.Partition;
@@ -7,11 +8,13 @@ import io.moldau.broker.partition.PartitionLookup;
 import io.moldau.broker.partition.RecordDeletionResult;
 import io.moldau.broker.partition.ReplicaManager;
 import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.message.DeleteRecordsRequestData;
+import org.apache.kafka.common.message.DeleteRecordsRequestData.DeleteRecordsTopic;
 import org.apache.kafka.common.message.DeleteRecordsResponseData;
 import org.apache.kafka.common.message.DeleteRecordsResponseData.DeleteRecordsPartitionResult;
 import org.apache.kafka.common.message.DeleteRecordsResponseData.DeleteRecordsTopicResult;
@@ -44,7 +47,7 @@ public final class DeleteRecordsHandler
             RequestContext context, DeleteRecordsRequestData request) {
         var topics = new ArrayList<DeleteRecordsTopicResult>();
         var futures = new ArrayList<CompletableFuture<?>>();
-        for (var topic : request.topics()) {
+        for (var topic : distinctTopics(request)) {
             var result = new DeleteRecordsTopicResult().setName(topic.name());
             topics.add(result);
             for (var requested : topic.partitions()) {
@@ -67,6 +70,21 @@ public final class DeleteRecordsHandler
                     topics.forEach(response.topics()::add);
                     return response;
                 });
+    }
+
+    private static List<DeleteRecordsTopic> distinctTopics(DeleteRecordsRequestData request) {
+        return RepeatedTopics.distinctPartitions(
+                        request.topics(),
+                        DeleteRecordsTopic::name,
+                        DeleteRecordsTopic::partitions,
+                        each -> each.partitionIndex())
+                .entrySet()
+                .stream()
+                .map(topic ->
+                        new DeleteRecordsTopic()
+                                .setName(topic.getKey())
+                                .setPartitions(topic.getValue()))
+                .toList();
     }
 
     private CompletableFuture<?> delete(
@@ -116,7 +134,7 @@ public final class DeleteRecordsHandler
     public DeleteRecordsResponseData errorResponse(
             DeleteRecordsRequestData request, Errors error, String message) {
         var response = new DeleteRecordsResponseData();
-        for (var topic : request.topics()) {
+        for (var topic : distinctTopics(request)) {
             var result = new DeleteRecordsTopicResult().setName(topic.name());
             for (var requested : topic.partitions()) {
                 result.partitions()

@@ -373,7 +373,7 @@ public final class FetchHandler implements RequestHandler<FetchRequestData, Fetc
                                 .setEpoch(item.divergingEpoch())
                                 .setEndOffset(item.divergingEndOffset()));
             }
-            if (includesCurrentLeader(item.error()) && context.apiVersion() >= 12) {
+            if (includesCurrentLeader(item.error()) && hints.isSupported()) {
                 data.setCurrentLeader(
                         new LeaderIdAndEpoch()
                                 .setLeaderId(item.leaderId())
@@ -389,6 +389,7 @@ public final class FetchHandler implements RequestHandler<FetchRequestData, Fetc
             var error = item.error();
             if (error == Errors.NONE) {
                 return request.isolationLevel() == READ_COMMITTED
+                        && !item.isFirstBatchTooLarge()
                         && item.divergingEpoch() < 0
                         && item.preferredReplica() < 0;
             }

@@ -1,5 +1,6 @@
 package io.moldau.broker.api.records;
 
+import io.moldau.broker.api.RepeatedTopics;
 import io.moldau.broker.api.RequestContext;
 import io.moldau.broker.api.RequestHandler;
 import io.moldau.broker.partition.Partition;
@@ -15,6 +16,7 @@ import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.message.ListOffsetsRequestData;
 import org.apache.kafka.common.message.ListOffsetsRequestData.ListOffsetsPartition;
+import org.apache.kafka.common.message.ListOffsetsRequestData.ListOffsetsTopic;
 import org.apache.kafka.common.message.ListOffsetsResponseData;
 import org.apache.kafka.common.message.ListOffsetsResponseData.ListOffsetsPartitionResponse;
 import org.apache.kafka.common.message.ListOffsetsResponseData.ListOffsetsTopicResponse;
@@ -72,11 +74,16 @@ public final class ListOffsetsHandler
         }
         var response = new ListOffsetsResponseData();
         var futures = new ArrayList<CompletableFuture<ListOffsetsPartitionResponse>>();
-        for (var topic : request.topics()) {
-            var topicResponse = new ListOffsetsTopicResponse().setName(topic.name());
-            response.topics().add(topicResponse);
-            for (var query : topic.partitions()) {
-                var name = new TopicPartition(topic.name(), query.partitionIndex());
+        var topics =
+                RepeatedTopics.distinctPartitions(
+                        request.topics(),
+                        ListOffsetsTopic::name,
+                        ListOffsetsTopic::partitions,
+                        ListOffsetsPartition::partitionIndex);
+        for (var topic : topics.entrySet()) {
+            response.topics().add(new ListOffsetsTopicResponse().setName(topic.getKey()));
+            for (var query : topic.getValue()) {
+                var name = new TopicPartition(topic.getKey(), query.partitionIndex());
                 var error = errorOf(query, context.apiVersion(), occurrences.get(name));
                 futures.add(
                         error == Errors.NONE
@@ -88,11 +95,10 @@ public final class ListOffsetsHandler
         return CompletableFuture.allOf(futures.toArray(CompletableFuture[]::new))
                 .thenApply(_ -> {
                     var next = futures.iterator();
-                    for (int i = 0; i < request.topics().size(); i++) {
-                        var partitionResponses = response.topics().get(i).partitions();
-                        for (var _ : request.topics().get(i).partitions()) {
-                            partitionResponses.add(
-                                    forVersion(context.apiVersion(), next.next().join()));
+                    for (var topic : response.topics()) {
+                        for (var _ : topics.get(topic.name())) {
+                            topic.partitions()
+                                    .add(forVersion(context.apiVersion(), next.next().join()));
                         }
                     }
                     return response;

@@ -292,6 +292,10 @@ public final class ProduceHandler
             ProduceResponseData response, TopicProduceData topic) {
         var topicResponse =
                 new TopicProduceResponse().setName(topic.name()).setTopicId(topic.topicId());
+        var earlier = response.responses().find(topicResponse);
+        if (earlier != null) {
+            return earlier;
+        }
         response.responses().add(topicResponse);
         return topicResponse;
     }
@@ -378,6 +382,7 @@ public final class ProduceHandler
     @Override
     public ProduceResponseData errorResponse(
             ProduceRequestData request, Errors error, @Nullable String message) {
+        removeDuplicatePartitions(request);
         var response = new ProduceResponseData();
         for (var topic : request.topicData()) {
             var topicResponse = addTopicResponse(response, topic);

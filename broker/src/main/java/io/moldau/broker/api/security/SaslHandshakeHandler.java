@@ -16,7 +16,8 @@ import org.apache.kafka.common.protocol.Errors;
 ///
 /// Like Kafka, a listener without SASL responds with ILLEGAL_SASL_STATE and no mechanisms, so that
 /// a misconfigured client reports the problem instead of reconnecting forever. A client whose
-/// session does not expire gets the same response.
+/// session does not expire gets the same response. A re-authentication with another mechanism gets
+/// none, and its connection is closed.
 public final class SaslHandshakeHandler
         implements RequestHandler<SaslHandshakeRequestData, SaslHandshakeResponseData> {
     @Override
@@ -33,12 +34,15 @@ public final class SaslHandshakeHandler
                     response(Errors.ILLEGAL_SASL_STATE, List.of()));
         }
         boolean rawTokens = context.apiVersion() == 0;
+        boolean isReauthentication = authenticator.get().isAuthenticated();
         var error = authenticator.get().selectMechanism(request.mechanism(), rawTokens);
         var response = response(error, authenticator.get().mechanisms());
         return error == Errors.NONE
                 ? CompletableFuture.completedFuture(response)
                 : DelayedAuthenticationFailure.respondAndClose(
-                        context.connection(), authenticator.get(), response);
+                        context.connection(),
+                        authenticator.get(),
+                        isReauthentication ? null : response);
     }
 
     private static SaslHandshakeResponseData response(Errors error, List<String> mechanisms) {

@@ -33,7 +33,9 @@ import org.apache.kafka.common.protocol.Errors;
 ///
 /// - v1: the lag (KIP-1226). It is -1 while the partition's leader is unavailable
 ///
-/// As in Kafka, any node serves a request that names its topics.
+/// As in Kafka, any node serves a request that names its topics. Unlike in Kafka, an empty
+/// partition has a start offset from the first fetch on. A cluster link needs it: without one, the
+/// group would start at the end of the promoted topic and skip its first records.
 final class DescribeShareGroupOffsetsHandler
         implements RequestHandler<
                 DescribeShareGroupOffsetsRequestData, DescribeShareGroupOffsetsResponseData> {
@@ -135,7 +137,7 @@ final class DescribeShareGroupOffsetsHandler
                             .setPartitionIndex(index)
                             .setStartOffset(SharePartitionImage.NO_START_OFFSET);
             long lag = lags.getOrDefault(new TopicPartition(name, index), -1L);
-            if (saved != null && !isUnused(saved, lag)) {
+            if (saved != null) {
                 partition
                         .setStartOffset(saved.startOffset())
                         .setLeaderEpoch(Math.max(0, saved.leaderEpoch()))
@@ -144,14 +146,6 @@ final class DescribeShareGroupOffsetsHandler
             response.partitions().add(partition);
         }
         return response;
-    }
-
-    /// Returns true if members have only polled a partition that never had a record. Kafka has no
-    /// start offset then. Once records wait, the offset is returned, so that their lag is visible.
-    private static boolean isUnused(SharePartitionImage saved, long lag) {
-        return saved.startOffset() == 0
-                && lag == 0
-                && saved.leaderEpoch() != SharePartitionImage.NO_LEADER_EPOCH;
     }
 
     private static DescribeShareGroupOffsetsResponseGroup groupError(

@@ -136,8 +136,10 @@ public final class CreatePartitionsHandler
     public CreatePartitionsResponseData errorResponse(
             CreatePartitionsRequestData request, Errors error, String message) {
         var response = new CreatePartitionsResponseData();
-        request.topics()
-                .forEach(topic -> response.results().add(topicError(topic.name(), error, message)));
+        request.topics().stream()
+                .map(CreatePartitionsTopic::name)
+                .distinct()
+                .forEach(name -> response.results().add(topicError(name, error, message)));
         return response;
     }
 }

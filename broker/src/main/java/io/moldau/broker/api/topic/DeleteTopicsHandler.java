@@ -145,7 +145,7 @@ public final class DeleteTopicsHandler
                             "Exactly one of the topic name and the topic id must be set."));
         }
         var topic = ref.resolve(image);
-        if (topic == null) {
+        if (topic == null && occurrences == 1) {
             return CompletableFuture.completedFuture(
                     ref.hasId()
                             ? topicError(
@@ -163,7 +163,7 @@ public final class DeleteTopicsHandler
                             ref,
                             Errors.INVALID_REQUEST,
                             "The request contains the topic %s more than once."
-                                    .formatted(topic.name())));
+                                    .formatted(ref.hasId() ? ref.id() : ref.name())));
         }
         return metadata.submitWithinQuota(quota, topic.partitions().size(), deletion(topic))
                 .thenApply(outcome -> result(ref, topic, outcome));

@@ -161,7 +161,10 @@ public final class DescribeTopicPartitionsHandler
     public DescribeTopicPartitionsResponseData errorResponse(
             DescribeTopicPartitionsRequestData request, Errors error, String message) {
         var response = new DescribeTopicPartitionsResponseData();
-        request.topics().forEach(topic -> response.topics().add(topicError(topic.name(), error)));
+        request.topics().stream()
+                .map(topic -> topic.name())
+                .distinct()
+                .forEach(name -> response.topics().add(topicError(name, error)));
         return response;
     }
 }

@@ -9,6 +9,7 @@ import io.moldau.metadata.MetadataCommand.ElectionType;
 import io.moldau.metadata.MetadataCommand.TopicPartitions;
 import io.moldau.metadata.Outcome;
 import io.moldau.metadata.Outcome.PartitionOutcome;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -75,6 +76,8 @@ public final class ElectLeadersHandler
         return switch (outcome) {
             case Outcome.Rejected(var error, var message) ->
                     errorResponse(request, error, message).setErrorCode(error.code());
+            case Outcome.PartitionOutcomes(var elections) when request.topicPartitions() != null ->
+                    inRequestOrder(request, elections.iterator());
             case Outcome.PartitionOutcomes(var elections) -> {
                 Map<String, ReplicaElectionResult> results = new LinkedHashMap<>();
                 for (var election : elections) {
@@ -92,6 +95,19 @@ public final class ElectLeadersHandler
                     throw new IllegalStateException(
                             "unexpected outcome of a leader election: " + other);
         };
+    }
+
+    /// @param elections has one outcome for each partition of the request
+    private static ElectLeadersResponseData inRequestOrder(
+            ElectLeadersRequestData request, Iterator<PartitionOutcome> elections) {
+        var response = new ElectLeadersResponseData();
+        for (var topic : request.topicPartitions()) {
+            var results = new ReplicaElectionResult().setTopic(topic.topic());
+            topic.partitions()
+                    .forEach(_ -> results.partitionResult().add(result(elections.next())));
+            response.replicaElectionResults().add(results);
+        }
+        return response;
     }
 
     private static PartitionResult result(PartitionOutcome election) {

@@ -375,8 +375,13 @@ public final class MetadataHandler
                     new MetadataResponseData.MetadataResponseTopicCollection(
                             KeyedCollections.capacityFor(request.topics().size())));
             var names = new HashSet<String>();
+            var denied = new HashSet<String>();
             int repeated = 0;
             for (var topic : request.topics()) {
+                if (error == Errors.TOPIC_AUTHORIZATION_FAILED
+                        && !denied.add(topic.topicId() + topic.name())) {
+                    continue;
+                }
                 if (!names.add(topic.name()) && ++repeated > UNNAMED_TOPICS_MAX) {
                     continue;
                 }

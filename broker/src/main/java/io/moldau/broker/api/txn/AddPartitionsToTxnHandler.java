@@ -2,6 +2,7 @@ package io.moldau.broker.api.txn;
 
 import io.moldau.broker.api.Futures;
 import io.moldau.broker.api.MetadataAccess;
+import io.moldau.broker.api.RepeatedTopics;
 import io.moldau.broker.api.RequestContext;
 import io.moldau.broker.api.RequestHandler;
 import io.moldau.broker.txn.TransactionCoordinator;
@@ -9,6 +10,7 @@ import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.PartitionId;
 import io.moldau.metadata.ProducerEpoch;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
@@ -111,7 +113,9 @@ public final class AddPartitionsToTxnHandler
         }
         if (!allExist) {
             return CompletableFuture.completedFuture(
-                    results(topics, (topic, index) -> missingPartitionError(image, topic, index)));
+                    results(
+                            distinct(topics),
+                            (topic, index) -> missingPartitionError(image, topic, index)));
         }
         return (verifyOnly
                         ? verify(producer, partitions)
@@ -140,8 +144,26 @@ public final class AddPartitionsToTxnHandler
                 : Errors.OPERATION_NOT_ATTEMPTED;
     }
 
+    /// As in Kafka, each partition is listed once if one of them is unknown or denied.
+    private static List<AddPartitionsToTxnTopic> distinct(
+            AddPartitionsToTxnTopicCollection topics) {
+        return RepeatedTopics.distinctPartitions(
+                        topics,
+                        AddPartitionsToTxnTopic::name,
+                        AddPartitionsToTxnTopic::partitions,
+                        Integer::intValue)
+                .entrySet()
+                .stream()
+                .map(topic ->
+                        new AddPartitionsToTxnTopic()
+                                .setName(topic.getKey())
+                                .setPartitions(topic.getValue()))
+                .toList();
+    }
+
     private static AddPartitionsToTxnTopicResultCollection results(
-            AddPartitionsToTxnTopicCollection topics, BiFunction<String, Integer, Errors> errors) {
+            Collection<AddPartitionsToTxnTopic> topics,
+            BiFunction<String, Integer, Errors> errors) {
         var results = new AddPartitionsToTxnTopicResultCollection();
         for (AddPartitionsToTxnTopic topic : topics) {
             var result = new AddPartitionsToTxnTopicResult().setName(topic.name());
@@ -163,8 +185,11 @@ public final class AddPartitionsToTxnHandler
             AddPartitionsToTxnRequestData request, Errors error, String message) {
         var response = new AddPartitionsToTxnResponseData().setErrorCode(error.code());
         if (request.transactions().isEmpty()) {
+            var topics = request.v3AndBelowTopics();
             return response.setResultsByTopicV3AndBelow(
-                    results(request.v3AndBelowTopics(), (_, _) -> error));
+                    results(
+                            error == Errors.OPERATION_NOT_ATTEMPTED ? distinct(topics) : topics,
+                            (_, _) -> error));
         }
         for (AddPartitionsToTxnTransaction transaction : request.transactions()) {
             response.resultsByTransaction()

@@ -48,6 +48,15 @@ public final class EndTxnHandler implements RequestHandler<EndTxnRequestData, En
                                 response.setProducerId(producer.producerId())
                                         .setProducerEpoch(producer.epoch());
                         case Outcome.Accepted _ -> response;
+                        // Without an epoch bump, this is a retry even if the first request had one.
+                        case Outcome.Rejected(var error, _)
+                                when error == Errors.INVALID_TXN_STATE
+                                        && !bumpsEpoch
+                                        && transactions.hasEnded(
+                                                request.transactionalId(),
+                                                sender,
+                                                request.committed()) ->
+                                response;
                         case Outcome.Rejected(var error, _)
                                 when error == Errors.INVALID_TXN_STATE
                                         && bumpsEpoch

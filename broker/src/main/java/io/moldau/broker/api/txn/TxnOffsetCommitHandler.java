@@ -13,10 +13,12 @@ import io.moldau.metadata.MetadataStore;
 import io.moldau.metadata.OffsetBlock;
 import io.moldau.metadata.Outcome;
 import io.moldau.metadata.ProducerEpoch;
+import io.moldau.metadata.decision.MetadataMachine;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.function.IntSupplier;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.OffsetCommitRequestData.OffsetCommitRequestPartition;
@@ -108,6 +110,14 @@ public final class TxnOffsetCommitHandler
                         -1,
                         commits.valid(),
                         MetadataCommand.ANY_COORDINATOR);
+        Function<CommitOffsets, MetadataCommand> inTransaction =
+                commit ->
+                        new TxnOffsetCommit(
+                                request.transactionalId(),
+                                producer,
+                                context.apiVersion() >= IMPLICIT_ADD_VERSION,
+                                OffsetBlock.of(commit),
+                                nowMs);
         return transactions
                 .whenMayBegin(request.transactionalId(), producer)
                 .thenCompose(_ ->
@@ -116,31 +126,30 @@ public final class TxnOffsetCommitHandler
                                 request.memberId(),
                                 Optional.ofNullable(request.groupInstanceId()),
                                 request.generationIdOrMemberEpoch(),
-                                commit ->
-                                        new TxnOffsetCommit(
-                                                request.transactionalId(),
-                                                producer,
-                                                context.apiVersion() >= IMPLICIT_ADD_VERSION,
-                                                OffsetBlock.of(commit),
-                                                nowMs)))
-                .thenCompose(outcome -> addGroupIfRejected(context, request, outcome))
+                                inTransaction))
+                .thenCompose(outcome ->
+                        MEMBER_ERRORS.contains(TransactionErrors.of(outcome))
+                                ? addOrVerifyGroup(context, request, inTransaction.apply(command))
+                                        .thenApply(added ->
+                                                added instanceof Outcome.Rejected ? added : outcome)
+                                : CompletableFuture.completedFuture(outcome))
                 .thenApply(
                         outcome -> toTxnResponse(commits.complete(asAbortable(context, outcome))));
     }
 
-    /// Kafka adds the group to the transaction before it validates the member. So the transaction
-    /// is open after a rejected commit too, and a fenced producer gets that error first.
-    private CompletableFuture<Outcome> addGroupIfRejected(
-            RequestContext context, TxnOffsetCommitRequestData request, Outcome outcome) {
-        if (context.apiVersion() < IMPLICIT_ADD_VERSION
-                || !MEMBER_ERRORS.contains(TransactionErrors.of(outcome))) {
-            return CompletableFuture.completedFuture(outcome);
+    /// Kafka adds the group to the transaction, or verifies that it was added, before it validates
+    /// the member. So the transaction is open after a rejected commit too, and a fenced producer
+    /// gets that error first.
+    private CompletableFuture<Outcome> addOrVerifyGroup(
+            RequestContext context, TxnOffsetCommitRequestData request, MetadataCommand commit) {
+        if (context.apiVersion() < IMPLICIT_ADD_VERSION) {
+            return transactions
+                    .barrier()
+                    .thenApply(_ -> MetadataMachine.decide(commit, store.image()).outcome());
         }
         var producer = new ProducerEpoch(request.producerId(), request.producerEpoch());
-        return transactions
-                .addToTransaction(
-                        request.transactionalId(), producer, List.of(), List.of(request.groupId()))
-                .thenApply(joined -> joined instanceof Outcome.Rejected ? joined : outcome);
+        return transactions.addToTransaction(
+                request.transactionalId(), producer, List.of(), List.of(request.groupId()));
     }
 
     /// A producer can recover from a group that is not part of its transaction by aborting.
