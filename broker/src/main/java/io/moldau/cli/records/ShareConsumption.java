@@ -7,12 +7,10 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ListShareGroupOffsetsSpec;
-import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.consumer.AcknowledgeType;
 import org.apache.kafka.clients.consumer.ConsumerRecords;
 import org.apache.kafka.clients.consumer.KafkaShareConsumer;
@@ -118,17 +116,8 @@ final class ShareConsumption {
                                                 .topicPartitions(partitions)))
                         .partitionsToOffsetInfo(group)
                         .get();
-        var unstarted = new HashMap<TopicPartition, OffsetSpec>();
-        for (var partition : partitions) {
-            var info = offsets.get(partition);
-            if (info == null) {
-                unstarted.put(partition, OffsetSpec.latest());
-            } else if (info.lag().orElse(1L) != 0) {
-                return false;
-            }
-        }
-        // Kafka describes a partition that never had a record without a start offset.
-        return admin.listOffsets(unstarted).all().get().values().stream()
-                .allMatch(end -> end.offset() == 0);
+        return partitions.stream()
+                .map(offsets::get)
+                .allMatch(info -> info != null && info.lag().orElse(1L) == 0);
     }
 }

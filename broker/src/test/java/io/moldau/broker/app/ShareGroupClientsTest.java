@@ -443,9 +443,10 @@ class ShareGroupClientsTest {
     }
 
     @Test
-    void consumingToTheEndOfAnEmptyTopicEnds() throws Exception {
+    void consumingToTheEndOfAnEmptyTopicEndsOnceItHasAStartOffset() throws Exception {
         create("idle");
 
         assertThat(node.run("consume", "idle", "--share", "idle", "-e")).isEmpty();
+        awaitPosition("idle", 0, 0);
     }
 }
