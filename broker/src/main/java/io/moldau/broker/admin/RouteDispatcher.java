@@ -114,7 +114,10 @@ public final class RouteDispatcher {
         }
         return Optional.ofNullable(uri.getRawPath())
                 .flatMap(table::find)
-                .filter(match -> requiresLogin(match.route()))
+                .filter(match ->
+                        requiresLogin(match.route())
+                                || (match.route().access() == Route.Access.METRICS
+                                        && security.checksPermissions()))
                 .map(match -> handleAs(caller, match, uri, null))
                 .orElseGet(() ->
                         AdminResponse.line(

@@ -71,7 +71,7 @@ final class BlockingTransactions {
                         .formatted(partition.partition(), startOffset(producer));
         if (id == null) {
             return prefix
-                    + "producer %s, which has no known transactional id; abort it with kafka-transactions abort."
+                    + "producer %s, which has no transactional id that you may describe. If a super user sees none either, abort it with kafka-transactions abort."
                             .formatted(producer.producerId());
         }
         try {

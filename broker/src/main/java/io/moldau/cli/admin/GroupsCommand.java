@@ -290,7 +290,7 @@ public final class GroupsCommand extends CommandGroup {
             var selected =
                     topics.isEmpty()
                             ? Set.<TopicPartition>of()
-                            : OffsetLookups.selectPartitions(admin, topics);
+                            : OffsetLookups.selectExistingPartitions(admin, topics);
             var historyMs = GroupOffsetHistory.timestampOf(resetTarget);
             if (historyMs.isPresent()) {
                 var entry =

@@ -5,6 +5,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.errors.AuthenticationException;
+import org.apache.kafka.common.errors.AuthorizationException;
 import org.apache.kafka.common.errors.IllegalSaslStateException;
 import org.apache.kafka.common.errors.InterruptException;
 import org.apache.kafka.common.errors.SslAuthenticationException;
@@ -42,6 +43,10 @@ public final class CliErrors {
                     CliException.failure(
                             "Authentication failed (%s)."
                                     .formatted(withoutPeriod(rejected.getMessage())));
+            case AuthorizationException denied ->
+                    CliException.failure(
+                            messageOf(denied)
+                                    + " An administrator can find the missing permission with: moldau acls denials");
             case KafkaException rejected -> CliException.failure(messageOf(rejected));
             case UncheckedIOException io -> CliException.failure(messageOf(io.getCause()));
             case IllegalArgumentException invalid -> CliException.usage(messageOf(invalid));

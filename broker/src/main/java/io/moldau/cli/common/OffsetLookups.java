@@ -50,6 +50,24 @@ public final class OffsetLookups {
         return partitions;
     }
 
+    /// Like [#selectPartitions], but rejects a partition that does not exist. The admin client
+    /// would repeat a lookup of its offsets until it times out.
+    public static Set<TopicPartition> selectExistingPartitions(
+            Admin admin, Collection<String> selections) throws Exception {
+        var selected = selectPartitions(admin, selections);
+        var existing =
+                selectPartitions(
+                        admin, selected.stream().map(TopicPartition::topic).distinct().toList());
+        for (var partition : selected) {
+            if (!existing.contains(partition)) {
+                throw CliException.failure(
+                        "Topic %s has no partition %s."
+                                .formatted(partition.topic(), partition.partition()));
+            }
+        }
+        return selected;
+    }
+
     private static int parsePartition(String number) {
         if (!number.matches("\\d{1,9}")) {
             throw CliException.usage(

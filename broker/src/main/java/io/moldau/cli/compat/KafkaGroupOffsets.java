@@ -117,7 +117,7 @@ final class KafkaGroupOffsets {
         var committed = OffsetLookups.committed(admin, group);
         var partitions =
                 args.has("--topic")
-                        ? OffsetLookups.selectPartitions(admin, args.values("--topic"))
+                        ? OffsetLookups.selectExistingPartitions(admin, args.values("--topic"))
                         : committed.keySet();
         for (var partition : partitions) {
             if (args.has("--shift-by") && !committed.containsKey(partition)) {

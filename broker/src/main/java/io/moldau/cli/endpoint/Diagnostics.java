@@ -148,7 +148,15 @@ public final class Diagnostics {
     /// no other node.
     public List<String> metrics(Node node) throws Exception {
         if (!locator.given().isEmpty()) {
-            return metricsFromApi(node);
+            try {
+                return metricsFromApi(node);
+            } catch (CliException failure) {
+                try {
+                    return listeners.read(node.id(), "/metrics").lines().toList();
+                } catch (CliException unreadable) {
+                    throw listeners.hasResponded() ? unreadable : failure;
+                }
+            }
         }
         // The node stays in the set if its own endpoint fails or the request is interrupted.
         boolean triesApiFirst = !indirectNodes.add(node.id());

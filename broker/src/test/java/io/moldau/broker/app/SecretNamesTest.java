@@ -403,6 +403,11 @@ class SecretNamesTest {
     void metricsAreOpenByDefault() throws IOException {
         try (var other = new ApiNodes(directory.resolve("default"), 1, ApiNodes.SECURED)) {
             assertThat(get(other.client(1), "/metrics")).startsWith("200");
+            try (var root = connect(other, "root");
+                    var guest = connect(other, "guest")) {
+                assertThat(read(root, "/metrics")).startsWith("200");
+                assertThat(read(guest, "/metrics")).startsWith("403");
+            }
             assertThat(get(other.client(1), "/admins"))
                     .startsWith("401")
                     .contains("admin.diagnostics.login.required=false");

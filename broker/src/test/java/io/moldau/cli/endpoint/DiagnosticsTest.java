@@ -32,7 +32,8 @@ class DiagnosticsTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void commandsWorkWithAndWithoutTheApi(boolean isSecured) throws Exception {
-        try (var nodes = new ApiNodes(directory, 1, settings(isSecured))) {
+        var settings = settings(isSecured);
+        try (var nodes = new ApiNodes(directory, 1, settings)) {
             var password = Files.writeString(directory.resolve("password"), ApiNodes.PASSWORD);
             var options =
                     " --format json -b "
@@ -76,6 +77,8 @@ class DiagnosticsTest {
                             "\"role\":\"leader\",\"baseOffset\":0,\"endOffset\":1,",
                             "\"active\":true");
             assertThat(moldau.apply("top --seconds 0.1")).contains("orders");
+            assertThat(moldau.apply("top --seconds 0.1 --admin " + settings.get("admin.listen")))
+                    .contains("orders");
             if (isSecured) {
                 nodes.client(1)
                         .login("guest", ApiNodes.PASSWORD)

@@ -1,0 +1,28 @@
+package io.moldau.cli.common;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.moldau.cli.CliFixture;
+import java.io.ByteArrayOutputStream;
+import java.io.InputStream;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class OffsetLookupsTest {
+    @Test
+    void aResetNamesThePartitionThatDoesNotExist(@TempDir Path directory) {
+        try (var node = new CliFixture(directory)) {
+            node.run("topics create orders");
+            var output = new ByteArrayOutputStream();
+            var out = CliFixture.printingTo(output);
+            var session = new CliSession(InputStream.nullInputStream(), out, out, false);
+
+            int status = node.status(session, "groups reset-offsets billing -t orders:7 --to 1");
+
+            assertThat(status).isOne();
+            assertThat(output.toString(UTF_8)).contains("Topic orders has no partition 7.");
+        }
+    }
+}
