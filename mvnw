@@ -35,5 +35,8 @@ case "$MAVEN_OPTS $JAVA_TOOL_OPTIONS $JDK_JAVA_OPTIONS $_JAVA_OPTIONS" in
     *-XX:+Use*GC*) ;;
     *) export MAVEN_OPTS="-XX:+UseParallelGC $MAVEN_OPTS" ;;
 esac
+if grep -qsF '[madvise]' /sys/kernel/mm/transparent_hugepage/enabled; then
+    export MAVEN_OPTS="-XX:+UseTransparentHugePages $MAVEN_OPTS"
+fi
 cd "$here" || exit 1
 exec "$maven" "$@"
