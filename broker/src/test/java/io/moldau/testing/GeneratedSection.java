@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Collectors;
 
@@ -16,7 +15,7 @@ public record GeneratedSection(String page, String name) {
 
     /// Asserts that the section contains `expected`. With `-Dmoldau.docs.write`, writes it instead.
     public void verify(String expected) throws IOException {
-        var file = Path.of("..", "docs", page);
+        var file = Checkout.path("docs", page);
         var text = Files.readString(file);
         var marker = "<!-- generated: " + name + " -->\n";
         assertThat(text).containsSubsequence(marker, END);

@@ -61,7 +61,7 @@ final class AccessPlugins implements AutoCloseable {
         plugins = config.plugins();
         timeoutMs = config.getInt(AccessSettings.ACCESS_PLUGIN_TIMEOUT_MS);
         authorizerPlugin =
-                Authorizers.plugin(config)
+                config.authorizerPlugin()
                         .map(name -> plugins.create(Authorizers.SETTING, name, Authorizer.class))
                         .orElse(null);
         topicPolicy =

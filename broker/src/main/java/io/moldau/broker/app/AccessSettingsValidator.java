@@ -31,11 +31,11 @@ public final class AccessSettingsValidator {
 
     /// @throws InvalidSettingException if the node would not start with these settings
     public static void validate(BrokerConfig config) {
-        var plugin = Authorizers.plugin(config);
+        var plugin = config.authorizerPlugin();
         if (plugin.isPresent()) {
             validateAuthorizer(config.plugins(), plugin.get());
             validateEarlyStartListeners(config);
-        } else if (Authorizers.isEnabled(config)) {
+        } else if (config.hasAuthorizer()) {
             validateSuperUsers(config.getString(AccessSettings.SUPER_USERS));
         }
         config.find(AccessSettings.CREATE_TOPIC_POLICY_CLASS_NAME)

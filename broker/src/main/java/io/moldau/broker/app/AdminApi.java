@@ -26,7 +26,6 @@ import io.moldau.broker.admin.route.ApiException;
 import io.moldau.broker.admin.route.HttpApi;
 import io.moldau.broker.api.RequestRouter;
 import io.moldau.broker.config.AdminSecurity;
-import io.moldau.broker.config.Authorizers;
 import io.moldau.broker.config.definition.ClusterSettings;
 import io.moldau.broker.config.definition.LogSettings;
 import io.moldau.broker.partition.GroupLagCalculator;
@@ -122,7 +121,7 @@ final class AdminApi implements RouteSecurity {
 
     @Override
     public boolean checksPermissions() {
-        return Authorizers.isEnabled(node.config());
+        return node.config().hasAuthorizer();
     }
 
     @Override

@@ -15,7 +15,6 @@ import io.moldau.broker.api.authz.PluginRequestAuthorizer;
 import io.moldau.broker.api.authz.RequestAuthorizer;
 import io.moldau.broker.api.security.AclStore;
 import io.moldau.broker.api.security.MetadataAclStore;
-import io.moldau.broker.config.Authorizers;
 import io.moldau.broker.config.ConfigService;
 import io.moldau.broker.config.ListenerSpec;
 import io.moldau.broker.config.SuperUsers;
@@ -58,7 +57,7 @@ final class AuthorizationSetup {
         var config = settings.current();
         BooleanSupplier autoCreatesTopics =
                 () -> settings.current().getBoolean(LogSettings.AUTO_CREATE_TOPICS_ENABLE);
-        boolean isEnforced = Authorizers.isEnabled(config);
+        boolean isEnforced = config.hasAuthorizer();
         if (plugin.isPresent()) {
             var protocols =
                     config.listeners().stream()

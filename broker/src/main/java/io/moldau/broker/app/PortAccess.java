@@ -1,7 +1,6 @@
 package io.moldau.broker.app;
 
 import io.moldau.broker.config.AdminSecurity;
-import io.moldau.broker.config.Authorizers;
 import io.moldau.broker.config.BrokerConfig;
 import io.moldau.broker.config.InvalidSettingException;
 import io.moldau.broker.config.ListenerSpec;
@@ -85,10 +84,10 @@ public record PortAccess(String name, HostPort address, String access) {
     }
 
     private static String authorization(BrokerConfig config) {
-        if (!Authorizers.isEnabled(config)) {
+        if (!config.hasAuthorizer()) {
             return "no authorizer, so everything is allowed";
         }
-        return Authorizers.plugin(config)
+        return config.authorizerPlugin()
                 .map("authorized by %s"::formatted)
                 .orElse(
                         config.getBoolean(AccessSettings.ALLOW_EVERYONE_IF_NO_ACL_FOUND)

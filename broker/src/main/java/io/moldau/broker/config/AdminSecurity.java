@@ -80,7 +80,7 @@ public record AdminSecurity(List<ListenerSpec> loginListeners, Optional<Listener
 
     /// Whether this node, or any other, has an authorizer.
     public static boolean hasAuthorizer(BrokerConfig config, ClusterImage image) {
-        return Authorizers.isEnabled(config) || CommonSettings.anyNodeHasAuthorizer(image);
+        return config.hasAuthorizer() || CommonSettings.anyNodeHasAuthorizer(image);
     }
 
     /// Whether this node, or any other, authenticates or authorizes clients.

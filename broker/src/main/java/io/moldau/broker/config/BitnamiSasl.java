@@ -1,5 +1,6 @@
 package io.moldau.broker.config;
 
+import io.moldau.broker.text.CommaList;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -51,7 +52,7 @@ final class BitnamiSasl {
     }
 
     private void configure(String listener) {
-        var controllers = DeclaredListeners.items(lower(merged.text("controller.listener.names")));
+        var controllers = CommaList.items(lower(merged.text("controller.listener.names")));
         if (controllers.contains(listener)) {
             configureController(listener);
             return;
@@ -64,7 +65,7 @@ final class BitnamiSasl {
         String listenerMechanisms =
                 merged.text(ListenerSettings.PREFIX + listener + "." + MECHANISMS);
         for (String mechanism :
-                DeclaredListeners.items(
+                CommaList.items(
                         listenerMechanisms.isEmpty()
                                 ? merged.text(MECHANISMS)
                                 : listenerMechanisms)) {

@@ -1,5 +1,6 @@
 package io.moldau.broker.config;
 
+import io.moldau.broker.config.definition.AccessSettings;
 import io.moldau.broker.config.definition.ClusterSettings;
 import io.moldau.broker.config.definition.GroupSettings;
 import io.moldau.broker.config.definition.NetworkSettings;
@@ -441,5 +442,15 @@ public final class BrokerConfig {
             throw new IllegalArgumentException("unknown setting " + name);
         }
         return value;
+    }
+
+    /// Whether the node has an authorizer, built in or as a plug-in.
+    public boolean hasAuthorizer() {
+        return find(AccessSettings.AUTHORIZER_CLASS_NAME).isPresent();
+    }
+
+    /// Returns the class of the authorizer, unless there is none or it is the built-in one.
+    public Optional<String> authorizerPlugin() {
+        return find(AccessSettings.AUTHORIZER_CLASS_NAME).filter(Authorizers::isPlugin);
     }
 }

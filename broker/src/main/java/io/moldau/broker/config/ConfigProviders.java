@@ -1,5 +1,6 @@
 package io.moldau.broker.config;
 
+import io.moldau.broker.text.CommaList;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -44,7 +45,7 @@ public final class ConfigProviders {
     public ConfigProviders(Map<String, String> settings, Map<String, String> environment) {
         this.settings = Map.copyOf(settings);
         this.environment = Map.copyOf(environment);
-        this.names = DeclaredListeners.items(settings.getOrDefault(NAMES, ""));
+        this.names = CommaList.items(settings.getOrDefault(NAMES, ""));
     }
 
     /// Returns true if `key` declares or configures a provider.
@@ -60,8 +61,7 @@ public final class ConfigProviders {
         if (names.isEmpty()) {
             return values;
         }
-        Plugins plugins =
-                Plugins.of(DeclaredListeners.items(settings.getOrDefault(Plugins.PATH, "")));
+        Plugins plugins = Plugins.of(CommaList.items(settings.getOrDefault(Plugins.PATH, "")));
         return plugins.call(() -> {
             Map<String, ConfigProvider> providers = new HashMap<>();
             try {
@@ -126,7 +126,7 @@ public final class ConfigProviders {
                     "%s declares %s without a class; set %s.".formatted(NAMES, name, setting));
         }
         String allowed = System.getProperty(ALLOWED_CLASSES, "");
-        if (!allowed.isEmpty() && !DeclaredListeners.items(allowed).contains(className)) {
+        if (!allowed.isEmpty() && !CommaList.items(allowed).contains(className)) {
             throw new InvalidSettingException(
                     "%s names %s, which the system property %s does not allow."
                             .formatted(setting, className, ALLOWED_CLASSES));

@@ -1,24 +1,22 @@
 package io.moldau.broker.config;
 
+import io.moldau.broker.text.CommaList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.UnaryOperator;
-import java.util.regex.Pattern;
 
 /// The listener names that occur in settings that have not been validated yet, with their security
 /// protocols. [ListenerParser] reports malformed entries later; here they are skipped.
 ///
 /// @param protocols upper-case protocol by lower-case listener name, as `listener.name.` spells it
 record DeclaredListeners(Map<String, String> protocols) {
-    private static final Pattern COMMA = Pattern.compile("\\s*,\\s*");
-
     /// @param settings returns the value of a setting, or an empty string
     static DeclaredListeners in(UnaryOperator<String> settings) {
         Map<String, String> mapped = new LinkedHashMap<>();
-        for (String pair : items(settings.apply("listener.security.protocol.map"))) {
+        for (String pair : CommaList.items(settings.apply("listener.security.protocol.map"))) {
             int colon = pair.lastIndexOf(':');
             if (colon > 0) {
                 mapped.put(lower(pair.substring(0, colon)), pair.substring(colon + 1).strip());
@@ -27,7 +25,7 @@ record DeclaredListeners(Map<String, String> protocols) {
         Map<String, String> protocols = new LinkedHashMap<>();
         for (String setting :
                 List.of("listeners", "advertised.listeners", "controller.listener.names")) {
-            for (String item : items(settings.apply(setting))) {
+            for (String item : CommaList.items(settings.apply(setting))) {
                 String name = lower(item.split("://", 2)[0]);
                 protocols.put(name, mapped.getOrDefault(name, name).toUpperCase(Locale.ROOT));
             }
@@ -41,10 +39,6 @@ record DeclaredListeners(Map<String, String> protocols) {
             protocols.putIfAbsent(interBroker, mapped.get(interBroker).toUpperCase(Locale.ROOT));
         }
         return new DeclaredListeners(protocols);
-    }
-
-    static List<String> items(String list) {
-        return COMMA.splitAsStream(list.strip()).filter(item -> !item.isEmpty()).toList();
     }
 
     private static String lower(String name) {

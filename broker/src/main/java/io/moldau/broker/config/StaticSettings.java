@@ -7,6 +7,7 @@ import io.moldau.broker.config.MergedSettings.SourcedValue;
 import io.moldau.broker.config.SettingEffect.Status;
 import io.moldau.broker.config.definition.ClusterSettingParser;
 import io.moldau.broker.config.definition.Setting;
+import io.moldau.broker.text.CommaList;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -97,8 +98,7 @@ record StaticSettings(
         Map<String, String> environment = new HashMap<>(sources.environment());
         environment.keySet().removeIf(variable -> !variable.endsWith("_IGNORED_SETTINGS"));
         var only = new SettingSources(sources.file(), environment, sources.overrides());
-        return Set.copyOf(
-                DeclaredListeners.items(merge(only, Set.of()).text(MergedSettings.IGNORED)));
+        return Set.copyOf(CommaList.items(merge(only, Set.of()).text(MergedSettings.IGNORED)));
     }
 
     private static List<InitialUser> applyImageVariables(

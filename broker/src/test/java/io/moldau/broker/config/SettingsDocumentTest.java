@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.moldau.broker.config.definition.Setting;
 import io.moldau.broker.config.definition.SettingTable;
 import io.moldau.broker.config.definition.TopicSetting;
+import io.moldau.testing.Checkout;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -12,7 +13,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class SettingsDocumentTest {
-    private static final Path FILE = Path.of("..", "docs", "settings.md");
+    private static final Path FILE = Checkout.path("docs", "settings.md");
 
     /// With `-Dmoldau.docs.write`, the test regenerates the file first.
     @Test

@@ -2,6 +2,7 @@ package io.moldau.broker.logging;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.moldau.testing.Checkout;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -47,9 +48,8 @@ class LegacyLogKeysTest {
     private static Map<String, Path> mainSources() throws IOException {
         var sources = new HashMap<String, Path>();
         for (var module : List.of("raft-log", "metadata-quorum", "broker")) {
-            try (var files = Files.walk(Path.of("..", module, "src/main/java"))) {
-                files.forEach(file -> sources.put(file.getFileName().toString(), file));
-            }
+            Checkout.sources(Checkout.path(module), "main")
+                    .forEach(file -> sources.put(file.getFileName().toString(), file));
         }
         return sources;
     }

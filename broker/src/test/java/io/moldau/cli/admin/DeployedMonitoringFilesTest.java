@@ -3,6 +3,7 @@ package io.moldau.cli.admin;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.cli.MonitoredNodeFixture;
+import io.moldau.testing.Checkout;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -11,7 +12,7 @@ import org.junit.jupiter.api.Test;
 
 /// The files in `deploy/monitoring` match the output of `moldau generate`.
 class DeployedMonitoringFilesTest {
-    private static final Path DIRECTORY = Path.of("..", "deploy", "monitoring");
+    private static final Path DIRECTORY = Checkout.path("deploy", "monitoring");
     private static final String RULES =
             """
             apiVersion: monitoring.coreos.com/v1
@@ -59,7 +60,7 @@ class DeployedMonitoringFilesTest {
                         .map(found -> "| " + found.group(1) + " |")
                         .toList();
 
-        assertThat(Path.of("..", "docs", "operations.md")).content().contains(alerts);
+        assertThat(Checkout.path("docs", "operations.md")).content().contains(alerts);
     }
 
     @Test

@@ -2,6 +2,7 @@ package io.moldau.cli.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.moldau.testing.Checkout;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -13,7 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Runs the unit's command lines as a user other than root, with `echo` as the executable.
 class SystemdUnitTest {
-    private static final Path UNIT = Path.of("..", "deploy", "systemd", "moldau.service");
+    private static final Path UNIT = Checkout.path("deploy", "systemd", "moldau.service");
 
     @TempDir Path etc;
     private Path directory;

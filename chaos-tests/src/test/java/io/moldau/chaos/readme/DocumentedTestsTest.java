@@ -2,6 +2,7 @@ package io.moldau.chaos.readme;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.moldau.testing.Checkout;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -14,13 +15,12 @@ import org.junit.jupiter.api.Test;
 class DocumentedTestsTest {
     private static final Path CHECKOUT = Path.of("..");
     private static final Path DOCS = CHECKOUT.resolve("docs");
-    private static final Pattern MODULE = Pattern.compile("<module>(.*)</module>");
     private static final Pattern TEST =
             Pattern.compile("(?:`|test=)([A-Z]\\w*[a-z0-9](?:Test|IT))\\b(?:#(\\w+))?");
 
     @Test
     void everyNamedTestExists() throws IOException {
-        var sources = testSources();
+        var sources = Checkout.sources(CHECKOUT, "test");
         var missing = new ArrayList<String>();
 
         for (var page : DocumentLinksTest.pagesIn(CHECKOUT, DOCS, DOCS.resolve("decisions"))) {
@@ -55,20 +55,6 @@ class DocumentedTestsTest {
         return Pattern.compile("@(\\w*Test\\w*|Property|Example)\\b[^;]*? " + methodPattern + "\\(")
                 .matcher(Files.readString(source))
                 .find();
-    }
-
-    private static List<Path> testSources() throws IOException {
-        var sources = new ArrayList<Path>();
-        var pom = Files.readString(CHECKOUT.resolve("pom.xml"));
-        for (var module : MODULE.matcher(pom).results().toList()) {
-            var directory = CHECKOUT.resolve(module.group(1), "src/test/java");
-            if (Files.exists(directory)) {
-                try (var files = Files.walk(directory)) {
-                    files.forEach(sources::add);
-                }
-            }
-        }
-        return sources;
     }
 
     /// Returns the rows of the first table after the heading, without its header.

@@ -4,7 +4,6 @@ import io.moldau.broker.api.Futures;
 import io.moldau.broker.api.MetadataAccess;
 import io.moldau.broker.api.RequestContext;
 import io.moldau.broker.api.RequestHandler;
-import io.moldau.broker.config.Authorizers;
 import io.moldau.broker.config.BrokerConfig;
 import io.moldau.broker.config.ConfigEntry;
 import io.moldau.broker.config.ResourceSettings;
@@ -82,7 +81,7 @@ public final class DescribeConfigsHandler
     /// Adds the cluster's admin users to `super.users`, unless an authorizer plug-in is configured:
     /// a plug-in does not treat them as super users.
     private ConfigEntry withAdmins(ConfigEntry entry) {
-        return Authorizers.plugin(settings.get()).isPresent()
+        return settings.get().authorizerPlugin().isPresent()
                 ? entry
                 : SuperUsersConfigEntry.withAdmins(entry, metadata.image());
     }

@@ -16,6 +16,8 @@ import java.util.stream.Stream;
 /// @param subjects accepted as a whole
 /// @param names those with more than one part
 public record Acceptance(List<Subject> subjects, List<String> names) {
+    static final String MISSING_TOPIC = "missing";
+
     public static Acceptance of(Cutover cutover) {
         return new Acceptance(cutover.getAcceptedList(), cutover.getAcceptedNamesList());
     }
@@ -37,7 +39,7 @@ public record Acceptance(List<Subject> subjects, List<String> names) {
 
     /// Returns true if the destination may lack this topic.
     public boolean coversMissingTopic(String topic) {
-        return covers(nameOf(Subject.TOPICS, TopicComparison.MISSING, topic));
+        return covers(nameOf(Subject.TOPICS, MISSING_TOPIC, topic));
     }
 
     private boolean covers(String name) {

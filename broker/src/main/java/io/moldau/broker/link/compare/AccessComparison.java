@@ -20,7 +20,7 @@ import org.apache.kafka.common.acl.AclBinding;
 record AccessComparison(Scope scope) {
     void compareAcls(Findings findings) throws LinkException {
         var there = SourceAccess.acls(scope.link(), scope.source());
-        boolean isEnforced = Authorizers.isEnabled(scope.link().settings().get());
+        boolean isEnforced = scope.link().settings().get().hasAuthorizer();
         if (there == null) {
             if (isEnforced) {
                 findings.differs("authorizer", "here", "only this cluster has an authorizer");

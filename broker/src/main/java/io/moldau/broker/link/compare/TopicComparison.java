@@ -23,7 +23,6 @@ import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 
 /// Compares which topics and partitions the clusters have, and their effective settings.
 final class TopicComparison {
-    static final String MISSING = "missing";
 
     private final Scope scope;
     private final SourceCluster source;
@@ -50,7 +49,7 @@ final class TopicComparison {
                     .filter(this::isLeftOut)
                     .forEach(name ->
                             findings.differs(
-                                    MISSING,
+                                    Acceptance.MISSING_TOPIC,
                                     name,
                                     name
                                             + " was created in this cluster, and is not written back"));
@@ -59,7 +58,7 @@ final class TopicComparison {
         for (var name : source.selectedTopics()) {
             if (isLeftOut(name)) {
                 findings.differs(
-                        MISSING,
+                        Acceptance.MISSING_TOPIC,
                         name,
                         name
                                 + (image.topic(name) == null

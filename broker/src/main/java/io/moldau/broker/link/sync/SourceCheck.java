@@ -2,7 +2,6 @@ package io.moldau.broker.link.sync;
 
 import static io.moldau.broker.text.NameLists.summary;
 
-import io.moldau.broker.config.Authorizers;
 import io.moldau.broker.link.client.SourceConfig;
 import io.moldau.broker.link.common.LinkContext;
 import io.moldau.broker.link.common.LinkException;
@@ -157,7 +156,7 @@ public final class SourceCheck {
             if (acls.failure() != null) {
                 throw denied("ACLs", "Describe", "acls", acls.failure());
             }
-            if (!acls.value().isEmpty() && !Authorizers.isEnabled(link.settings().get())) {
+            if (!acls.value().isEmpty() && !link.settings().get().hasAuthorizer()) {
                 notices.add(
                         "ACLs are copied, but this cluster does not enforce them until authorizer.class.name is set.");
             }
