@@ -65,9 +65,17 @@
       <dependency><groupId>io.moldau</groupId><artifactId>raft-log</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.moldau</groupId><artifactId>raft-log</artifactId><version>${project.version}</version><type>test-jar</type></dependency>
       <dependency><groupId>io.moldau</groupId><artifactId>metadata-quorum</artifactId><version>${project.version}</version></dependency>
-      <dependency><groupId>io.moldau</groupId><artifactId>broker</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.moldau</groupId><artifactId>broker-common</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.moldau</groupId><artifactId>broker-core</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.moldau</groupId><artifactId>broker-admin-api</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.moldau</groupId><artifactId>broker-admin</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.moldau</groupId><artifactId>broker-migration</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.moldau</groupId><artifactId>broker-cli</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.moldau</groupId><artifactId>broker-server</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.moldau</groupId><artifactId>chaos-tests</artifactId><version>${project.version}</version></dependency>
-      <dependency><groupId>io.moldau</groupId><artifactId>broker</artifactId><version>${project.version}</version><type>test-jar</type></dependency>
+      <dependency><groupId>io.moldau</groupId><artifactId>broker-core</artifactId><version>${project.version}</version><type>test-jar</type></dependency>
+      <dependency><groupId>io.moldau</groupId><artifactId>broker-admin</artifactId><version>${project.version}</version><type>test-jar</type></dependency>
+      <dependency><groupId>io.moldau</groupId><artifactId>broker-server</artifactId><version>${project.version}</version><type>test-jar</type></dependency>
       <dependency><groupId>io.moldau</groupId><artifactId>chaos-tests</artifactId><version>${project.version}</version><type>test-jar</type></dependency>
 
       <!-- The message classes of every API version, the compression codecs and the admin client. -->

@@ -10,7 +10,7 @@
   <description>The simulator, fault injection, history checkers and the integration tests</description>
 
   <dependencies>
-    <dependency><groupId>io.moldau</groupId><artifactId>broker</artifactId></dependency>
+    <dependency><groupId>io.moldau</groupId><artifactId>broker-server</artifactId></dependency>
   </dependencies>
 
   <properties>
@@ -59,7 +59,9 @@
       <activation><property><name>!quick</name></property></activation>
       <dependencies>
         <!-- Shared test support, such as the Kerberos realm. -->
-        <dependency><groupId>io.moldau</groupId><artifactId>broker</artifactId><type>test-jar</type><scope>test</scope></dependency>
+        <dependency><groupId>io.moldau</groupId><artifactId>broker-core</artifactId><type>test-jar</type><scope>test</scope></dependency>
+        <dependency><groupId>io.moldau</groupId><artifactId>broker-admin</artifactId><type>test-jar</type><scope>test</scope></dependency>
+        <dependency><groupId>io.moldau</groupId><artifactId>broker-server</artifactId><type>test-jar</type><scope>test</scope></dependency>
         <dependency><groupId>org.junit.jupiter</groupId><artifactId>junit-jupiter</artifactId><scope>test</scope></dependency>
         <!-- For PropertySeedHook. -->
         <dependency><groupId>io.moldau</groupId><artifactId>raft-log</artifactId><type>test-jar</type><scope>test</scope></dependency>

@@ -18,7 +18,7 @@
   </properties>
 
   <dependencies>
-    <dependency><groupId>io.moldau</groupId><artifactId>broker</artifactId></dependency>
+    <dependency><groupId>io.moldau</groupId><artifactId>broker-server</artifactId></dependency>
 
     <!-- For `moldau chaos`. -->
     <dependency><groupId>io.moldau</groupId><artifactId>chaos-tests</artifactId></dependency>
@@ -247,7 +247,10 @@
       <dependencies>
         <dependency><groupId>io.moldau</groupId><artifactId>chaos-tests</artifactId><type>test-jar</type><scope>test</scope></dependency>
         <!-- The dependencies of those tests. -->
-        <dependency><groupId>io.moldau</groupId><artifactId>broker</artifactId><type>test-jar</type><scope>test</scope></dependency>
+        <dependency><groupId>io.moldau</groupId><artifactId>broker-core</artifactId><type>test-jar</type><scope>test</scope></dependency>
+        <dependency><groupId>io.moldau</groupId><artifactId>broker-admin</artifactId><type>test-jar</type><scope>test</scope></dependency>
+        <dependency><groupId>io.moldau</groupId><artifactId>broker-server</artifactId><type>test-jar</type><scope>test</scope></dependency>
+        <dependency><groupId>io.moldau</groupId><artifactId>raft-log</artifactId><type>test-jar</type><scope>test</scope></dependency>
         <dependency><groupId>org.junit.jupiter</groupId><artifactId>junit-jupiter</artifactId><scope>test</scope></dependency>
         <dependency><groupId>net.jqwik</groupId><artifactId>jqwik</artifactId><scope>test</scope></dependency>
         <dependency><groupId>org.assertj</groupId><artifactId>assertj-core</artifactId><scope>test</scope></dependency>

@@ -10,9 +10,8 @@ import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.Location;
-import io.moldau.chaos.run.AcceptanceSupport;
+import io.moldau.testing.Checkout;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -192,10 +191,8 @@ class ImportRulesTest {
     private static Set<String> mainSources() throws IOException {
         var sources = new HashSet<String>();
         for (var module : MODULES) {
-            var root = AcceptanceSupport.checkout().resolve(module).resolve("src/main/java");
-            try (var files = Files.walk(root)) {
-                files.filter(Files::isRegularFile)
-                        .forEach(file -> sources.add(root.relativize(file).toString()));
+            for (var file : Checkout.sources(Checkout.path(module), "main")) {
+                sources.add(file.toString().replaceFirst(".*/src/main/java/", ""));
             }
         }
         return sources;

@@ -16,11 +16,11 @@ import java.util.Map;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
-/// A script in `broker/src/test/js` that drives the console in headless Chromium.
+/// A script in `broker/admin/src/test/js` that drives the console in headless Chromium.
 public record BrowserScript(Path tools, String name, Path chromium) {
     /// Skips the test if the browser or the script's libraries are missing.
     public static BrowserScript named(String name) {
-        var tools = AcceptanceSupport.checkout().resolve("broker");
+        var tools = AcceptanceSupport.checkout().resolve("broker/admin");
         var chromium =
                 Stream.of(System.getenv("PATH").split(File.pathSeparator))
                         .map(directory -> Path.of(directory, "chromium"))

@@ -35,8 +35,9 @@ record PlantedBug(
         List<String> expectedAnomalies,
         List<String> settings) {
     private static final Pattern TOKEN = Pattern.compile("\\w+|\\S");
-    private static final String REPLICATION = "broker/src/main/java/io/moldau/broker/replication/";
-    private static final String PARTITION = "broker/src/main/java/io/moldau/broker/partition/";
+    private static final String REPLICATION =
+            "broker/core/src/main/java/io/moldau/broker/replication/";
+    private static final String PARTITION = "broker/core/src/main/java/io/moldau/broker/partition/";
 
     static final List<PlantedBug> ALL =
             List.of(

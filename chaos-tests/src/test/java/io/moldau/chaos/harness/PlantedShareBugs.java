@@ -4,7 +4,7 @@ import java.util.List;
 
 /// Deliberate bugs in share groups, which the simulation must find.
 final class PlantedShareBugs {
-    private static final String SHARE = "broker/src/main/java/io/moldau/broker/share/";
+    private static final String SHARE = "broker/core/src/main/java/io/moldau/broker/share/";
     private static final String STATE_MACHINE = SHARE + "core/SharePartition.java";
 
     static final List<PlantedBug> ALL =

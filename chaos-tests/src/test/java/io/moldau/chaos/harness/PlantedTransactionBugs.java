@@ -6,7 +6,7 @@ import java.util.List;
 /// each, [PlantedBug#expectedAnomalies] holds a part of the expected violation message.
 final class PlantedTransactionBugs {
     private static final String METADATA = "metadata-quorum/src/main/java/io/moldau/metadata/";
-    private static final String TXN = "broker/src/main/java/io/moldau/broker/txn/";
+    private static final String TXN = "broker/core/src/main/java/io/moldau/broker/txn/";
 
     static final List<PlantedBug> ALL =
             List.of(

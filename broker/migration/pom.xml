@@ -1,0 +1,21 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0">
+  <modelVersion>4.0.0</modelVersion>
+  <parent>
+    <groupId>io.moldau</groupId>
+    <artifactId>broker</artifactId>
+    <version>0.2.0</version>
+  </parent>
+  <artifactId>broker-migration</artifactId>
+  <description>Cluster links and the import of Kafka directories</description>
+
+  <properties><test.unit.forks>1</test.unit.forks></properties>
+
+  <dependencies>
+    <dependency><groupId>io.moldau</groupId><artifactId>broker-core</artifactId></dependency>
+    <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-metadata</artifactId></dependency>
+    <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-group-coordinator</artifactId></dependency>
+    <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-transaction-coordinator</artifactId></dependency>
+    <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-share-coordinator</artifactId></dependency>
+  </dependencies>
+</project>

@@ -1,0 +1,39 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0">
+  <modelVersion>4.0.0</modelVersion>
+  <parent>
+    <groupId>io.moldau</groupId>
+    <artifactId>broker</artifactId>
+    <version>0.2.0</version>
+  </parent>
+  <artifactId>broker-server</artifactId>
+  <description>Assembles a node from the other modules, and has the commands that run nodes or read their files</description>
+
+  <dependencies>
+    <dependency><groupId>io.moldau</groupId><artifactId>broker-admin</artifactId></dependency>
+    <dependency><groupId>io.moldau</groupId><artifactId>broker-migration</artifactId></dependency>
+    <dependency><groupId>io.moldau</groupId><artifactId>broker-cli</artifactId></dependency>
+  </dependencies>
+
+  <build>
+    <plugins>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-jar-plugin</artifactId>
+        <executions><execution><goals><goal>test-jar</goal></goals></execution></executions>
+      </plugin>
+    </plugins>
+  </build>
+
+  <profiles>
+    <!-- Inactive in the quick build, which has no tests. -->
+    <profile>
+      <id>tests</id>
+      <activation><property><name>!quick</name></property></activation>
+      <dependencies>
+        <dependency><groupId>io.moldau</groupId><artifactId>broker-core</artifactId><type>test-jar</type><scope>test</scope></dependency>
+        <dependency><groupId>io.moldau</groupId><artifactId>broker-admin</artifactId><type>test-jar</type><scope>test</scope></dependency>
+      </dependencies>
+    </profile>
+  </profiles>
+</project>
