@@ -143,11 +143,7 @@
               <arg>-XDcompilePolicy=simple</arg>
               <arg>--should-stop=ifError=FLOW</arg>
               <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
-              <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/generated-sources/.* -Xep:NotJavadoc:OFF -Xep:MissingSummary:OFF -Xep:StringConcatToTextBlock:OFF -Xep:AssignmentExpression:OFF -Xep:DefaultLocale:ERROR</arg>
             </compilerArgs>
-            <annotationProcessorPaths>
-              <path><groupId>com.google.errorprone</groupId><artifactId>error_prone_core</artifactId><version>${errorprone.version}</version></path>
-            </annotationProcessorPaths>
           </configuration>
         </plugin>
         <plugin>
@@ -243,7 +239,6 @@
                   <arg>-Xlint:none</arg>
                   <arg>-proc:none</arg>
                 </compilerArgs>
-                <annotationProcessorPaths combine.self="override"/>
               </configuration>
             </plugin>
           </plugins>
@@ -288,8 +283,45 @@
                   <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.util=ALL-UNNAMED</arg>
                   <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.code=ALL-UNNAMED</arg>
                   <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.comp=ALL-UNNAMED</arg>
+                  <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/generated-sources/.* -Xep:NotJavadoc:OFF -Xep:MissingSummary:OFF -Xep:StringConcatToTextBlock:OFF -Xep:AssignmentExpression:OFF -Xep:DefaultLocale:ERROR</arg>
+                </compilerArgs>
+                <annotationProcessorPaths>
+                  <path><groupId>com.google.errorprone</groupId><artifactId>error_prone_core</artifactId><version>${errorprone.version}</version></path>
+                </annotationProcessorPaths>
+              </configuration>
+            </plugin>
+          </plugins>
+        </pluginManagement>
+      </build>
+    </profile>
+    <!-- Loads Error Prone once for all modules. As a plug-in of javac, it would be loaded and warmed up for each compilation. -->
+    <profile>
+      <id>error-prone</id>
+      <activation><jdk>[25,)</jdk><property><name>!quick</name></property></activation>
+      <build>
+        <pluginManagement>
+          <plugins>
+            <plugin>
+              <groupId>org.apache.maven.plugins</groupId>
+              <artifactId>maven-compiler-plugin</artifactId>
+              <configuration>
+                <compilerId>javac-with-errorprone</compilerId>
+                <compilerArgs combine.children="append">
+                  <!-- The profile `older-jdk` has the same options. -->
+                  <arg>-XepDisableWarningsInGeneratedCode</arg>
+                  <arg>-XepExcludedPaths:.*/generated-sources/.*</arg>
+                  <arg>-Xep:NotJavadoc:OFF</arg>
+                  <arg>-Xep:MissingSummary:OFF</arg>
+                  <arg>-Xep:StringConcatToTextBlock:OFF</arg>
+                  <arg>-Xep:AssignmentExpression:OFF</arg>
+                  <arg>-Xep:DefaultLocale:ERROR</arg>
                 </compilerArgs>
               </configuration>
+              <dependencies>
+                <!-- Pinned: Maven 3.8 cannot read the component classes of the current version. -->
+                <dependency><groupId>org.codehaus.plexus</groupId><artifactId>plexus-compiler-javac-errorprone</artifactId><version>2.13.0</version></dependency>
+                <dependency><groupId>com.google.errorprone</groupId><artifactId>error_prone_core</artifactId><version>${errorprone.version}</version></dependency>
+              </dependencies>
             </plugin>
           </plugins>
         </pluginManagement>

@@ -40,6 +40,7 @@
         <artifactId>maven-compiler-plugin</artifactId>
         <configuration>
           <!-- This module has only generated code, so warnings are off. -->
+          <compilerId>javac</compilerId>
           <compilerArgs combine.self="override"><arg>-Xlint:none</arg></compilerArgs>
           <annotationProcessorPaths combine.self="override"/>
         </configuration>
