@@ -72,8 +72,6 @@
         <!-- Likewise. -->
         <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-streams</artifactId><version>${kafka.version}</version><scope>test</scope></dependency>
         <dependency><groupId>org.awaitility</groupId><artifactId>awaitility</artifactId><scope>test</scope></dependency>
-        <!-- Enforces the import rules between packages (ImportRulesTest). -->
-        <dependency><groupId>com.tngtech.archunit</groupId><artifactId>archunit</artifactId><scope>test</scope></dependency>
       </dependencies>
     </profile>
   </profiles>

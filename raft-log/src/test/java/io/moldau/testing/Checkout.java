@@ -30,16 +30,24 @@ public final class Checkout {
     /// @param kind `main` or `test`
     public static List<Path> sources(Path module, String kind) throws IOException {
         var sources = new ArrayList<Path>();
-        var directory = module.resolve("src", kind, "java");
-        if (Files.exists(directory)) {
-            try (var files = Files.walk(directory)) {
-                files.filter(Files::isRegularFile).forEach(sources::add);
+        for (var each : modules(module)) {
+            var directory = each.resolve("src", kind, "java");
+            if (Files.exists(directory)) {
+                try (var files = Files.walk(directory)) {
+                    files.filter(Files::isRegularFile).forEach(sources::add);
+                }
             }
         }
+        return sources;
+    }
+
+    /// Returns the directories of a module and of the modules in it.
+    public static List<Path> modules(Path module) throws IOException {
+        var modules = new ArrayList<>(List.of(module));
         var pom = Files.readString(module.resolve("pom.xml"));
         for (var child : MODULE.matcher(pom).results().toList()) {
-            sources.addAll(sources(module.resolve(child.group(1)), kind));
+            modules.addAll(modules(module.resolve(child.group(1))));
         }
-        return sources;
+        return modules;
     }
 }
