@@ -80,8 +80,37 @@ public final class Route {
         return paths;
     }
 
-    Access access() {
-        return access;
+    boolean isLocal() {
+        return access == Access.LOCAL_DIAGNOSTIC;
+    }
+
+    boolean requiresLogin(RouteSecurity security) {
+        return switch (access) {
+            case PUBLIC -> false;
+            case API -> true;
+            case METRICS -> security.protectsMetrics();
+            case DIAGNOSTIC, LOCAL_DIAGNOSTIC -> security.protectsDiagnostics();
+        };
+    }
+
+    /// Whether Kafka listeners serve it. Other routes rely on the address of the admin endpoint.
+    boolean isServedByListeners(RouteSecurity security) {
+        return requiresLogin(security)
+                || (access == Access.METRICS && security.checksPermissions());
+    }
+
+    /// Whether a listener without an authorizer serves it to anonymous clients on other machines.
+    boolean allowsRemoteAnonymous(RouteSecurity security) {
+        return access == Access.API && !security.protectsDiagnostics();
+    }
+
+    /// Returns the text that follows the reason for a failed login.
+    String loginAdvice() {
+        if (access == Access.API) {
+            return "";
+        }
+        return " This route needs the login of the admin API: send credentials, use the moldau command of the node's version, or set admin.%s.login.required=false on the node."
+                .formatted(access == Access.METRICS ? "metrics" : "diagnostics");
     }
 
     Permission permission() {

@@ -52,8 +52,7 @@ public final class RouteDispatcher {
         return reportingFailures(() -> dispatch(exchange, hosts));
     }
 
-    /// Serves a client that a Kafka listener has authenticated. Only the routes that require a
-    /// login are available, because the others rely on the address of the admin endpoint.
+    /// Serves a client that a Kafka listener has authenticated.
     public PageResponse respond(Caller caller, String target) {
         var response = reportingFailures(() -> dispatch(caller, target));
         return PageResponse.newBuilder()
@@ -72,8 +71,8 @@ public final class RouteDispatcher {
                             .formatted(String.join(", ", table.documentedPaths())));
         }
         var route = match.route();
-        boolean requiresLogin = requiresLogin(route);
-        boolean isLocal = route.access() == Route.Access.LOCAL_DIAGNOSTIC;
+        boolean requiresLogin = route.requiresLogin(security);
+        boolean isLocal = route.isLocal();
         if (isLocal && !requiresLogin && !LocalOnlyCheck.isLocalRequest(exchange)) {
             return AdminResponse.text(403, LocalOnlyCheck.REJECTION);
         }
@@ -91,33 +90,29 @@ public final class RouteDispatcher {
         try {
             caller = security.authenticate(HttpPeer.of(exchange));
         } catch (ApiException rejected) {
-            return AdminResponse.rejection(rejected, loginAdvice(route))
+            return AdminResponse.rejection(rejected, route.loginAdvice())
                     .withHeader(PageFormats.NODE_HEADER, Integer.toString(nodeId));
         }
         return handleAs(caller, match, uri, accept);
     }
 
     private AdminResponse dispatch(Caller caller, String target) {
-        if (caller.principal().equals(KafkaPrincipal.ANONYMOUS)
-                && (security.protectsDiagnostics() || !target.equals(PageFormats.PROBLEMS_PATH))
-                && !security.checksPermissions()
-                && !caller.address().getAddress().isLoopbackAddress()) {
-            return AdminResponse.line(
-                    403,
-                    "This node has no authorizer, so it serves no pages to anonymous clients on other machines. Use a listener with authentication.");
-        }
         URI uri;
         try {
             uri = new URI(target);
         } catch (URISyntaxException _) {
             return AdminResponse.line(400, "The path or the query is malformed.");
         }
-        return Optional.ofNullable(uri.getRawPath())
-                .flatMap(table::find)
-                .filter(match ->
-                        requiresLogin(match.route())
-                                || (match.route().access() == Route.Access.METRICS
-                                        && security.checksPermissions()))
+        var found = Optional.ofNullable(uri.getRawPath()).flatMap(table::find);
+        if (caller.principal().equals(KafkaPrincipal.ANONYMOUS)
+                && found.filter(match -> match.route().allowsRemoteAnonymous(security)).isEmpty()
+                && !security.checksPermissions()
+                && !caller.address().getAddress().isLoopbackAddress()) {
+            return AdminResponse.line(
+                    403,
+                    "This node has no authorizer, so it serves no pages to anonymous clients on other machines. Use a listener with authentication.");
+        }
+        return found.filter(match -> match.route().isServedByListeners(security))
                 .map(match -> handleAs(caller, match, uri, null))
                 .orElseGet(() ->
                         AdminResponse.line(
@@ -141,23 +136,6 @@ public final class RouteDispatcher {
         var peer = HttpPeer.of(exchange).withoutResponse();
         return new OptionalLogin(
                 () -> security.callOf(security.authenticate(peer)), optionalLogins);
-    }
-
-    private boolean requiresLogin(Route route) {
-        return switch (route.access()) {
-            case PUBLIC -> false;
-            case API -> true;
-            case METRICS -> security.protectsMetrics();
-            case DIAGNOSTIC, LOCAL_DIAGNOSTIC -> security.protectsDiagnostics();
-        };
-    }
-
-    private static String loginAdvice(Route route) {
-        if (route.access() == Route.Access.API) {
-            return "";
-        }
-        return " This route needs the login of the admin API: send credentials, use the moldau command of the node's version, or set admin.%s.login.required=false on the node."
-                .formatted(route.access() == Route.Access.METRICS ? "metrics" : "diagnostics");
     }
 
     private AdminResponse handleAs(

@@ -3,6 +3,7 @@ package io.moldau.broker.admin;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.broker.admin.cluster.Caller;
+import io.moldau.broker.admin.route.Permission;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.List;
@@ -26,5 +27,20 @@ class RouteDispatcherTest {
                         .respond(caller, "/metrics");
 
         assertThat(response.getStatus()).isEqualTo(status);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "API,false,true",
+        "API,true,false",
+        "METRICS,false,false",
+        "DIAGNOSTIC,false,false"
+    })
+    void anonymousRemoteClientsReadOnlyThePagesOfAnUnprotectedApi(
+            Route.Access access, boolean isProtected, boolean allowed) {
+        var route =
+                Route.of("/page", access, Permission.None::new, _ -> AdminResponse.line(200, ""));
+
+        assertThat(route.allowsRemoteAnonymous(new NoLogin(isProtected, true))).isEqualTo(allowed);
     }
 }
