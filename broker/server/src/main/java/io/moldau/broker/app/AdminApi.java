@@ -21,7 +21,6 @@ import io.moldau.broker.admin.report.GroupReporter;
 import io.moldau.broker.admin.report.NodeReporter;
 import io.moldau.broker.admin.report.TopicReporter;
 import io.moldau.broker.admin.resource.ApiDispatcher;
-import io.moldau.broker.admin.resource.ProblemFinder;
 import io.moldau.broker.admin.route.ApiException;
 import io.moldau.broker.admin.route.HttpApi;
 import io.moldau.broker.api.RequestRouter;
@@ -89,6 +88,7 @@ final class AdminApi implements RouteSecurity {
                             authenticator(),
                             cluster(),
                             node.quorum()::status,
+                            monitoring.problems(),
                             node.settings()::current,
                             this::explain,
                             node.clock());
@@ -105,8 +105,9 @@ final class AdminApi implements RouteSecurity {
                         DiagnosticPages.problems(
                                 node.nodeId(),
                                 call ->
-                                        ProblemFinder.find(
-                                                call, node.quorum().status(), groups())));
+                                        monitoring
+                                                .problems()
+                                                .find(call, node.quorum().status(), groups())));
                 routes = new RouteDispatcher(node.nodeId(), all, this);
             }
             return routes;

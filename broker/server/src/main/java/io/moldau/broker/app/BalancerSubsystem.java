@@ -1,5 +1,6 @@
 package io.moldau.broker.app;
 
+import io.moldau.broker.admin.resource.ProblemSource;
 import io.moldau.broker.api.EnvelopeHandler;
 import io.moldau.broker.api.Futures;
 import io.moldau.broker.api.HandlerDependencies;
@@ -56,5 +57,10 @@ record BalancerSubsystem(BalancerService service, LogDirBalancer logDirs) implem
     @Override
     public List<MetricSource> metrics() {
         return List.of(new BalancerMetrics(() -> Subsystem.await(service.stats())));
+    }
+
+    @Override
+    public List<ProblemSource> problems() {
+        return List.of(ProblemSource.blockedRestores());
     }
 }

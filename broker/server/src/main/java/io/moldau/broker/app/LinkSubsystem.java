@@ -1,5 +1,6 @@
 package io.moldau.broker.app;
 
+import io.moldau.broker.admin.resource.ProblemSource;
 import io.moldau.broker.api.EnvelopeHandler;
 import io.moldau.broker.api.HandlerDependencies;
 import io.moldau.broker.api.MetadataAccess;
@@ -62,5 +63,10 @@ final class LinkSubsystem implements Subsystem {
     @Override
     public List<MetricSource> metrics() {
         return List.of(new LinkMetrics(manager::stats));
+    }
+
+    @Override
+    public List<ProblemSource> problems() {
+        return List.of(ProblemSource.failingLinks());
     }
 }

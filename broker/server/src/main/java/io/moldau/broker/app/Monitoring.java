@@ -3,6 +3,7 @@ package io.moldau.broker.app;
 import io.moldau.broker.admin.ConsoleFiles;
 import io.moldau.broker.admin.MetricsPage;
 import io.moldau.broker.admin.Route;
+import io.moldau.broker.admin.resource.ProblemFinder;
 import io.moldau.broker.config.definition.MetricsSettings;
 import io.moldau.broker.metrics.NodeMetrics;
 import io.moldau.broker.metrics.OtlpCollector;
@@ -10,7 +11,7 @@ import io.moldau.broker.metrics.OtlpExporter;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Publishes the metrics and routes of the subsystems on the admin endpoint and through OTLP.
+/// Publishes the metrics, routes and problems of the subsystems.
 record Monitoring(List<Subsystem> subsystems) {
 
     void start(NodeContext node, AdminEndpoint admin, AdminApi api) {
@@ -35,6 +36,11 @@ record Monitoring(List<Subsystem> subsystems) {
         routes.add(MetricsPage.route(newMetrics()));
         routes.addAll(ConsoleFiles.routes());
         return routes;
+    }
+
+    ProblemFinder problems() {
+        return new ProblemFinder(
+                subsystems.stream().flatMap(subsystem -> subsystem.problems().stream()).toList());
     }
 
     /// Returns metrics for one reader.

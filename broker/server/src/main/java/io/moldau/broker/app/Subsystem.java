@@ -1,6 +1,7 @@
 package io.moldau.broker.app;
 
 import io.moldau.broker.admin.Route;
+import io.moldau.broker.admin.resource.ProblemSource;
 import io.moldau.broker.api.EnvelopeHandler;
 import io.moldau.broker.api.HandlerDependencies;
 import io.moldau.broker.api.RequestHandler;
@@ -15,8 +16,8 @@ import java.util.concurrent.TimeUnit;
 /// To be stopped, a subsystem adds each resource to [NodeContext#components()] as it opens it. They
 /// are closed in reverse order, also if the start fails in the middle of a subsystem.
 ///
-/// [#metrics()] and [#routes()] are first called when a metric or a route is requested, so they do
-/// not delay the start. Any thread may call them.
+/// [#metrics()], [#routes()] and [#problems()] are first called for a request, so they do not delay
+/// the start. Any thread may call them.
 interface Subsystem {
     /// The time that a metric or a route waits for a shard thread.
     long READ_TIMEOUT_S = 10;
@@ -45,6 +46,11 @@ interface Subsystem {
     }
 
     default List<Route> routes() {
+        return List.of();
+    }
+
+    /// Returns the checks whose results `cluster health`, `top`, the console and the API show.
+    default List<ProblemSource> problems() {
         return List.of();
     }
 

@@ -48,6 +48,7 @@ public final class ProblemList {
     private static final int GROUPS_MAX = 10;
 
     private final List<Problem> problems = new ArrayList<>();
+    private boolean hasController = true;
     private final Map<Condition, List<TopicPartition>> partitions = new LinkedHashMap<>();
 
     /// @param text follows "2 partitions have"
@@ -58,6 +59,7 @@ public final class ProblemList {
     }
 
     public void addNoController() {
+        hasController = false;
         add(
                 NO_CONTROLLER,
                 null,
@@ -83,7 +85,8 @@ public final class ProblemList {
     /// Call this after the partitions have been added. The moves are read only if one has a
     /// problem.
     public void checkRestores(Supplier<List<BalancerStatus.Blocked>> blockedMoves) {
-        if (partitions.isEmpty()) {
+        // The balancer runs on the controller.
+        if (partitions.isEmpty() || !hasController) {
             return;
         }
         for (var move : blockedMoves.get()) {

@@ -69,4 +69,16 @@ class ProblemListTest {
                 .asString()
                 .doesNotContain("secret");
     }
+
+    @Test
+    void doesNotAskTheBalancerWithoutAController() {
+        problems.addOffline(new TopicPartition("orders", 0));
+        problems.addNoController();
+
+        problems.checkRestores(() -> {
+            throw new AssertionError("asked the balancer");
+        });
+
+        assertThat(problems.build(all -> all)).hasSize(2);
+    }
 }

@@ -62,13 +62,14 @@ public final class ApiDispatcher implements HttpApi {
             Authenticator authenticator,
             NodeClient cluster,
             Supplier<QuorumStatus> quorum,
+            ProblemFinder problems,
             Supplier<BrokerConfig> settings,
             Function<AuthorizationRequest, AuthorizationResult> explainer,
             Clock clock) {
         this.authenticator = authenticator;
         this.cluster = cluster;
         var groups = new GroupSummaries(new ReportCache<>(cluster, NodeQueries.GROUPS, clock));
-        new ClusterResource(quorum, groups, clock).register(handlers);
+        new ClusterResource(quorum, groups, problems, clock).register(handlers);
         new TopicResource(new ReportCache<>(cluster, NodeQueries.TOPICS, clock), settings)
                 .register(handlers);
         new GroupResource(groups).register(handlers);

@@ -46,7 +46,8 @@ import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
 /// The overview, the metrics, the clients, and the running moves and links.
-record ClusterResource(Supplier<QuorumStatus> quorum, GroupSummaries groups, Clock clock) {
+record ClusterResource(
+        Supplier<QuorumStatus> quorum, GroupSummaries groups, ProblemFinder problems, Clock clock) {
     void register(ApiHandlers handlers) {
         handlers.on(ApiRoutes.OVERVIEW, (call, _) -> overview(call));
         handlers.on(
@@ -105,7 +106,7 @@ record ClusterResource(Supplier<QuorumStatus> quorum, GroupSummaries groups, Clo
                 userTopics.size(),
                 userTopics.stream().mapToInt(topic -> topic.partitions().size()).sum(),
                 allGroups.size(),
-                ProblemFinder.find(call, quorum.get(), reports, allGroups),
+                problems.find(call, quorum.get(), reports, allGroups),
                 nodes,
                 reports.unavailable());
     }

@@ -26,13 +26,16 @@ import org.apache.kafka.common.resource.ResourceType;
 /// Fills the [ProblemList] from this node's metadata and the reports of all nodes. A problem names
 /// only topics and groups that the user may describe.
 public final class ProblemFinder {
-    private ProblemFinder() {}
+    private final List<ProblemSource> features;
+
+    public ProblemFinder(List<ProblemSource> features) {
+        this.features = features;
+    }
 
     /// Returns the problems of the overview, for the commands.
     ///
     /// @throws ApiException if the feature level does not allow the reports of other nodes
-    public static List<Problem> find(
-            ApiCall call, QuorumStatus quorum, ReportCache<GroupsReport> groups) {
+    public List<Problem> find(ApiCall call, QuorumStatus quorum, ReportCache<GroupsReport> groups) {
         if (!call.image().supports(FeatureLevel.ADMIN_API)) {
             throw new ApiException(
                     409,
@@ -43,7 +46,7 @@ public final class ProblemFinder {
         return find(call, quorum, nodes, new GroupSummaries(groups).list(call, null).items());
     }
 
-    static List<Problem> find(
+    List<Problem> find(
             ApiCall call,
             QuorumStatus quorum,
             NodeResults<NodeReport> nodes,
@@ -55,11 +58,9 @@ public final class ProblemFinder {
         // Without a majority, the metadata still names the last controller.
         if (quorum.leaderId() < 0 || image.controllerId() == ClusterImage.NO_CONTROLLER) {
             problems.addNoController();
-        } else {
-            problems.checkRestores(() -> BalancerResource.blockedMoves(call));
         }
         problems.checkGroups(groups);
-        ClusterResource.links(image).forEach(problems::checkLink);
+        features.forEach(feature -> feature.check(call, problems));
         return problems.build(
                 all -> call.describable(ResourceType.TOPIC, all, TopicPartition::topic));
     }
