@@ -2,6 +2,7 @@ package io.moldau.chaos.readme;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.moldau.testing.Checkout;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,7 +22,7 @@ class DocumentLinksTest {
     @Test
     void everyRelativeLinkHasATarget() throws IOException {
         var broken = new ArrayList<String>();
-        for (var page : pagesIn(CHECKOUT, DOCS, DOCS.resolve("decisions"))) {
+        for (var page : allPages()) {
             var withoutCodeSpans = Files.readString(page).replaceAll("`[^`\\n]*`", "");
             for (var link : RELATIVE_LINK.matcher(withoutCodeSpans).results().toList()) {
                 var target = link.group(1).isEmpty() ? page : page.resolveSibling(link.group(1));
@@ -44,7 +45,16 @@ class DocumentLinksTest {
         assertThat(CHECKOUT.resolve("README.md")).content().contains(links);
     }
 
-    static List<Path> pagesIn(Path... directories) throws IOException {
+    /// Returns the manual, the decision records, and the pages of the root and of each module.
+    static List<Path> allPages() throws IOException {
+        var pages = new ArrayList<>(pagesIn(DOCS, DOCS.resolve("decisions")));
+        for (var module : Checkout.modules(CHECKOUT)) {
+            pages.addAll(pagesIn(module));
+        }
+        return pages;
+    }
+
+    private static List<Path> pagesIn(Path... directories) throws IOException {
         var pages = new ArrayList<Path>();
         for (var directory : directories) {
             try (Stream<Path> files = Files.list(directory)) {

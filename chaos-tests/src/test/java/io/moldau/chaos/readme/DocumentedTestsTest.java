@@ -23,7 +23,7 @@ class DocumentedTestsTest {
         var sources = Checkout.sources(CHECKOUT, "test");
         var missing = new ArrayList<String>();
 
-        for (var page : DocumentLinksTest.pagesIn(CHECKOUT, DOCS, DOCS.resolve("decisions"))) {
+        for (var page : DocumentLinksTest.allPages()) {
             for (var name : TEST.matcher(Files.readString(page)).results().toList()) {
                 var file = name.group(1) + ".java";
                 var source = sources.stream().filter(path -> path.endsWith(file)).findFirst();
