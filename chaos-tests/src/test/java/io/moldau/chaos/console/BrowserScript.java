@@ -29,7 +29,7 @@ public record BrowserScript(Path tools, String name, Path chromium) {
         Prerequisites.require(chromium.isPresent(), "chromium is not installed");
         Prerequisites.require(
                 Files.isDirectory(tools.resolve("node_modules")),
-                "run 'npm ci' in the directory broker");
+                "run 'npm ci' in the directory broker/admin");
         return new BrowserScript(tools, name, chromium.orElseThrow());
     }
 
