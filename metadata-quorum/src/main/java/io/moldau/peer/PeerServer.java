@@ -9,6 +9,7 @@ import io.grpc.ServerInterceptors;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.netty.NettyServerBuilder;
 import io.grpc.util.MutableHandlerRegistry;
+import io.moldau.env.FailureCauses;
 import io.netty.channel.Channel;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.ServerChannel;
@@ -126,17 +127,11 @@ public final class PeerServer implements AutoCloseable {
                     ("Cannot bind the inter-node port %s:%s (%s): stop the process that uses it, or"
                                     + " set cluster.listen to another address.")
                             .formatted(
-                                    listen.getHostString(), listen.getPort(), rootMessage(failed)),
+                                    listen.getHostString(),
+                                    listen.getPort(),
+                                    FailureCauses.rootCause(failed).getMessage()),
                     failed);
         }
-    }
-
-    private static @Nullable String rootMessage(Throwable failure) {
-        var root = failure;
-        while (root.getCause() != null) {
-            root = root.getCause();
-        }
-        return root.getMessage();
     }
 
     /// Adds a service, or replaces the one of the same name. Its handlers may wait, but not for a

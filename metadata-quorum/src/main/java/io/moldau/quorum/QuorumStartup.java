@@ -1,5 +1,6 @@
 package io.moldau.quorum;
 
+import io.moldau.env.FailureCauses;
 import io.moldau.metadata.Outcome;
 import io.moldau.metadata.decision.FeatureLevelException;
 import io.moldau.quorum.durability.Syncer;
@@ -92,10 +93,7 @@ final class QuorumStartup {
         if (failed instanceof FeatureLevelException tooOld) {
             return new QuorumStartException(String.valueOf(tooOld.getMessage()), tooOld);
         }
-        Throwable root = failed;
-        while (root.getCause() != null) {
-            root = root.getCause();
-        }
+        var root = FailureCauses.rootCause(failed);
         return new QuorumStartException(
                 "The metadata quorum cannot start in %s: %s."
                         .formatted(config.dir(), root.getMessage()),

@@ -11,15 +11,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /// The read path of one log: translates offsets and timestamps to file ranges.
-final class LogReader {
-    private final LogSegments segments;
-    private final RecentPositions positions;
-
-    LogReader(LogSegments segments, RecentPositions positions) {
-        this.segments = segments;
-        this.positions = positions;
-    }
-
+record LogReader(LogSegments segments, RecentPositions positions) {
     /// See [PartitionLog#read]. The requested offset must be within the log.
     ///
     /// @param scrubber validates the batches before they are returned, and handles missing records

@@ -89,7 +89,8 @@ enum ConsumerGroupMutant implements MutationHooks {
                 heartbeat.assignor(),
                 Optional.of(Set.of()),
                 heartbeat.clientId(),
-                heartbeat.clientHost());
+                heartbeat.clientHost(),
+                Optional.empty());
     }
 
     private static final class UnfencedStore extends DelegatingStore {

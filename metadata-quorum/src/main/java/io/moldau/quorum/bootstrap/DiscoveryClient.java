@@ -2,6 +2,7 @@ package io.moldau.quorum.bootstrap;
 
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
+import io.moldau.env.FailureCauses;
 import io.moldau.env.HostPort;
 import io.moldau.peer.PeerChannels;
 import io.moldau.peer.PeerSecret;
@@ -15,13 +16,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /// Sends discovery requests (the `Greet` RPC) to other nodes.
-final class DiscoveryClient {
-    private final PeerChannels channels;
-
-    DiscoveryClient(PeerChannels channels) {
-        this.channels = channels;
-    }
-
+record DiscoveryClient(PeerChannels channels) {
     /// The result of a discovery request.
     sealed interface Reply {
         record Received(DiscoveryResponse response) implements Reply {}
@@ -58,10 +53,7 @@ final class DiscoveryClient {
     }
 
     private static String describeFailure(Throwable failure) {
-        var root = failure;
-        while (root.getCause() != null) {
-            root = root.getCause();
-        }
+        var root = FailureCauses.rootCause(failure);
         return switch (root) {
             case UnknownHostException _ -> "unknown host";
             case ConnectTimeoutException _ -> "no response";

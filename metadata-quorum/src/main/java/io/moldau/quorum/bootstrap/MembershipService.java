@@ -3,6 +3,7 @@ package io.moldau.quorum.bootstrap;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.StreamObserver;
+import io.moldau.env.FailureCauses;
 import io.moldau.env.HostPort;
 import io.moldau.metadata.decision.FeatureDecisions;
 import io.moldau.peer.PeerChannels;
@@ -212,17 +213,14 @@ public final class MembershipService extends MembershipGrpc.MembershipImplBase {
             LOGGER.atInfo()
                     .addKeyValue("nodeId", peer.nodeId())
                     .addKeyValue("address", peer.address())
-                    .addKeyValue("reason", String.valueOf(rootCause(failed).getMessage()))
+                    .addKeyValue(
+                            "reason", String.valueOf(FailureCauses.rootCause(failed).getMessage()))
                     .log("node not admitted yet");
             return retryLater("the cluster could not " + action + " this node yet");
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
             return retryLater("the leader is stopping");
         }
-    }
-
-    private static Throwable rootCause(Throwable failure) {
-        return failure.getCause() == null ? failure : rootCause(failure.getCause());
     }
 
     private static JoinResponse admitted(ClusterPeer peer, ClusterContext cluster) {

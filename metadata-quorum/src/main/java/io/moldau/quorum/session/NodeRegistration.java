@@ -30,25 +30,6 @@ public record NodeRegistration(
         boolean clean,
         BiPredicate<TopicPartition, Uuid> isLogMissing,
         List<MetadataCommand> beforeSession) {
-    public NodeRegistration(
-            int nodeId,
-            Uuid incarnation,
-            Uuid directoryId,
-            List<NodeEndpoint> endpoints,
-            @Nullable HostPort clusterAddress,
-            @Nullable String rack,
-            boolean clean) {
-        this(
-                nodeId,
-                incarnation,
-                directoryId,
-                endpoints,
-                clusterAddress,
-                rack,
-                clean,
-                (_, _) -> false,
-                List.of());
-    }
 
     RegisterNode command(long knownEpoch) {
         return new RegisterNode(

@@ -1,8 +1,14 @@
 package io.moldau.broker.api;
 
+import io.moldau.metadata.PartitionId;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
@@ -49,5 +55,15 @@ public final class DescribedGroups {
         return hasOtherType
                 ? "Group %s is not a %s group.".formatted(groupId, type)
                 : "Group %s not found.".formatted(groupId);
+    }
+
+    /// Groups an assignment by topic id, with topics and partitions in ascending order.
+    public static Map<Uuid, List<Integer>> byTopic(Set<PartitionId> partitions) {
+        var byTopic = new TreeMap<Uuid, List<Integer>>();
+        for (var id : partitions) {
+            byTopic.computeIfAbsent(id.topicId(), _ -> new ArrayList<>()).add(id.partition());
+        }
+        byTopic.values().forEach(indexes -> indexes.sort(null));
+        return byTopic;
     }
 }

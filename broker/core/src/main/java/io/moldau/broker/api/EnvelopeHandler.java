@@ -9,7 +9,6 @@ import java.util.function.BiFunction;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.message.EnvelopeRequestData;
 import org.apache.kafka.common.message.EnvelopeResponseData;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
 /// `Envelope`, API key 58, version 0, as the carrier of the requests that Kafka's protocol lacks.
@@ -36,11 +35,6 @@ public final class EnvelopeHandler
     }
 
     @Override
-    public ApiKeys key() {
-        return ApiKeys.ENVELOPE;
-    }
-
-    @Override
     public boolean isAdvertised() {
         return false;
     }
@@ -56,8 +50,7 @@ public final class EnvelopeHandler
         var request = EnvelopePayload.of(envelope).request();
         var service = request == null ? null : services.get(request.getClass());
         if (service == null) {
-            return CompletableFuture.completedFuture(
-                    errorResponse(envelope, Errors.INVALID_REQUEST, ""));
+            return reject(envelope, Errors.INVALID_REQUEST, "");
         }
         return service.serve(context, request)
                 .thenApply(new EnvelopeResponseData()::setResponseData);

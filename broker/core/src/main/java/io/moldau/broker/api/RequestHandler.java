@@ -13,7 +13,10 @@ import org.apache.kafka.common.protocol.Errors;
 /// @param <Q> the schema's request class
 /// @param <S> the schema's response class
 public interface RequestHandler<Q extends ApiMessage, S extends ApiMessage> {
-    ApiKeys key();
+    /// The API key of `Q`. A handler that is generic in `Q` must override this.
+    default ApiKeys key() {
+        return HandlerKeys.of(this);
+    }
 
     /// The oldest version advertised.
     default short minVersion() {
@@ -38,6 +41,11 @@ public interface RequestHandler<Q extends ApiMessage, S extends ApiMessage> {
 
     /// Builds the response that rejects the whole request.
     S errorResponse(Q request, Errors error, String message);
+
+    /// Returns [#errorResponse] as a result of [#handle].
+    default CompletableFuture<S> reject(Q request, Errors error, String message) {
+        return CompletableFuture.completedFuture(errorResponse(request, error, message));
+    }
 
     /// Returns true if the request refers to slices of its frame, which must then be retained until
     /// the response is complete.

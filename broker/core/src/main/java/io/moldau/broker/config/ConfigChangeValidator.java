@@ -23,7 +23,7 @@ import org.apache.kafka.common.protocol.Errors;
 ///
 /// As in Kafka, an invalid value is rejected with `INVALID_CONFIG` for a topic and with
 /// `INVALID_REQUEST` for a broker.
-public final class ConfigChangeValidator {
+public record ConfigChangeValidator(BrokerConfig broker) {
     /// The rules for one type of resource.
     ///
     /// @param settings returns the definition of a setting
@@ -35,12 +35,6 @@ public final class ConfigChangeValidator {
             Function<String, String> fallback,
             Function<String, Optional<String>> rejection,
             Errors error) {}
-
-    private final BrokerConfig broker;
-
-    public ConfigChangeValidator(BrokerConfig broker) {
-        this.broker = broker;
-    }
 
     /// Validates IncrementalAlterConfigs for a topic.
     ///

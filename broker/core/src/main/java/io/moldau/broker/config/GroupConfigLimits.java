@@ -9,13 +9,7 @@ import org.apache.kafka.common.protocol.Errors;
 /// Checks the overrides of a group against the broker's minimum and maximum settings: those of
 /// `TYPE.NAME` are `group.TYPE.min.NAME` and `group.TYPE.max.NAME`, where they are defined. The
 /// broker's own default is always allowed, even if it is outside these bounds.
-final class GroupConfigLimits {
-    private final BrokerConfig broker;
-
-    GroupConfigLimits(BrokerConfig broker) {
-        this.broker = broker;
-    }
-
+record GroupConfigLimits(BrokerConfig broker) {
     /// Returns a rejection for the first changed setting that is out of bounds.
     ///
     /// @param after the group's overrides after `operations`

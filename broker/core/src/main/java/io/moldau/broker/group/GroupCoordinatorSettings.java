@@ -27,28 +27,6 @@ public record GroupCoordinatorSettings(
 
     private static final int DEFAULT_MAX_BYTES = 1_048_588;
 
-    /// Settings with the default `maxBytes`.
-    public GroupCoordinatorSettings(
-            int minSessionTimeoutMs,
-            int maxSessionTimeoutMs,
-            int initialRebalanceDelayMs,
-            int maxSize,
-            int offsetMetadataMaxBytes,
-            long offsetsRetentionMs,
-            long offsetsRetentionCheckIntervalMs,
-            ConsumerGroupSettings consumers) {
-        this(
-                minSessionTimeoutMs,
-                maxSessionTimeoutMs,
-                initialRebalanceDelayMs,
-                maxSize,
-                offsetMetadataMaxBytes,
-                offsetsRetentionMs,
-                offsetsRetentionCheckIntervalMs,
-                consumers,
-                DEFAULT_MAX_BYTES);
-    }
-
     public static GroupCoordinatorSettings defaults() {
         return new GroupCoordinatorSettings(
                 6_000,
@@ -58,7 +36,8 @@ public record GroupCoordinatorSettings(
                 4_096,
                 TimeUnit.DAYS.toMillis(7),
                 600_000,
-                ConsumerGroupSettings.defaults());
+                ConsumerGroupSettings.defaults(),
+                DEFAULT_MAX_BYTES);
     }
 
     public static GroupCoordinatorSettings read(BrokerConfig config) {
@@ -77,7 +56,8 @@ public record GroupCoordinatorSettings(
                         config.getInt(GroupSettings.CONSUMER_MAX_SIZE),
                         MigrationPolicy.of(
                                 config.getString(GroupSettings.CONSUMER_MIGRATION_POLICY)),
-                        Assignors.of(config.getList(GroupSettings.CONSUMER_ASSIGNORS))));
+                        Assignors.of(config.getList(GroupSettings.CONSUMER_ASSIGNORS))),
+                DEFAULT_MAX_BYTES);
     }
 
     /// Kafka stores a group in one record of `__consumer_offsets`, so operators raise that topic's

@@ -11,19 +11,13 @@ import org.slf4j.event.Level;
 ///
 /// Control characters are escaped, so that external input cannot forge a line. A stack trace
 /// follows on separate lines.
-final class TextFormat implements EventFormat {
+record TextFormat(boolean colour) implements EventFormat {
     private static final String MOLDAU_PREFIX = "io.moldau.";
     private static final String DIM = "\033[2m";
     private static final String PLAIN = "\033[0m";
 
     private static final Pattern CONTROL_EXCEPT_NEWLINE_AND_TAB =
             Pattern.compile("[\\p{Cc}&&[^\\n\\t]]");
-
-    private final boolean colour;
-
-    TextFormat(boolean colour) {
-        this.colour = colour;
-    }
 
     @Override
     public String format(LogEvent event) {

@@ -16,17 +16,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Rejects the writes to a partition that a cluster link does not allow, and writes the markers of
 /// a reversed link. Confined to the partition's shard thread.
-final class LinkWriteCheck {
-    private final String topicName;
-    private final Replica replica;
-    private final Supplier<ClusterImage> image;
-
-    LinkWriteCheck(String topicName, Replica replica, Supplier<ClusterImage> image) {
-        this.topicName = topicName;
-        this.replica = replica;
-        this.image = image;
-    }
-
+record LinkWriteCheck(String topicName, Replica replica, Supplier<ClusterImage> image) {
     /// Returns true if only the link may change the log. That excludes markers and retention too.
     boolean isCopy() {
         var current = image.get();

@@ -1,6 +1,7 @@
 package io.moldau.broker.security;
 
 import io.moldau.broker.config.InvalidSettingException;
+import io.moldau.env.FailureCauses;
 import java.net.InetAddress;
 import java.util.HashMap;
 import java.util.List;

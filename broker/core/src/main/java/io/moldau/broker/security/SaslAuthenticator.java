@@ -3,6 +3,7 @@ package io.moldau.broker.security;
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 
 import io.moldau.env.Clock;
+import io.moldau.env.FailureCauses;
 import java.net.InetAddress;
 import java.util.List;
 import java.util.Optional;

@@ -17,7 +17,16 @@ import org.jspecify.annotations.Nullable;
 ///
 /// The broker writes dead letters with its own authority. A group's settings can therefore select
 /// only a topic that has the configured prefix and that has been enabled in its own settings.
-public final class DeadLetterTopics implements DeadLetterSink {
+///
+/// @param prefix `errors.deadletterqueue.topic.name.prefix`
+/// @param creator null if missing topics are not created
+public record DeadLetterTopics(
+        Supplier<ClusterImage> image,
+        SharePeers peers,
+        String prefix,
+        @Nullable Creator creator,
+        ToIntFunction<String> maxMessageBytes)
+        implements DeadLetterSink {
     public static final String ENABLE_CONFIG = "errors.deadletterqueue.group.enable";
 
     /// A batch must fit into one inter-node message, which is limited to 16 MiB.
@@ -27,27 +36,6 @@ public final class DeadLetterTopics implements DeadLetterSink {
     @FunctionalInterface
     public interface Creator {
         CompletableFuture<Outcome> create(String topic, Map<String, String> configs);
-    }
-
-    private final Supplier<ClusterImage> image;
-    private final SharePeers peers;
-    private final String prefix;
-    private final @Nullable Creator creator;
-    private final ToIntFunction<String> maxMessageBytes;
-
-    /// @param prefix `errors.deadletterqueue.topic.name.prefix`
-    /// @param creator null if missing topics are not created
-    public DeadLetterTopics(
-            Supplier<ClusterImage> image,
-            SharePeers peers,
-            String prefix,
-            @Nullable Creator creator,
-            ToIntFunction<String> maxMessageBytes) {
-        this.image = image;
-        this.peers = peers;
-        this.prefix = prefix;
-        this.creator = creator;
-        this.maxMessageBytes = maxMessageBytes;
     }
 
     @Override

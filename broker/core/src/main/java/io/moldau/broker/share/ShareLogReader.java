@@ -19,7 +19,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// The log reads of a share partition. Must be used on the partition's shard thread.
-final class ShareLogReader {
+record ShareLogReader(Partition partition) {
     private static final String BY_DURATION = "by_duration:";
     private static final int PREFETCH_BYTES = 1024 * 1024;
     private static final int PREFETCHED_READS = 8;
@@ -47,12 +47,6 @@ final class ShareLogReader {
             }
             return parts;
         }
-    }
-
-    private final Partition partition;
-
-    ShareLogReader(Partition partition) {
-        this.partition = partition;
     }
 
     /// Returns null if the log is unavailable, as all methods of this class do.

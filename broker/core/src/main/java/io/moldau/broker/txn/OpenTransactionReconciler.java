@@ -19,18 +19,7 @@ import java.util.Map;
 ///
 /// It keeps no state, so the result does not depend on which node appended the records, and a
 /// command that is lost is sent again by the next run.
-final class OpenTransactionReconciler {
-
-    private final ReplicaManager partitions;
-    private final MetadataStore metadata;
-    private final Clock clock;
-
-    OpenTransactionReconciler(ReplicaManager partitions, MetadataStore metadata, Clock clock) {
-        this.partitions = partitions;
-        this.metadata = metadata;
-        this.clock = clock;
-    }
-
+record OpenTransactionReconciler(ReplicaManager partitions, MetadataStore metadata, Clock clock) {
     /// Starts one run, which continues on the partitions' shards.
     void run() {
         var tasks = new LinkedHashMap<Shard, List<Runnable>>();

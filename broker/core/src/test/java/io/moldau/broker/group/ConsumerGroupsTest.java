@@ -53,7 +53,8 @@ class ConsumerGroupsTest {
                         Optional.empty(),
                         isJoining ? Optional.of(Set.of()) : Optional.empty(),
                         "client",
-                        "/127.0.0.1"));
+                        "/127.0.0.1",
+                        Optional.empty()));
     }
 
     @Test

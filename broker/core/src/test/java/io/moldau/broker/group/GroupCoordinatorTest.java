@@ -83,7 +83,8 @@ class GroupCoordinatorTest {
                         4_096,
                         WEEK_MS,
                         WEEK_MS,
-                        ConsumerGroupSettings.defaults());
+                        ConsumerGroupSettings.defaults(),
+                        GroupCoordinatorSettings.defaults().maxBytes());
         groups = fixture.create(1, settings);
         groups.start();
         resultOf(sync("orders", resultOf(join("orders", 300))));

@@ -79,7 +79,8 @@ class GroupMigrationTest {
                                 Optional.empty(),
                                 Optional.of(partitions),
                                 "client",
-                                "/127.0.0.1")));
+                                "/127.0.0.1",
+                                Optional.empty())));
     }
 
     private static Set<Integer> assignedPartitions(ConsumerHeartbeatResult response) {
@@ -298,7 +299,8 @@ class GroupMigrationTest {
                                         Optional.empty(),
                                         Optional.of(Set.of()),
                                         "client",
-                                        "/127.0.0.1")));
+                                        "/127.0.0.1",
+                                        Optional.empty())));
 
         // then
         assertThat(assignedPartitions(replacement)).hasSize(4);
@@ -337,7 +339,8 @@ class GroupMigrationTest {
                                         Optional.of("nonsense"),
                                         Optional.of(Set.of()),
                                         "client",
-                                        "/127.0.0.1")));
+                                        "/127.0.0.1",
+                                        Optional.empty())));
 
         assertThat(rejected.error()).isEqualTo(Errors.UNSUPPORTED_ASSIGNOR);
         assertThat(type()).isEqualTo("classic");
@@ -399,7 +402,8 @@ class GroupMigrationTest {
                 Optional.empty(),
                 Optional.empty(),
                 "client",
-                "/127.0.0.1");
+                "/127.0.0.1",
+                Optional.empty());
     }
 
     @Test

@@ -117,7 +117,8 @@ class HeartbeatGroupSaveTest {
                 none,
                 Optional.of(Set.of()),
                 "",
-                "");
+                "",
+                Optional.empty());
     }
 
     private static StreamsHeartbeat streamsJoin(String member) {

@@ -50,7 +50,8 @@ final class ConsumerHeartbeatSender {
                         Optional.empty(),
                         sendsOwned ? Optional.of(ownedNow) : Optional.empty(),
                         "client",
-                        "/127.0.0.1"),
+                        "/127.0.0.1",
+                        Optional.empty()),
                 callback);
     }
 
@@ -68,7 +69,8 @@ final class ConsumerHeartbeatSender {
                         Optional.empty(),
                         Optional.empty(),
                         "client",
-                        "/127.0.0.1"),
+                        "/127.0.0.1",
+                        Optional.empty()),
                 _ -> {});
     }
 

@@ -124,7 +124,8 @@ public final class SimGroups {
                         random.below(100),
                         Integer.MAX_VALUE,
                         MigrationPolicy.BIDIRECTIONAL,
-                        Assignors.ALL));
+                        Assignors.ALL),
+                GroupCoordinatorSettings.defaults().maxBytes());
     }
 
     /// Returns the number of acknowledged offset commits.

@@ -37,7 +37,8 @@ class SimGroupCoordinatorTest {
                         4_096,
                         60_000,
                         60_000,
-                        ConsumerGroupSettings.defaults());
+                        ConsumerGroupSettings.defaults(),
+                        GroupCoordinatorSettings.defaults().maxBytes());
         var coordinators = SimGroupCoordinator.of(cluster, settings, checker);
         cluster.controller().start();
         cluster.scheduler().runUntil(500);

@@ -9,6 +9,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import org.apache.kafka.common.Uuid;
@@ -301,5 +302,29 @@ final class AuthorizationChecks {
     @SuppressWarnings("unchecked") // duplicate() returns an instance of the same class.
     static <M extends ApiMessage> M copy(M message) {
         return (M) message.duplicate();
+    }
+
+    /// Requires DESCRIBE on all topics of a heartbeat's subscription, if it has one.
+    static <Q extends ApiMessage, S extends ApiMessage>
+            AuthorizationCheck<Q, S> requireSubscription(
+                    Function<Q, @Nullable List<String>> subscription) {
+        return (context, request, next) -> {
+            var topics = subscription.apply(request);
+            return topics == null || context.mayDescribe(topics, true)
+                    ? next.apply(request)
+                    : CompletableFuture.completedFuture(
+                            context.errorResponse(request, Errors.TOPIC_AUTHORIZATION_FAILED));
+        };
+    }
+
+    /// Allows the request, and changes its response in place.
+    static <Q extends ApiMessage, S extends ApiMessage> AuthorizationCheck<Q, S> onResponse(
+            BiConsumer<AuthorizationContext<Q, S>, S> update) {
+        return (context, request, next) ->
+                next.apply(request)
+                        .thenApply(response -> {
+                            update.accept(context, response);
+                            return response;
+                        });
     }
 }

@@ -1,9 +1,12 @@
 package io.moldau.broker.api.authz;
 
+import static org.apache.kafka.common.acl.AclOperation.DESCRIBE;
+
 import io.moldau.broker.access.Resource;
 import io.moldau.broker.api.RequestContext;
 import io.moldau.broker.api.RequestHandler;
 import io.moldau.metadata.ClusterImage;
+import java.util.Collection;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.protocol.ApiMessage;
@@ -39,5 +42,18 @@ record AuthorizationContext<Q extends ApiMessage, S extends ApiMessage>(
     @Nullable Resource topic(@Nullable String name, Uuid id) {
         var topicName = id.equals(Uuid.ZERO_UUID) ? name : image.topicName(id);
         return topicName == null ? null : Resource.topic(topicName);
+    }
+
+    /// Returns true if the client is allowed DESCRIBE on all `topics`.
+    ///
+    /// @param isRequested whether the request names the topics, so that a denial is recorded
+    boolean mayDescribe(Collection<String> topics, boolean isRequested) {
+        permissions.prepare(DESCRIBE, topics, Resource::topic, isRequested);
+        return topics.stream()
+                .map(Resource::topic)
+                .allMatch(topic ->
+                        isRequested
+                                ? authorize(DESCRIBE, topic)
+                                : authorizeSilently(DESCRIBE, topic));
     }
 }

@@ -1,19 +1,12 @@
 package io.moldau.broker.api.authz;
 
-import static org.apache.kafka.common.acl.AclOperation.ALTER;
-import static org.apache.kafka.common.acl.AclOperation.ALTER_CONFIGS;
-import static org.apache.kafka.common.acl.AclOperation.CLUSTER_ACTION;
-import static org.apache.kafka.common.acl.AclOperation.CREATE;
-import static org.apache.kafka.common.acl.AclOperation.DELETE;
+import static io.moldau.broker.api.AuthorizedOperations.NOT_REQUESTED;
+import static io.moldau.broker.api.authz.AuthorizationChecks.onResponse;
 import static org.apache.kafka.common.acl.AclOperation.DESCRIBE;
-import static org.apache.kafka.common.acl.AclOperation.DESCRIBE_CONFIGS;
-import static org.apache.kafka.common.acl.AclOperation.IDEMPOTENT_WRITE;
-import static org.apache.kafka.common.acl.AclOperation.READ;
-import static org.apache.kafka.common.acl.AclOperation.WRITE;
 
 import io.moldau.broker.access.Resource;
+import io.moldau.broker.api.AuthorizedOperations;
 import java.util.List;
-import java.util.function.BiConsumer;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.message.ConsumerGroupDescribeRequestData;
 import org.apache.kafka.common.message.ConsumerGroupDescribeResponseData;
@@ -27,39 +20,13 @@ import org.apache.kafka.common.message.MetadataRequestData;
 import org.apache.kafka.common.message.MetadataResponseData;
 import org.apache.kafka.common.message.ShareGroupDescribeRequestData;
 import org.apache.kafka.common.message.ShareGroupDescribeResponseData;
-import org.apache.kafka.common.protocol.ApiMessage;
 
 /// Computes the authorized operations bit fields of responses (KIP-430). A handler sets the bits of
 /// all operations, and these checks keep only those that the client is authorized for.
 final class AuthorizedOperationsFilter {
-    /// The protocol's value for a field that the client did not request.
-    private static final int NOT_REQUESTED = Integer.MIN_VALUE;
-
-    private static final List<AclOperation> CLUSTER_OPERATIONS =
-            List.of(
-                    CREATE,
-                    ALTER,
-                    DESCRIBE,
-                    CLUSTER_ACTION,
-                    DESCRIBE_CONFIGS,
-                    ALTER_CONFIGS,
-                    IDEMPOTENT_WRITE);
-    private static final List<AclOperation> TOPIC_OPERATIONS =
-            List.of(READ, WRITE, CREATE, DELETE, ALTER, DESCRIBE, DESCRIBE_CONFIGS, ALTER_CONFIGS);
-    private static final List<AclOperation> GROUP_OPERATIONS =
-            List.of(READ, DELETE, DESCRIBE, DESCRIBE_CONFIGS, ALTER_CONFIGS);
+    private static final List<AclOperation> OPERATIONS = List.of(AclOperation.values());
 
     private AuthorizedOperationsFilter() {}
-
-    private static <Q extends ApiMessage, S extends ApiMessage> AuthorizationCheck<Q, S> onResponse(
-            BiConsumer<AuthorizationContext<Q, S>, S> update) {
-        return (context, request, next) ->
-                next.apply(request)
-                        .thenApply(response -> {
-                            update.accept(context, response);
-                            return response;
-                        });
-    }
 
     static AuthorizationCheck<MetadataRequestData, MetadataResponseData> ofTopics() {
         return onResponse((context, response) -> {
@@ -124,11 +91,11 @@ final class AuthorizedOperationsFilter {
     }
 
     private static int topic(AuthorizationContext<?, ?> context, String name) {
-        return bits(context, Resource.topic(name), TOPIC_OPERATIONS);
+        return bits(context, Resource.topic(name), AuthorizedOperations.TOPIC);
     }
 
     static int group(AuthorizationContext<?, ?> context, String id) {
-        return bits(context, Resource.group(id), GROUP_OPERATIONS);
+        return bits(context, Resource.group(id), AuthorizedOperations.GROUP);
     }
 
     /// Returns no operations for a client that is not authorized to describe the cluster.
@@ -137,16 +104,16 @@ final class AuthorizedOperationsFilter {
             return handlerBits;
         }
         return context.authorizeSilently(DESCRIBE, Resource.CLUSTER)
-                ? bits(context, Resource.CLUSTER, CLUSTER_OPERATIONS)
+                ? bits(context, Resource.CLUSTER, AuthorizedOperations.CLUSTER)
                 : 0;
     }
 
-    private static int bits(
-            AuthorizationContext<?, ?> context, Resource resource, List<AclOperation> operations) {
+    private static int bits(AuthorizationContext<?, ?> context, Resource resource, int applicable) {
         int bits = 0;
-        for (var operation : operations) {
-            if (context.authorizeSilently(operation, resource)) {
-                bits |= 1 << operation.code();
+        for (var operation : OPERATIONS) {
+            int bit = 1 << operation.code();
+            if ((applicable & bit) != 0 && context.authorizeSilently(operation, resource)) {
+                bits |= bit;
             }
         }
         return bits;

@@ -2,14 +2,14 @@ package io.moldau.broker.api.authz;
 
 import static io.moldau.broker.api.authz.AuthorizationChecks.all;
 import static io.moldau.broker.api.authz.AuthorizationChecks.group;
+import static io.moldau.broker.api.authz.AuthorizationChecks.onResponse;
 import static io.moldau.broker.api.authz.AuthorizationChecks.require;
 import static io.moldau.broker.api.authz.AuthorizationChecks.requireForEach;
+import static io.moldau.broker.api.authz.AuthorizationChecks.requireSubscription;
 import static org.apache.kafka.common.acl.AclOperation.DESCRIBE;
 import static org.apache.kafka.common.acl.AclOperation.READ;
 
-import io.moldau.broker.access.Resource;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.message.ConsumerGroupDescribeRequestData;
 import org.apache.kafka.common.message.ConsumerGroupDescribeResponseData;
 import org.apache.kafka.common.message.ConsumerGroupDescribeResponseData.DescribedGroup;
@@ -26,20 +26,7 @@ final class ConsumerGroupAuthorization {
             heartbeat() {
         return all(
                 require(READ, group(ConsumerGroupHeartbeatRequestData::groupId)),
-                (context, request, next) ->
-                        request.subscribedTopicNames() == null
-                                        || authorizeDescribe(
-                                                context, request.subscribedTopicNames())
-                                ? next.apply(request)
-                                : CompletableFuture.completedFuture(
-                                        context.errorResponse(
-                                                request, Errors.TOPIC_AUTHORIZATION_FAILED)));
-    }
-
-    private static boolean authorizeDescribe(
-            AuthorizationContext<?, ?> context, List<String> topics) {
-        context.permissions().prepare(DESCRIBE, topics, Resource::topic, true);
-        return topics.stream().allMatch(name -> context.authorize(DESCRIBE, Resource.topic(name)));
+                requireSubscription(ConsumerGroupHeartbeatRequestData::subscribedTopicNames));
     }
 
     static AuthorizationCheck<ConsumerGroupDescribeRequestData, ConsumerGroupDescribeResponseData>
@@ -50,15 +37,11 @@ final class ConsumerGroupAuthorization {
                         ConsumerGroupDescribeRequestData::groupIds,
                         group(id -> id),
                         ConsumerGroupDescribeResponseData::groups),
-                (context, request, next) ->
-                        next.apply(request)
-                                .thenApply(response ->
-                                        response.setGroups(
-                                                response.groups().stream()
-                                                        .map(group ->
-                                                                authorizeAssignedTopics(
-                                                                        context, group))
-                                                        .toList())),
+                onResponse((context, response) ->
+                        response.setGroups(
+                                response.groups().stream()
+                                        .map(group -> authorizeAssignedTopics(context, group))
+                                        .toList())),
                 AuthorizedOperationsFilter.ofConsumerGroups());
     }
 
@@ -74,10 +57,7 @@ final class ConsumerGroupAuthorization {
                         .map(topic -> topic.topicName())
                         .distinct()
                         .toList();
-        context.permissions().prepare(DESCRIBE, topics, Resource::topic, false);
-        return topics.stream()
-                        .allMatch(
-                                topic -> context.authorizeSilently(DESCRIBE, Resource.topic(topic)))
+        return context.mayDescribe(topics, false)
                 ? group
                 : new DescribedGroup()
                         .setGroupId(group.groupId())

@@ -1,6 +1,7 @@
 package io.moldau.broker.api.authz;
 
 import static io.moldau.broker.api.authz.AuthorizationChecks.all;
+import static io.moldau.broker.api.authz.AuthorizationChecks.onResponse;
 import static io.moldau.broker.api.authz.AuthorizationChecks.requireForEach;
 import static io.moldau.broker.api.authz.AuthorizationChecks.topic;
 import static io.moldau.broker.api.authz.AuthorizationChecks.unlessClusterAllows;
@@ -11,7 +12,6 @@ import io.moldau.broker.access.Resource;
 import java.util.List;
 import org.apache.kafka.common.message.CreateTopicsRequestData;
 import org.apache.kafka.common.message.CreateTopicsResponseData;
-import org.apache.kafka.common.message.CreateTopicsResponseData.CreatableTopicResult;
 import org.apache.kafka.common.protocol.Errors;
 
 /// CreateTopics requires CREATE on the cluster or on each topic. The response includes a new
@@ -26,25 +26,19 @@ final class CreateTopicsAuthorization {
                         CreateTopicsRequestData::topics,
                         unlessClusterAllows(CREATE, topic(each -> each.name())),
                         CreateTopicsResponseData::topics),
-                (context, request, next) ->
-                        next.apply(request)
-                                .thenApply(response -> {
-                                    response.topics().stream()
-                                            .filter(topic ->
-                                                    topic.errorCode() == Errors.NONE.code())
-                                            .filter(topic ->
-                                                    !context.authorizeSilently(
-                                                            DESCRIBE_CONFIGS,
-                                                            Resource.topic(topic.name())))
-                                            .forEach(CreateTopicsAuthorization::hideConfigs);
-                                    return response;
-                                }));
+                onResponse(CreateTopicsAuthorization::hideConfigs));
     }
 
-    private static void hideConfigs(CreatableTopicResult topic) {
-        topic.setTopicConfigErrorCode(Errors.TOPIC_AUTHORIZATION_FAILED.code())
-                .setNumPartitions(-1)
-                .setReplicationFactor((short) -1)
-                .setConfigs(List.of());
+    private static void hideConfigs(
+            AuthorizationContext<?, ?> context, CreateTopicsResponseData response) {
+        for (var topic : response.topics()) {
+            if (topic.errorCode() == Errors.NONE.code()
+                    && !context.authorizeSilently(DESCRIBE_CONFIGS, Resource.topic(topic.name()))) {
+                topic.setTopicConfigErrorCode(Errors.TOPIC_AUTHORIZATION_FAILED.code())
+                        .setNumPartitions(-1)
+                        .setReplicationFactor((short) -1)
+                        .setConfigs(List.of());
+            }
+        }
     }
 }

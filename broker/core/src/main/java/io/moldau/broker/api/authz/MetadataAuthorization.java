@@ -47,7 +47,7 @@ final class MetadataAuthorization {
                                             ? null
                                             : unlessClusterAllows(
                                                             CREATE,
-                                                            topic(MetadataAuthorization::name))
+                                                            topic(MetadataRequestTopic::name))
                                                     .resolve(context, requestTopic),
                             MetadataResponseData::topics);
 
@@ -64,10 +64,6 @@ final class MetadataAuthorization {
                     .forEach(topic -> topic.setName(null));
         }
         return response;
-    }
-
-    private static String name(MetadataRequestTopic requestTopic) {
-        return requestTopic.name();
     }
 
     static AuthorizationCheck<MetadataRequestData, MetadataResponseData> check(

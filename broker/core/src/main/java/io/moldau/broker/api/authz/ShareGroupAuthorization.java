@@ -2,16 +2,16 @@ package io.moldau.broker.api.authz;
 
 import static io.moldau.broker.api.authz.AuthorizationChecks.all;
 import static io.moldau.broker.api.authz.AuthorizationChecks.group;
+import static io.moldau.broker.api.authz.AuthorizationChecks.onResponse;
 import static io.moldau.broker.api.authz.AuthorizationChecks.require;
 import static io.moldau.broker.api.authz.AuthorizationChecks.requireForEach;
+import static io.moldau.broker.api.authz.AuthorizationChecks.requireSubscription;
 import static io.moldau.broker.api.authz.AuthorizationChecks.topic;
 import static org.apache.kafka.common.acl.AclOperation.DELETE;
 import static org.apache.kafka.common.acl.AclOperation.DESCRIBE;
 import static org.apache.kafka.common.acl.AclOperation.READ;
 
 import io.moldau.broker.access.Resource;
-import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.AlterShareGroupOffsetsRequestData;
@@ -45,26 +45,7 @@ final class ShareGroupAuthorization {
             heartbeat() {
         return all(
                 require(READ, group(ShareGroupHeartbeatRequestData::groupId)),
-                (context, request, next) ->
-                        request.subscribedTopicNames() == null
-                                        || mayDescribe(
-                                                context, request.subscribedTopicNames(), true)
-                                ? next.apply(request)
-                                : CompletableFuture.completedFuture(
-                                        context.errorResponse(
-                                                request, Errors.TOPIC_AUTHORIZATION_FAILED)));
-    }
-
-    /// @param isRequested whether the request names the topics, so that a denial is recorded
-    private static boolean mayDescribe(
-            AuthorizationContext<?, ?> context, List<String> topics, boolean isRequested) {
-        context.permissions().prepare(DESCRIBE, topics, Resource::topic, isRequested);
-        return topics.stream()
-                .map(Resource::topic)
-                .allMatch(topic ->
-                        isRequested
-                                ? context.authorize(DESCRIBE, topic)
-                                : context.authorizeSilently(DESCRIBE, topic));
+                requireSubscription(ShareGroupHeartbeatRequestData::subscribedTopicNames));
     }
 
     /// Requires DESCRIBE on each group and on its assigned topics.
@@ -76,13 +57,11 @@ final class ShareGroupAuthorization {
                         ShareGroupDescribeRequestData::groupIds,
                         group(id -> id),
                         ShareGroupDescribeResponseData::groups),
-                (context, request, next) ->
-                        next.apply(request)
-                                .thenApply(response ->
-                                        response.setGroups(
-                                                response.groups().stream()
-                                                        .map(group -> authorize(context, group))
-                                                        .toList())),
+                onResponse((context, response) ->
+                        response.setGroups(
+                                response.groups().stream()
+                                        .map(group -> authorize(context, group))
+                                        .toList())),
                 AuthorizedOperationsFilter.ofShareGroups());
     }
 
@@ -94,7 +73,7 @@ final class ShareGroupAuthorization {
                         .map(topic -> topic.topicName())
                         .distinct()
                         .toList();
-        if (!mayDescribe(context, topics, false)) {
+        if (!context.mayDescribe(topics, false)) {
             return new DescribedGroup()
                     .setGroupId(group.groupId())
                     .setErrorCode(Errors.TOPIC_AUTHORIZATION_FAILED.code())

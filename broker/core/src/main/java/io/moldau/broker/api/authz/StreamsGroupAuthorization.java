@@ -2,12 +2,12 @@ package io.moldau.broker.api.authz;
 
 import static io.moldau.broker.api.authz.AuthorizationChecks.all;
 import static io.moldau.broker.api.authz.AuthorizationChecks.group;
+import static io.moldau.broker.api.authz.AuthorizationChecks.onResponse;
 import static io.moldau.broker.api.authz.AuthorizationChecks.require;
 import static io.moldau.broker.api.authz.AuthorizationChecks.requireForEach;
 import static org.apache.kafka.common.acl.AclOperation.DESCRIBE;
 import static org.apache.kafka.common.acl.AclOperation.READ;
 
-import io.moldau.broker.access.Resource;
 import io.moldau.broker.api.AuthorizedOperations;
 import io.moldau.broker.group.streams.TopologyValidator;
 import java.util.Optional;
@@ -56,8 +56,7 @@ final class StreamsGroupAuthorization {
                             .errorResponse(
                                     request, Errors.STREAMS_INVALID_TOPOLOGY, problem.get()));
         }
-        context.permissions().prepare(DESCRIBE, topics, Resource::topic, true);
-        return topics.stream().allMatch(name -> context.authorize(DESCRIBE, Resource.topic(name)))
+        return context.mayDescribe(topics, true)
                 ? Optional.empty()
                 : Optional.of(context.errorResponse(request, Errors.TOPIC_AUTHORIZATION_FAILED));
     }
@@ -88,20 +87,15 @@ final class StreamsGroupAuthorization {
                         StreamsGroupDescribeRequestData::groupIds,
                         group(id -> id),
                         StreamsGroupDescribeResponseData::groups),
-                (context, request, next) ->
-                        next.apply(request)
-                                .thenApply(response ->
-                                        response.setGroups(
-                                                response.groups().stream()
-                                                        .map(group -> filter(context, group))
-                                                        .toList())));
+                onResponse((context, response) ->
+                        response.setGroups(
+                                response.groups().stream()
+                                        .map(group -> filter(context, group))
+                                        .toList())));
     }
 
     private static DescribedGroup filter(AuthorizationContext<?, ?> context, DescribedGroup group) {
-        var topics = topicsOf(group);
-        context.permissions().prepare(DESCRIBE, topics, Resource::topic, false);
-        if (!topics.stream()
-                .allMatch(topic -> context.authorizeSilently(DESCRIBE, Resource.topic(topic)))) {
+        if (!context.mayDescribe(topicsOf(group), false)) {
             return new DescribedGroup()
                     .setGroupId(group.groupId())
                     .setErrorCode(Errors.TOPIC_AUTHORIZATION_FAILED.code())

@@ -6,7 +6,6 @@ import io.moldau.broker.api.RequestHandler;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.message.AddRaftVoterRequestData;
 import org.apache.kafka.common.message.AddRaftVoterResponseData;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
 /// `AddRaftVoter`, API key 80, versions 0–1.
@@ -14,21 +13,8 @@ import org.apache.kafka.common.protocol.Errors;
 /// - v0: promotes an observer to a voter (KIP-853). The node must already have joined the cluster,
 ///   so its address is known and the address in the request is ignored
 /// - v1: whether to wait for the change to commit; the handler always waits
-public final class AddRaftVoterHandler
+public record AddRaftVoterHandler(MetadataAccess metadata, VoterChanges changes)
         implements RequestHandler<AddRaftVoterRequestData, AddRaftVoterResponseData> {
-    private final MetadataAccess metadata;
-    private final VoterChanges changes;
-
-    public AddRaftVoterHandler(MetadataAccess metadata, VoterChanges changes) {
-        this.metadata = metadata;
-        this.changes = changes;
-    }
-
-    @Override
-    public ApiKeys key() {
-        return ApiKeys.ADD_RAFT_VOTER;
-    }
-
     @Override
     public CompletableFuture<AddRaftVoterResponseData> handle(
             RequestContext context, AddRaftVoterRequestData request) {
@@ -36,8 +22,7 @@ public final class AddRaftVoterHandler
                 VoterRequestIds.clusterIdMismatch(
                         request.clusterId(), metadata.image().clusterId());
         if (mismatch.isPresent()) {
-            return CompletableFuture.completedFuture(
-                    errorResponse(request, Errors.INCONSISTENT_CLUSTER_ID, mismatch.get()));
+            return reject(request, Errors.INCONSISTENT_CLUSTER_ID, mismatch.get());
         }
         return changes.addVoter(
                         request.voterId(), VoterRequestIds.directoryId(request.voterDirectoryId()))

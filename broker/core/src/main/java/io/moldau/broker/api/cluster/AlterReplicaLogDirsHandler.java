@@ -23,7 +23,6 @@ import org.apache.kafka.common.message.AlterReplicaLogDirsRequestData;
 import org.apache.kafka.common.message.AlterReplicaLogDirsResponseData;
 import org.apache.kafka.common.message.AlterReplicaLogDirsResponseData.AlterReplicaLogDirPartitionResult;
 import org.apache.kafka.common.message.AlterReplicaLogDirsResponseData.AlterReplicaLogDirTopicResult;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
 /// `AlterReplicaLogDirs`, API key 34, versions 1–2.
@@ -33,24 +32,11 @@ import org.apache.kafka.common.protocol.Errors;
 /// The response means that the move was accepted. DescribeLogDirs shows its progress. If a request
 /// names a partition twice, the last directory applies. An accepted partition is pinned, so that
 /// the balancer does not undo the move.
-public final class AlterReplicaLogDirsHandler
+///
+/// @param mover see [io.moldau.broker.storage.LogDirMover#move]
+public record AlterReplicaLogDirsHandler(
+        MetadataAccess metadata, BiFunction<TopicPartition, Path, CompletableFuture<Errors>> mover)
         implements RequestHandler<AlterReplicaLogDirsRequestData, AlterReplicaLogDirsResponseData> {
-    private final MetadataAccess metadata;
-    private final BiFunction<TopicPartition, Path, CompletableFuture<Errors>> mover;
-
-    /// @param mover see [io.moldau.broker.storage.LogDirMover#move]
-    public AlterReplicaLogDirsHandler(
-            MetadataAccess metadata,
-            BiFunction<TopicPartition, Path, CompletableFuture<Errors>> mover) {
-        this.metadata = metadata;
-        this.mover = mover;
-    }
-
-    @Override
-    public ApiKeys key() {
-        return ApiKeys.ALTER_REPLICA_LOG_DIRS;
-    }
-
     @Override
     public CompletableFuture<AlterReplicaLogDirsResponseData> handle(
             RequestContext context, AlterReplicaLogDirsRequestData request) {

@@ -74,11 +74,6 @@ public final class ApiVersionsHandler
     }
 
     @Override
-    public ApiKeys key() {
-        return ApiKeys.API_VERSIONS;
-    }
-
-    @Override
     public CompletableFuture<ApiVersionsResponseData> handle(
             RequestContext context, ApiVersionsRequestData request) {
         var authenticator = context.connection().saslAuthenticator();
@@ -90,8 +85,7 @@ public final class ApiVersionsHandler
         }
         var error = validate(context.apiVersion(), request);
         if (error.isPresent()) {
-            return CompletableFuture.completedFuture(
-                    errorResponse(request, error.get(), error.get().message()));
+            return reject(request, error.get(), error.get().message());
         }
         if (context.apiVersion() >= FEATURES_SINCE) {
             context.connection()

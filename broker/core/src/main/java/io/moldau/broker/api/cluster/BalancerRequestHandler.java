@@ -16,15 +16,7 @@ import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.protocol.Errors;
 
 /// Serves a `BalancerRequest` of `balancer.proto`, which arrives in an Envelope request.
-public final class BalancerRequestHandler {
-    private final BalancerService balancer;
-    private final MetadataAccess metadata;
-
-    public BalancerRequestHandler(BalancerService balancer, MetadataAccess metadata) {
-        this.balancer = balancer;
-        this.metadata = metadata;
-    }
-
+public record BalancerRequestHandler(BalancerService balancer, MetadataAccess metadata) {
     public CompletableFuture<BalancerResponse> handle(BalancerRequest request) {
         return switch (request.getKindCase()) {
             case DESCRIBE -> describe(request.getDescribe().getPreview());

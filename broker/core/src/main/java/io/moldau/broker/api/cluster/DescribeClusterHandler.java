@@ -11,7 +11,6 @@ import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.message.DescribeClusterRequestData;
 import org.apache.kafka.common.message.DescribeClusterResponseData;
 import org.apache.kafka.common.message.DescribeClusterResponseData.DescribeClusterBroker;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
 /// `DescribeCluster`, API key 60, versions 0–2.
@@ -19,23 +18,10 @@ import org.apache.kafka.common.protocol.Errors;
 /// - v1: the endpoint type (KIP-919); all Moldau endpoints are broker endpoints
 /// - v2: fenced brokers on request (KIP-1073). A fenced broker whose address is unknown is listed
 ///   with an empty host, since it is unreachable anyway
-public final class DescribeClusterHandler
+public record DescribeClusterHandler(MetadataAccess metadata, NodeAddresses addresses)
         implements RequestHandler<DescribeClusterRequestData, DescribeClusterResponseData> {
     private static final byte BROKERS = 1;
     private static final byte CONTROLLERS = 2;
-
-    private final MetadataAccess metadata;
-    private final NodeAddresses addresses;
-
-    public DescribeClusterHandler(MetadataAccess metadata, NodeAddresses addresses) {
-        this.metadata = metadata;
-        this.addresses = addresses;
-    }
-
-    @Override
-    public ApiKeys key() {
-        return ApiKeys.DESCRIBE_CLUSTER;
-    }
 
     @Override
     public CompletableFuture<DescribeClusterResponseData> handle(

@@ -13,7 +13,6 @@ import org.apache.kafka.common.message.DescribeLogDirsResponseData;
 import org.apache.kafka.common.message.DescribeLogDirsResponseData.DescribeLogDirsPartition;
 import org.apache.kafka.common.message.DescribeLogDirsResponseData.DescribeLogDirsResult;
 import org.apache.kafka.common.message.DescribeLogDirsResponseData.DescribeLogDirsTopic;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
 /// `DescribeLogDirs`, API key 35, versions 1–5.
@@ -27,19 +26,8 @@ import org.apache.kafka.common.protocol.Errors;
 ///
 /// A null topic list means all topics. A replica that is being moved is also listed in its target
 /// directory, as a future replica. Its offset lag is -1 while the move waits for earlier ones.
-public final class DescribeLogDirsHandler
+public record DescribeLogDirsHandler(LogDirs directories)
         implements RequestHandler<DescribeLogDirsRequestData, DescribeLogDirsResponseData> {
-    private final LogDirs directories;
-
-    public DescribeLogDirsHandler(LogDirs directories) {
-        this.directories = directories;
-    }
-
-    @Override
-    public ApiKeys key() {
-        return ApiKeys.DESCRIBE_LOG_DIRS;
-    }
-
     @Override
     public CompletableFuture<DescribeLogDirsResponseData> handle(
             RequestContext context, DescribeLogDirsRequestData request) {

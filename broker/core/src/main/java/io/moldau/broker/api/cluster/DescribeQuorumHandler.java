@@ -20,7 +20,6 @@ import org.apache.kafka.common.message.DescribeQuorumResponseData.Node;
 import org.apache.kafka.common.message.DescribeQuorumResponseData.PartitionData;
 import org.apache.kafka.common.message.DescribeQuorumResponseData.ReplicaState;
 import org.apache.kafka.common.message.DescribeQuorumResponseData.TopicData;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
 /// `DescribeQuorum`, API key 55, versions 0–2.
@@ -32,29 +31,14 @@ import org.apache.kafka.common.protocol.Errors;
 /// - v1: the last fetch and last caught-up timestamps of each replica (KIP-836)
 /// - v2: directory ids and node endpoints (KIP-853). Tools that look for controllers receive the
 ///   nodes' client listeners, because there are no separate controller listeners
-public final class DescribeQuorumHandler
+public record DescribeQuorumHandler(
+        MetadataAccess metadata,
+        Supplier<CompletableFuture<QuorumStatus>> status,
+        NodeAddresses addresses)
         implements RequestHandler<DescribeQuorumRequestData, DescribeQuorumResponseData> {
     private static final int METADATA_PARTITION = 0;
     private static final short TIMESTAMPS_VERSION = 1;
     private static final short DIRECTORIES_VERSION = 2;
-
-    private final MetadataAccess metadata;
-    private final Supplier<CompletableFuture<QuorumStatus>> status;
-    private final NodeAddresses addresses;
-
-    public DescribeQuorumHandler(
-            MetadataAccess metadata,
-            Supplier<CompletableFuture<QuorumStatus>> status,
-            NodeAddresses addresses) {
-        this.metadata = metadata;
-        this.status = status;
-        this.addresses = addresses;
-    }
-
-    @Override
-    public ApiKeys key() {
-        return ApiKeys.DESCRIBE_QUORUM;
-    }
 
     @Override
     public CompletableFuture<DescribeQuorumResponseData> handle(

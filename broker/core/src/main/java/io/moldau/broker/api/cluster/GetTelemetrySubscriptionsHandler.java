@@ -10,7 +10,6 @@ import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.GetTelemetrySubscriptionsRequestData;
 import org.apache.kafka.common.message.GetTelemetrySubscriptionsResponseData;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.CompressionType;
 
@@ -20,7 +19,7 @@ import org.apache.kafka.common.record.internal.CompressionType;
 /// This API is advertised only while the cluster has a subscription, just as Kafka advertises it
 /// only with a telemetry plug-in. Otherwise clients neither send the request nor log anything about
 /// it.
-public final class GetTelemetrySubscriptionsHandler
+public record GetTelemetrySubscriptionsHandler(ClientTelemetry telemetry)
         implements RequestHandler<
                 GetTelemetrySubscriptionsRequestData, GetTelemetrySubscriptionsResponseData> {
     /// In order of preference; clients use the first that they support.
@@ -32,17 +31,6 @@ public final class GetTelemetrySubscriptionsHandler
                             CompressionType.SNAPPY)
                     .map(type -> type.id)
                     .toList();
-
-    private final ClientTelemetry telemetry;
-
-    public GetTelemetrySubscriptionsHandler(ClientTelemetry telemetry) {
-        this.telemetry = telemetry;
-    }
-
-    @Override
-    public ApiKeys key() {
-        return ApiKeys.GET_TELEMETRY_SUBSCRIPTIONS;
-    }
 
     @Override
     public boolean isAdvertised() {

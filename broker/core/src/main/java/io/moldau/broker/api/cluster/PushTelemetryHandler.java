@@ -7,23 +7,11 @@ import io.moldau.broker.telemetry.TelemetryPush;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.message.PushTelemetryRequestData;
 import org.apache.kafka.common.message.PushTelemetryResponseData;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
 /// `PushTelemetry`, API key 72, version 0: receives client metrics (KIP-714).
-public final class PushTelemetryHandler
+public record PushTelemetryHandler(ClientTelemetry telemetry)
         implements RequestHandler<PushTelemetryRequestData, PushTelemetryResponseData> {
-    private final ClientTelemetry telemetry;
-
-    public PushTelemetryHandler(ClientTelemetry telemetry) {
-        this.telemetry = telemetry;
-    }
-
-    @Override
-    public ApiKeys key() {
-        return ApiKeys.PUSH_TELEMETRY;
-    }
-
     @Override
     public boolean keepsRequestBuffer() {
         return true;

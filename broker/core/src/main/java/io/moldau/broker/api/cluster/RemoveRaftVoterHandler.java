@@ -6,27 +6,13 @@ import io.moldau.broker.api.RequestHandler;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.message.RemoveRaftVoterRequestData;
 import org.apache.kafka.common.message.RemoveRaftVoterResponseData;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
 /// `RemoveRaftVoter`, API key 81, version 0.
 ///
 /// Demotes a voter to an observer (KIP-853). The node remains a broker.
-public final class RemoveRaftVoterHandler
+public record RemoveRaftVoterHandler(MetadataAccess metadata, VoterChanges changes)
         implements RequestHandler<RemoveRaftVoterRequestData, RemoveRaftVoterResponseData> {
-    private final MetadataAccess metadata;
-    private final VoterChanges changes;
-
-    public RemoveRaftVoterHandler(MetadataAccess metadata, VoterChanges changes) {
-        this.metadata = metadata;
-        this.changes = changes;
-    }
-
-    @Override
-    public ApiKeys key() {
-        return ApiKeys.REMOVE_RAFT_VOTER;
-    }
-
     @Override
     public CompletableFuture<RemoveRaftVoterResponseData> handle(
             RequestContext context, RemoveRaftVoterRequestData request) {
@@ -34,8 +20,7 @@ public final class RemoveRaftVoterHandler
                 VoterRequestIds.clusterIdMismatch(
                         request.clusterId(), metadata.image().clusterId());
         if (mismatch.isPresent()) {
-            return CompletableFuture.completedFuture(
-                    errorResponse(request, Errors.INCONSISTENT_CLUSTER_ID, mismatch.get()));
+            return reject(request, Errors.INCONSISTENT_CLUSTER_ID, mismatch.get());
         }
         return changes.removeVoter(
                         request.voterId(), VoterRequestIds.directoryId(request.voterDirectoryId()))

@@ -8,7 +8,6 @@ import io.moldau.metadata.Outcome;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.message.UnregisterBrokerRequestData;
 import org.apache.kafka.common.message.UnregisterBrokerResponseData;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
 /// `UnregisterBroker`, API key 64, version 0.
@@ -16,39 +15,24 @@ import org.apache.kafka.common.protocol.Errors;
 /// Removes a node's registration (KIP-500) and, unlike Kafka, its membership in the metadata
 /// quorum. The node can rejoin only with an empty data directory. It stays in the replica lists of
 /// its partitions until they are reassigned.
-public final class UnregisterBrokerHandler
+public record UnregisterBrokerHandler(MetadataAccess metadata, VoterChanges changes)
         implements RequestHandler<UnregisterBrokerRequestData, UnregisterBrokerResponseData> {
-    private final MetadataAccess metadata;
-    private final VoterChanges changes;
-
-    public UnregisterBrokerHandler(MetadataAccess metadata, VoterChanges changes) {
-        this.metadata = metadata;
-        this.changes = changes;
-    }
-
-    @Override
-    public ApiKeys key() {
-        return ApiKeys.UNREGISTER_BROKER;
-    }
-
     @Override
     public CompletableFuture<UnregisterBrokerResponseData> handle(
             RequestContext context, UnregisterBrokerRequestData request) {
         int nodeId = request.brokerId();
         if (metadata.image().node(nodeId) == null) {
-            return CompletableFuture.completedFuture(
-                    errorResponse(
-                            request,
-                            Errors.BROKER_ID_NOT_REGISTERED,
-                            "Node %s is not registered.".formatted(nodeId)));
+            return reject(
+                    request,
+                    Errors.BROKER_ID_NOT_REGISTERED,
+                    "Node %s is not registered.".formatted(nodeId));
         }
         return changes.removeMember(nodeId)
                 .thenCompose(result ->
                         result.error() == Errors.NONE
                                 ? metadata.submit(new UnregisterNode(nodeId))
                                         .thenApply(outcome -> response(request, outcome))
-                                : CompletableFuture.completedFuture(
-                                        errorResponse(request, result.error(), result.message())));
+                                : reject(request, result.error(), result.message()));
     }
 
     private UnregisterBrokerResponseData response(

@@ -15,7 +15,6 @@ import org.apache.kafka.clients.admin.FeatureUpdate.UpgradeType;
 import org.apache.kafka.common.message.UpdateFeaturesRequestData;
 import org.apache.kafka.common.message.UpdateFeaturesRequestData.FeatureUpdateKey;
 import org.apache.kafka.common.message.UpdateFeaturesResponseData;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
 /// `UpdateFeatures`, API key 57, versions 0–2.
@@ -25,35 +24,20 @@ import org.apache.kafka.common.protocol.Errors;
 ///
 /// - v1: the upgrade type and `validateOnly` (KIP-778)
 /// - v2: a single result for the whole request (KIP-1022)
-public final class UpdateFeaturesHandler
+public record UpdateFeaturesHandler(MetadataAccess metadata)
         implements RequestHandler<UpdateFeaturesRequestData, UpdateFeaturesResponseData> {
-    private final MetadataAccess metadata;
-
-    public UpdateFeaturesHandler(MetadataAccess metadata) {
-        this.metadata = metadata;
-    }
-
-    @Override
-    public ApiKeys key() {
-        return ApiKeys.UPDATE_FEATURES;
-    }
-
     @Override
     public CompletableFuture<UpdateFeaturesResponseData> handle(
             RequestContext context, UpdateFeaturesRequestData request) {
         for (var update : request.featureUpdates()) {
             var rejection = validate(update, metadata.image());
             if (rejection.isPresent()) {
-                return CompletableFuture.completedFuture(
-                        errorResponse(request, Errors.INVALID_UPDATE_VERSION, rejection.get()));
+                return reject(request, Errors.INVALID_UPDATE_VERSION, rejection.get());
             }
         }
         if (request.featureUpdates().isEmpty()) {
-            return CompletableFuture.completedFuture(
-                    errorResponse(
-                            request,
-                            Errors.INVALID_REQUEST,
-                            "The request contains no feature updates."));
+            return reject(
+                    request, Errors.INVALID_REQUEST, "The request contains no feature updates.");
         }
         var update = request.featureUpdates().find(MOLDAU_VERSION);
         if (update == null) {

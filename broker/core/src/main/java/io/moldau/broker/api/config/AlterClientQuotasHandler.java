@@ -24,7 +24,6 @@ import org.apache.kafka.common.message.AlterClientQuotasRequestData.OpData;
 import org.apache.kafka.common.message.AlterClientQuotasResponseData;
 import org.apache.kafka.common.message.AlterClientQuotasResponseData.EntityData;
 import org.apache.kafka.common.message.AlterClientQuotasResponseData.EntryData;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
 /// `AlterClientQuotas`, API key 49, versions 0–1.
@@ -33,24 +32,13 @@ import org.apache.kafka.common.protocol.Errors;
 /// atomically, and the response is sent when every live node enforces it.
 ///
 /// - v1: flexible versions
-public final class AlterClientQuotasHandler
+public record AlterClientQuotasHandler(MetadataAccess metadata)
         implements RequestHandler<AlterClientQuotasRequestData, AlterClientQuotasResponseData> {
     /// All entries for a duplicate entity are rejected, because the intended change is ambiguous.
     private static final Outcome DUPLICATE_ENTITY =
             new Outcome.Rejected(
                     Errors.INVALID_REQUEST,
                     "The request contains this quota entity more than once.");
-
-    private final MetadataAccess metadata;
-
-    public AlterClientQuotasHandler(MetadataAccess metadata) {
-        this.metadata = metadata;
-    }
-
-    @Override
-    public ApiKeys key() {
-        return ApiKeys.ALTER_CLIENT_QUOTAS;
-    }
 
     @Override
     public CompletableFuture<AlterClientQuotasResponseData> handle(

@@ -11,7 +11,6 @@ import org.apache.kafka.common.message.AlterConfigsRequestData;
 import org.apache.kafka.common.message.AlterConfigsRequestData.AlterConfigsResource;
 import org.apache.kafka.common.message.AlterConfigsResponseData;
 import org.apache.kafka.common.message.AlterConfigsResponseData.AlterConfigsResourceResponse;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
 /// `AlterConfigs`, API key 33, versions 0–2.
@@ -21,19 +20,8 @@ import org.apache.kafka.common.protocol.Errors;
 /// IncrementalAlterConfigs.
 ///
 /// - v2: flexible versions
-public final class AlterConfigsHandler
+public record AlterConfigsHandler(ConfigAdminManager configManager)
         implements RequestHandler<AlterConfigsRequestData, AlterConfigsResponseData> {
-    private final ConfigAdminManager configManager;
-
-    public AlterConfigsHandler(ConfigAdminManager configManager) {
-        this.configManager = configManager;
-    }
-
-    @Override
-    public ApiKeys key() {
-        return ApiKeys.ALTER_CONFIGS;
-    }
-
     @Override
     public CompletableFuture<AlterConfigsResponseData> handle(
             RequestContext context, AlterConfigsRequestData request) {

@@ -8,15 +8,7 @@ import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.protocol.Errors;
 
 /// Checks whether a config resource can be described or altered through this node.
-final class ConfigResourceValidator {
-    private final MetadataAccess metadata;
-    private final int nodeId;
-
-    ConfigResourceValidator(MetadataAccess metadata, int nodeId) {
-        this.metadata = metadata;
-        this.nodeId = nodeId;
-    }
-
+record ConfigResourceValidator(MetadataAccess metadata, int nodeId) {
     /// Returns an error if the resource cannot be altered through this node. The dynamic config of
     /// any registered broker can be altered through any node.
     Optional<ItemResult> validateAlter(ConfigResource resource) {

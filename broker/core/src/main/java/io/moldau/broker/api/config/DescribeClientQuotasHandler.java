@@ -22,7 +22,6 @@ import org.apache.kafka.common.message.DescribeClientQuotasResponseData;
 import org.apache.kafka.common.message.DescribeClientQuotasResponseData.EntityData;
 import org.apache.kafka.common.message.DescribeClientQuotasResponseData.EntryData;
 import org.apache.kafka.common.message.DescribeClientQuotasResponseData.ValueData;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.quota.ClientQuotaEntity;
 
@@ -33,22 +32,11 @@ import org.apache.kafka.common.quota.ClientQuotaEntity;
 /// entities that have additional types.
 ///
 /// - v1: flexible versions
-public final class DescribeClientQuotasHandler
+public record DescribeClientQuotasHandler(MetadataAccess metadata)
         implements RequestHandler<
                 DescribeClientQuotasRequestData, DescribeClientQuotasResponseData> {
     private static final List<String> TYPES =
             List.of(ClientQuotaEntity.USER, ClientQuotaEntity.CLIENT_ID, ClientQuotaEntity.IP);
-
-    private final MetadataAccess metadata;
-
-    public DescribeClientQuotasHandler(MetadataAccess metadata) {
-        this.metadata = metadata;
-    }
-
-    @Override
-    public ApiKeys key() {
-        return ApiKeys.DESCRIBE_CLIENT_QUOTAS;
-    }
 
     @Override
     public CompletableFuture<DescribeClientQuotasResponseData> handle(

@@ -12,7 +12,6 @@ import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData;
 import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData.AlterConfigsResource;
 import org.apache.kafka.common.message.IncrementalAlterConfigsResponseData;
 import org.apache.kafka.common.message.IncrementalAlterConfigsResponseData.AlterConfigsResourceResponse;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
 /// `IncrementalAlterConfigs`, API key 44, versions 0–1.
@@ -22,20 +21,9 @@ import org.apache.kafka.common.protocol.Errors;
 /// and take effect without a restart.
 ///
 /// - v1: flexible versions
-public final class IncrementalAlterConfigsHandler
+public record IncrementalAlterConfigsHandler(ConfigAdminManager configManager)
         implements RequestHandler<
                 IncrementalAlterConfigsRequestData, IncrementalAlterConfigsResponseData> {
-    private final ConfigAdminManager configManager;
-
-    public IncrementalAlterConfigsHandler(ConfigAdminManager configManager) {
-        this.configManager = configManager;
-    }
-
-    @Override
-    public ApiKeys key() {
-        return ApiKeys.INCREMENTAL_ALTER_CONFIGS;
-    }
-
     @Override
     public CompletableFuture<IncrementalAlterConfigsResponseData> handle(
             RequestContext context, IncrementalAlterConfigsRequestData request) {

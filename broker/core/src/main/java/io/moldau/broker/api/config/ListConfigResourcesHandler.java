@@ -12,7 +12,6 @@ import java.util.stream.Stream;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.message.ListConfigResourcesRequestData;
 import org.apache.kafka.common.message.ListConfigResourcesResponseData;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
 /// `ListConfigResources`, API key 74, versions 0–1.
@@ -20,7 +19,7 @@ import org.apache.kafka.common.protocol.Errors;
 /// - v0: client metrics subscriptions (KIP-1000)
 /// - v1: any resource types, by default all (KIP-1142). Topics, brokers and broker loggers are
 ///   always listed; other resources only if they have a configuration
-public final class ListConfigResourcesHandler
+public record ListConfigResourcesHandler(MetadataAccess metadata)
         implements RequestHandler<ListConfigResourcesRequestData, ListConfigResourcesResponseData> {
     private static final List<ConfigResource.Type> ALL =
             List.of(
@@ -29,17 +28,6 @@ public final class ListConfigResourcesHandler
                     ConfigResource.Type.BROKER_LOGGER,
                     ConfigResource.Type.CLIENT_METRICS,
                     ConfigResource.Type.GROUP);
-
-    private final MetadataAccess metadata;
-
-    public ListConfigResourcesHandler(MetadataAccess metadata) {
-        this.metadata = metadata;
-    }
-
-    @Override
-    public ApiKeys key() {
-        return ApiKeys.LIST_CONFIG_RESOURCES;
-    }
 
     @Override
     public CompletableFuture<ListConfigResourcesResponseData> handle(
@@ -54,8 +42,7 @@ public final class ListConfigResourcesHandler
                                         .map(ConfigResource.Type::forId)
                                         .toList();
         if (types.contains(ConfigResource.Type.UNKNOWN)) {
-            return CompletableFuture.completedFuture(
-                    errorResponse(request, Errors.UNSUPPORTED_VERSION, ""));
+            return reject(request, Errors.UNSUPPORTED_VERSION, "");
         }
         var image = metadata.image();
         var response = new ListConfigResourcesResponseData();

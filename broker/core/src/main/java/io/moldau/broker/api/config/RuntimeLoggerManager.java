@@ -11,14 +11,8 @@ import org.apache.kafka.common.config.LogLevelConfig;
 import org.apache.kafka.common.protocol.Errors;
 
 /// Changes the levels of this process's loggers (KIP-412). The changes do not survive a restart.
-final class RuntimeLoggerManager {
+record RuntimeLoggerManager(LogLevels levels) {
     private static final String ROOT = "root";
-
-    private final LogLevels levels;
-
-    RuntimeLoggerManager(LogLevels levels) {
-        this.levels = levels;
-    }
 
     /// Validates all steps before it applies any.
     ItemResult change(List<ConfigAlteration.Operation> steps, boolean validateOnly) {

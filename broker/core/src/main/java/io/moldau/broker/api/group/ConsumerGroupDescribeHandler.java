@@ -9,19 +9,14 @@ import io.moldau.broker.group.consumer.ConsumerGroupView;
 import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.MetadataStore;
 import io.moldau.metadata.PartitionId;
-import java.util.List;
 import java.util.Set;
-import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
-import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.ConsumerGroupDescribeRequestData;
 import org.apache.kafka.common.message.ConsumerGroupDescribeResponseData;
 import org.apache.kafka.common.message.ConsumerGroupDescribeResponseData.Assignment;
 import org.apache.kafka.common.message.ConsumerGroupDescribeResponseData.DescribedGroup;
 import org.apache.kafka.common.message.ConsumerGroupDescribeResponseData.Member;
 import org.apache.kafka.common.message.ConsumerGroupDescribeResponseData.TopicPartitions;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
 /// `ConsumerGroupDescribe`, API key 69, versions 0–1 (KIP-848).
@@ -30,38 +25,21 @@ import org.apache.kafka.common.protocol.Errors;
 /// GROUP_ID_NOT_FOUND.
 ///
 /// - v1: the protocol that each member uses (KIP-1099)
-public final class ConsumerGroupDescribeHandler
+///
+/// @param isEnabled whether `group.coordinator.rebalance.protocols` includes `consumer`
+public record ConsumerGroupDescribeHandler(
+        GroupCoordinator groups, MetadataStore store, boolean isEnabled)
         implements RequestHandler<
                 ConsumerGroupDescribeRequestData, ConsumerGroupDescribeResponseData> {
     private static final byte CLASSIC_MEMBER = 0;
     private static final byte CONSUMER_MEMBER = 1;
 
-    private final GroupCoordinator groups;
-    private final MetadataStore store;
-    private final boolean isEnabled;
-
-    /// @param isEnabled whether `group.coordinator.rebalance.protocols` includes `consumer`
-    public ConsumerGroupDescribeHandler(
-            GroupCoordinator groups, MetadataStore store, boolean isEnabled) {
-        this.groups = groups;
-        this.store = store;
-        this.isEnabled = isEnabled;
-    }
-
-    @Override
-    public ApiKeys key() {
-        return ApiKeys.CONSUMER_GROUP_DESCRIBE;
-    }
-
     @Override
     public CompletableFuture<ConsumerGroupDescribeResponseData> handle(
             RequestContext context, ConsumerGroupDescribeRequestData request) {
         if (!isEnabled) {
-            return CompletableFuture.completedFuture(
-                    errorResponse(
-                            request,
-                            Errors.UNSUPPORTED_VERSION,
-                            ConsumerGroupHeartbeatHandler.DISABLED));
+            return reject(
+                    request, Errors.UNSUPPORTED_VERSION, ConsumerGroupHeartbeatHandler.DISABLED);
         }
         return DescribedGroups.describeAll(
                         key(),
@@ -124,19 +102,15 @@ public final class ConsumerGroupDescribeHandler
 
     /// Omits deleted topics.
     private static Assignment assignment(Set<PartitionId> partitions, ClusterImage image) {
-        var byTopic = new TreeMap<Uuid, TreeSet<Integer>>();
-        partitions.forEach(partition ->
-                byTopic.computeIfAbsent(partition.topicId(), _ -> new TreeSet<>())
-                        .add(partition.partition()));
         return new Assignment()
                 .setTopicPartitions(
-                        byTopic.entrySet().stream()
+                        DescribedGroups.byTopic(partitions).entrySet().stream()
                                 .filter(topic -> image.topic(topic.getKey()) != null)
                                 .map(topic ->
                                         new TopicPartitions()
                                                 .setTopicId(topic.getKey())
                                                 .setTopicName(image.topicName(topic.getKey()))
-                                                .setPartitions(List.copyOf(topic.getValue())))
+                                                .setPartitions(topic.getValue()))
                                 .toList());
     }
 

@@ -1,5 +1,6 @@
 package io.moldau.broker.api.group;
 
+import io.moldau.broker.api.DescribedGroups;
 import io.moldau.broker.api.RequestContext;
 import io.moldau.broker.api.RequestHandler;
 import io.moldau.broker.group.GroupCoordinator;
@@ -11,8 +12,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.apache.kafka.common.Uuid;
@@ -20,14 +19,19 @@ import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatResponseData;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatResponseData.Assignment;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatResponseData.TopicPartitions;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
 /// `ConsumerGroupHeartbeat`, API key 68, versions 0–1 (KIP-848).
 ///
 /// - v0: the coordinator generates the member id if the member has none
 /// - v1: members generate their own ids (KIP-1082); subscriptions by regular expression
-public final class ConsumerGroupHeartbeatHandler
+///
+/// @param isEnabled whether `group.coordinator.rebalance.protocols` includes `consumer`
+/// @param authorizers for the topics that a regular expression matches
+public record ConsumerGroupHeartbeatHandler(
+        GroupCoordinator groups,
+        boolean isEnabled,
+        Function<RequestContext, TopicAuthorizer> authorizers)
         implements RequestHandler<
                 ConsumerGroupHeartbeatRequestData, ConsumerGroupHeartbeatResponseData> {
     private static final short CLIENT_GENERATED_ID_VERSION = 1;
@@ -35,40 +39,18 @@ public final class ConsumerGroupHeartbeatHandler
     static final String DISABLED =
             "The consumer protocol is disabled by group.coordinator.rebalance.protocols.";
 
-    private final GroupCoordinator groups;
-    private final boolean isEnabled;
-    private final Function<RequestContext, TopicAuthorizer> authorizers;
-
-    /// @param isEnabled whether `group.coordinator.rebalance.protocols` includes `consumer`
-    /// @param authorizers for the topics that a regular expression matches
-    public ConsumerGroupHeartbeatHandler(
-            GroupCoordinator groups,
-            boolean isEnabled,
-            Function<RequestContext, TopicAuthorizer> authorizers) {
-        this.groups = groups;
-        this.isEnabled = isEnabled;
-        this.authorizers = authorizers;
-    }
-
-    @Override
-    public ApiKeys key() {
-        return ApiKeys.CONSUMER_GROUP_HEARTBEAT;
-    }
-
     @Override
     public CompletableFuture<ConsumerGroupHeartbeatResponseData> handle(
             RequestContext context, ConsumerGroupHeartbeatRequestData request) {
         if (!isEnabled) {
-            return CompletableFuture.completedFuture(
-                    errorResponse(request, Errors.UNSUPPORTED_VERSION, DISABLED));
+            return reject(request, Errors.UNSUPPORTED_VERSION, DISABLED);
         }
         if (!groups.supportsConsumerGroups()) {
             return CompletableFuture.completedFuture(unavailableResponse(request));
         }
         var validationError = validate(context.apiVersion(), request);
         return validationError.isPresent()
-                ? CompletableFuture.completedFuture(
-                        errorResponse(request, Errors.INVALID_REQUEST, validationError.get()))
+                ? reject(request, Errors.INVALID_REQUEST, validationError.get())
                 : groups.heartbeat(
                                 request.groupId(),
                                 heartbeat(context, request),
@@ -146,7 +128,8 @@ public final class ConsumerGroupHeartbeatHandler
                 Optional.ofNullable(request.topicPartitions())
                         .map(ConsumerGroupHeartbeatHandler::partitions),
                 context.clientId(),
-                context.clientHost());
+                context.clientHost(),
+                Optional.empty());
     }
 
     private static Set<PartitionId> partitions(
@@ -174,17 +157,13 @@ public final class ConsumerGroupHeartbeatHandler
     }
 
     private static Assignment assignment(Set<PartitionId> partitions) {
-        var byTopic = new TreeMap<Uuid, TreeSet<Integer>>();
-        partitions.forEach(partition ->
-                byTopic.computeIfAbsent(partition.topicId(), _ -> new TreeSet<>())
-                        .add(partition.partition()));
         return new Assignment()
                 .setTopicPartitions(
-                        byTopic.entrySet().stream()
+                        DescribedGroups.byTopic(partitions).entrySet().stream()
                                 .map(topic ->
                                         new TopicPartitions()
                                                 .setTopicId(topic.getKey())
-                                                .setPartitions(List.copyOf(topic.getValue())))
+                                                .setPartitions(topic.getValue()))
                                 .toList());
     }
 

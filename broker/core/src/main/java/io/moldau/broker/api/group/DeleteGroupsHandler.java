@@ -18,19 +18,8 @@ import org.apache.kafka.common.protocol.Errors;
 ///
 /// - v2: flexible versions
 /// - v3: an error message for each group that was not deleted
-public final class DeleteGroupsHandler
+public record DeleteGroupsHandler(GroupCoordinator groups)
         implements RequestHandler<DeleteGroupsRequestData, DeleteGroupsResponseData> {
-    private final GroupCoordinator groups;
-
-    public DeleteGroupsHandler(GroupCoordinator groups) {
-        this.groups = groups;
-    }
-
-    @Override
-    public ApiKeys key() {
-        return ApiKeys.DELETE_GROUPS;
-    }
-
     @Override
     public CompletableFuture<DeleteGroupsResponseData> handle(
             RequestContext context, DeleteGroupsRequestData request) {

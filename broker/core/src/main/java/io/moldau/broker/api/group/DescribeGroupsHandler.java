@@ -24,21 +24,10 @@ import org.apache.kafka.common.protocol.Errors;
 /// - v5: flexible versions
 /// - v6: GROUP_ID_NOT_FOUND for a group that is unknown or not a classic group; older versions
 ///   report the state `Dead` (KIP-1043)
-public final class DescribeGroupsHandler
+public record DescribeGroupsHandler(GroupCoordinator groups)
         implements RequestHandler<DescribeGroupsRequestData, DescribeGroupsResponseData> {
     private static final short NOT_FOUND_VERSION = 6;
     private static final String DEAD = "Dead";
-
-    private final GroupCoordinator groups;
-
-    public DescribeGroupsHandler(GroupCoordinator groups) {
-        this.groups = groups;
-    }
-
-    @Override
-    public ApiKeys key() {
-        return ApiKeys.DESCRIBE_GROUPS;
-    }
 
     @Override
     public CompletableFuture<DescribeGroupsResponseData> handle(

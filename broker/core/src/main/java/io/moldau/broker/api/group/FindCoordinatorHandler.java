@@ -14,7 +14,6 @@ import java.util.stream.Stream;
 import org.apache.kafka.common.message.FindCoordinatorRequestData;
 import org.apache.kafka.common.message.FindCoordinatorResponseData;
 import org.apache.kafka.common.message.FindCoordinatorResponseData.Coordinator;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.FindCoordinatorRequest.CoordinatorType;
 
@@ -31,31 +30,14 @@ import org.apache.kafka.common.requests.FindCoordinatorRequest.CoordinatorType;
 ///
 /// Share consumers look up their group. The key type for Kafka's share coordinator, which only its
 /// brokers use, is rejected with a non-retriable error.
-public final class FindCoordinatorHandler
+public record FindCoordinatorHandler(
+        MetadataAccess metadata,
+        CoordinatorTopic groups,
+        CoordinatorTopic transactions,
+        NodeAddresses addresses)
         implements RequestHandler<FindCoordinatorRequestData, FindCoordinatorResponseData> {
     private static final short BATCH_VERSION = 4;
     private static final int NO_NODE = -1;
-
-    private final MetadataAccess metadata;
-    private final CoordinatorTopic groups;
-    private final CoordinatorTopic transactions;
-    private final NodeAddresses addresses;
-
-    public FindCoordinatorHandler(
-            MetadataAccess metadata,
-            CoordinatorTopic groups,
-            CoordinatorTopic transactions,
-            NodeAddresses addresses) {
-        this.metadata = metadata;
-        this.groups = groups;
-        this.transactions = transactions;
-        this.addresses = addresses;
-    }
-
-    @Override
-    public ApiKeys key() {
-        return ApiKeys.FIND_COORDINATOR;
-    }
 
     @Override
     public CompletableFuture<FindCoordinatorResponseData> handle(

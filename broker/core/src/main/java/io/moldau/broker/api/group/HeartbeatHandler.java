@@ -9,26 +9,14 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.message.HeartbeatRequestData;
 import org.apache.kafka.common.message.HeartbeatResponseData;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
 /// `Heartbeat`, API key 12, versions 0–4.
 ///
 /// - v3: static members (KIP-345)
 /// - v4: flexible versions
-public final class HeartbeatHandler
+public record HeartbeatHandler(GroupCoordinator groups)
         implements RequestHandler<HeartbeatRequestData, HeartbeatResponseData> {
-    private final GroupCoordinator groups;
-
-    public HeartbeatHandler(GroupCoordinator groups) {
-        this.groups = groups;
-    }
-
-    @Override
-    public ApiKeys key() {
-        return ApiKeys.HEARTBEAT;
-    }
-
     @Override
     public CompletableFuture<HeartbeatResponseData> handle(
             RequestContext context, HeartbeatRequestData request) {

@@ -1,6 +1,5 @@
 package io.moldau.broker.api.group;
 
-import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import io.moldau.broker.api.RequestContext;
 import io.moldau.broker.api.RequestHandler;
@@ -17,7 +16,6 @@ import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.message.JoinGroupRequestData;
 import org.apache.kafka.common.message.JoinGroupResponseData;
 import org.apache.kafka.common.message.JoinGroupResponseData.JoinGroupResponseMember;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
@@ -32,7 +30,7 @@ import org.slf4j.event.Level;
 /// - v7: the response includes the protocol type (KIP-559); the protocol name may be null
 /// - v8: the reason (KIP-800)
 /// - v9: a rejoining static leader may skip the assignment (KIP-814)
-public final class JoinGroupHandler
+public record JoinGroupHandler(GroupCoordinator groups)
         implements RequestHandler<JoinGroupRequestData, JoinGroupResponseData> {
     private static final RateLimitedLogger REJECTIONS =
             new RateLimitedLogger(LoggerFactory.getLogger(JoinGroupHandler.class), Level.WARN);
@@ -40,17 +38,6 @@ public final class JoinGroupHandler
     private static final short ID_ROUND_TRIP_VERSION = 4;
     private static final short NULL_PROTOCOL_VERSION = 7;
     private static final short SKIP_ASSIGNMENT_VERSION = 9;
-
-    private final GroupCoordinator groups;
-
-    public JoinGroupHandler(GroupCoordinator groups) {
-        this.groups = groups;
-    }
-
-    @Override
-    public ApiKeys key() {
-        return ApiKeys.JOIN_GROUP;
-    }
 
     @Override
     public CompletableFuture<JoinGroupResponseData> handle(
@@ -132,13 +119,9 @@ public final class JoinGroupHandler
                             new JoinGroupResponseMember()
                                     .setMemberId(member.memberId())
                                     .setGroupInstanceId(member.instanceId().orElse(null))
-                                    .setMetadata(bytes(member.metadata())));
+                                    .setMetadata(member.metadata().toByteArray()));
         }
         return response;
-    }
-
-    private static byte[] bytes(ByteString from) {
-        return from.toByteArray();
     }
 
     private static @Nullable String noProtocol(short version) {

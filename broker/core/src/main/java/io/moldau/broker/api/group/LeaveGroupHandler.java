@@ -12,7 +12,6 @@ import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.message.LeaveGroupRequestData;
 import org.apache.kafka.common.message.LeaveGroupResponseData;
 import org.apache.kafka.common.message.LeaveGroupResponseData.MemberResponse;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
 /// `LeaveGroup`, API key 13, versions 0–5.
@@ -20,20 +19,9 @@ import org.apache.kafka.common.protocol.Errors;
 /// - v3: batches of members; static members are identified by instance id (KIP-345)
 /// - v4: flexible versions
 /// - v5: the reason (KIP-800)
-public final class LeaveGroupHandler
+public record LeaveGroupHandler(GroupCoordinator groups)
         implements RequestHandler<LeaveGroupRequestData, LeaveGroupResponseData> {
     private static final short BATCH_VERSION = 3;
-
-    private final GroupCoordinator groups;
-
-    public LeaveGroupHandler(GroupCoordinator groups) {
-        this.groups = groups;
-    }
-
-    @Override
-    public ApiKeys key() {
-        return ApiKeys.LEAVE_GROUP;
-    }
 
     @Override
     public CompletableFuture<LeaveGroupResponseData> handle(

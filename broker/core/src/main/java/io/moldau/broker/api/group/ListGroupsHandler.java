@@ -13,7 +13,6 @@ import java.util.function.Predicate;
 import org.apache.kafka.common.message.ListGroupsRequestData;
 import org.apache.kafka.common.message.ListGroupsResponseData;
 import org.apache.kafka.common.message.ListGroupsResponseData.ListedGroup;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
 /// `ListGroups`, API key 16, versions 0–5.
@@ -23,19 +22,8 @@ import org.apache.kafka.common.protocol.Errors;
 /// - v5: filter by type (KIP-848)
 ///
 /// Filters are case-insensitive. An unknown state or type matches no group.
-public final class ListGroupsHandler
+public record ListGroupsHandler(GroupCoordinator groups)
         implements RequestHandler<ListGroupsRequestData, ListGroupsResponseData> {
-    private final GroupCoordinator groups;
-
-    public ListGroupsHandler(GroupCoordinator groups) {
-        this.groups = groups;
-    }
-
-    @Override
-    public ApiKeys key() {
-        return ApiKeys.LIST_GROUPS;
-    }
-
     @Override
     public CompletableFuture<ListGroupsResponseData> handle(
             RequestContext context, ListGroupsRequestData request) {

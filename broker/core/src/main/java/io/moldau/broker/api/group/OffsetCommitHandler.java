@@ -12,10 +12,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.IntSupplier;
 import org.apache.kafka.common.message.OffsetCommitRequestData;
 import org.apache.kafka.common.message.OffsetCommitResponseData;
-import org.apache.kafka.common.message.OffsetCommitResponseData.OffsetCommitResponsePartition;
-import org.apache.kafka.common.message.OffsetCommitResponseData.OffsetCommitResponseTopic;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.OffsetCommitRequest;
 
 /// `OffsetCommit`, API key 8, versions 2–10.
 ///
@@ -29,32 +27,13 @@ import org.apache.kafka.common.protocol.Errors;
 /// - v9: member epochs; GROUP_ID_NOT_FOUND replaces ILLEGAL_GENERATION for an unknown group
 ///   (KIP-848)
 /// - v10: topic ids replace names (KIP-848)
-public final class OffsetCommitHandler
+///
+/// @param metadataMaxChars `offset.metadata.max.bytes`, which Kafka counts in characters
+public record OffsetCommitHandler(
+        GroupCoordinator groups, MetadataStore store, IntSupplier metadataMaxChars, Clock clock)
         implements RequestHandler<OffsetCommitRequestData, OffsetCommitResponseData> {
     private static final short MEMBER_EPOCH_VERSION = 9;
     private static final short TOPIC_ID_VERSION = 10;
-
-    private final GroupCoordinator groups;
-    private final MetadataStore store;
-    private final IntSupplier metadataMaxChars;
-    private final Clock clock;
-
-    /// @param metadataMaxChars `offset.metadata.max.bytes`, which Kafka counts in characters
-    public OffsetCommitHandler(
-            GroupCoordinator groups,
-            MetadataStore store,
-            IntSupplier metadataMaxChars,
-            Clock clock) {
-        this.groups = groups;
-        this.store = store;
-        this.metadataMaxChars = metadataMaxChars;
-        this.clock = clock;
-    }
-
-    @Override
-    public ApiKeys key() {
-        return ApiKeys.OFFSET_COMMIT;
-    }
 
     /// Pipelining lets consecutive commits of a client share one entry of the metadata log.
     @Override
@@ -93,26 +72,6 @@ public final class OffsetCommitHandler
     @Override
     public OffsetCommitResponseData errorResponse(
             OffsetCommitRequestData request, Errors error, String message) {
-        var response = new OffsetCommitResponseData();
-        for (var topic : request.topics()) {
-            response.topics()
-                    .add(
-                            new OffsetCommitResponseTopic()
-                                    .setName(topic.name())
-                                    .setTopicId(topic.topicId())
-                                    .setPartitions(
-                                            topic.partitions().stream()
-                                                    .map(p ->
-                                                            partitionError(
-                                                                    p.partitionIndex(), error))
-                                                    .toList()));
-        }
-        return response;
-    }
-
-    private static OffsetCommitResponsePartition partitionError(int partition, Errors error) {
-        return new OffsetCommitResponsePartition()
-                .setPartitionIndex(partition)
-                .setErrorCode(error.code());
+        return OffsetCommitRequest.getErrorResponse(request, error);
     }
 }

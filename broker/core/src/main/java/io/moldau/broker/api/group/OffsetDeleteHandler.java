@@ -13,33 +13,18 @@ import org.apache.kafka.common.message.OffsetDeleteRequestData.OffsetDeleteReque
 import org.apache.kafka.common.message.OffsetDeleteResponseData;
 import org.apache.kafka.common.message.OffsetDeleteResponseData.OffsetDeleteResponsePartition;
 import org.apache.kafka.common.message.OffsetDeleteResponseData.OffsetDeleteResponseTopic;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
 /// `OffsetDelete`, API key 47, version 0 (KIP-496).
 ///
 /// Deletes the committed offsets of topics that the group is no longer subscribed to.
-public final class OffsetDeleteHandler
+public record OffsetDeleteHandler(GroupCoordinator groups, MetadataStore store)
         implements RequestHandler<OffsetDeleteRequestData, OffsetDeleteResponseData> {
-    private final GroupCoordinator groups;
-    private final MetadataStore store;
-
-    public OffsetDeleteHandler(GroupCoordinator groups, MetadataStore store) {
-        this.groups = groups;
-        this.store = store;
-    }
-
-    @Override
-    public ApiKeys key() {
-        return ApiKeys.OFFSET_DELETE;
-    }
-
     @Override
     public CompletableFuture<OffsetDeleteResponseData> handle(
             RequestContext context, OffsetDeleteRequestData request) {
         if (request.groupId().isEmpty()) {
-            return CompletableFuture.completedFuture(
-                    errorResponse(request, Errors.INVALID_GROUP_ID, ""));
+            return reject(request, Errors.INVALID_GROUP_ID, "");
         }
         var existing = new ArrayList<TopicPartitions>();
         for (var topic : request.topics()) {

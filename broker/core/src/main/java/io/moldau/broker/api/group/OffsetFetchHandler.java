@@ -25,7 +25,6 @@ import org.apache.kafka.common.message.OffsetFetchResponseData.OffsetFetchRespon
 import org.apache.kafka.common.message.OffsetFetchResponseData.OffsetFetchResponsePartitions;
 import org.apache.kafka.common.message.OffsetFetchResponseData.OffsetFetchResponseTopic;
 import org.apache.kafka.common.message.OffsetFetchResponseData.OffsetFetchResponseTopics;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
@@ -44,25 +43,12 @@ import org.jspecify.annotations.Nullable;
 /// - v9: the member id and epoch of the consumer protocol (KIP-848), which are validated first;
 ///   classic groups ignore them
 /// - v10: topic ids replace names (KIP-848)
-public final class OffsetFetchHandler
+public record OffsetFetchHandler(GroupCoordinator groups, MetadataStore store)
         implements RequestHandler<OffsetFetchRequestData, OffsetFetchResponseData> {
     private static final short GROUPS_VERSION = 8;
     private static final short TOPIC_ID_VERSION = 10;
     private static final long NO_OFFSET = -1;
     private static final int NO_EPOCH = -1;
-
-    private final GroupCoordinator groups;
-    private final MetadataStore store;
-
-    public OffsetFetchHandler(GroupCoordinator groups, MetadataStore store) {
-        this.groups = groups;
-        this.store = store;
-    }
-
-    @Override
-    public ApiKeys key() {
-        return ApiKeys.OFFSET_FETCH;
-    }
 
     @Override
     public CompletableFuture<OffsetFetchResponseData> handle(

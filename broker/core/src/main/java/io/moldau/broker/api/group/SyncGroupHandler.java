@@ -13,7 +13,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.message.SyncGroupRequestData;
 import org.apache.kafka.common.message.SyncGroupResponseData;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
 /// `SyncGroup`, API key 14, versions 0–5.
@@ -24,30 +23,19 @@ import org.apache.kafka.common.protocol.Errors;
 /// - v3: static members (KIP-345)
 /// - v4: flexible versions
 /// - v5: the protocol type and name, which must match the group's (KIP-559)
-public final class SyncGroupHandler
+public record SyncGroupHandler(GroupCoordinator groups)
         implements RequestHandler<SyncGroupRequestData, SyncGroupResponseData> {
     private static final short PROTOCOL_VERSION = 5;
-
-    private final GroupCoordinator groups;
-
-    public SyncGroupHandler(GroupCoordinator groups) {
-        this.groups = groups;
-    }
-
-    @Override
-    public ApiKeys key() {
-        return ApiKeys.SYNC_GROUP;
-    }
 
     @Override
     public CompletableFuture<SyncGroupResponseData> handle(
             RequestContext context, SyncGroupRequestData request) {
         if (context.apiVersion() >= PROTOCOL_VERSION
                 && (request.protocolType() == null || request.protocolName() == null)) {
-            return reject(request, Errors.INCONSISTENT_GROUP_PROTOCOL);
+            return reject(request, Errors.INCONSISTENT_GROUP_PROTOCOL, "");
         }
         if (request.groupId().isEmpty()) {
-            return reject(request, Errors.INVALID_GROUP_ID);
+            return reject(request, Errors.INVALID_GROUP_ID, "");
         }
         return groups.handleClassicRequest(
                         request.groupId(),
@@ -79,11 +67,6 @@ public final class SyncGroupHandler
                 .setProtocolType(synced.protocolType().orElse(null))
                 .setProtocolName(synced.protocolName().orElse(null))
                 .setAssignment(synced.assignment().toByteArray());
-    }
-
-    private CompletableFuture<SyncGroupResponseData> reject(
-            SyncGroupRequestData request, Errors error) {
-        return CompletableFuture.completedFuture(errorResponse(request, error, error.message()));
     }
 
     @Override

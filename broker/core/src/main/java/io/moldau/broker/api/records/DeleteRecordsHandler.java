@@ -18,7 +18,6 @@ import org.apache.kafka.common.message.DeleteRecordsRequestData.DeleteRecordsTop
 import org.apache.kafka.common.message.DeleteRecordsResponseData;
 import org.apache.kafka.common.message.DeleteRecordsResponseData.DeleteRecordsPartitionResult;
 import org.apache.kafka.common.message.DeleteRecordsResponseData.DeleteRecordsTopicResult;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
 /// `DeleteRecords`, API key 21, versions 0–2.
@@ -29,27 +28,16 @@ import org.apache.kafka.common.protocol.Errors;
 /// responds before the offset is persisted.
 ///
 /// - v2: flexible versions
-public final class DeleteRecordsHandler
+public record DeleteRecordsHandler(ReplicaManager partitions)
         implements RequestHandler<DeleteRecordsRequestData, DeleteRecordsResponseData> {
-    private final ReplicaManager partitions;
-
-    public DeleteRecordsHandler(ReplicaManager partitions) {
-        this.partitions = partitions;
-    }
-
-    @Override
-    public ApiKeys key() {
-        return ApiKeys.DELETE_RECORDS;
-    }
-
     @Override
     public CompletableFuture<DeleteRecordsResponseData> handle(
             RequestContext context, DeleteRecordsRequestData request) {
-        var topics = new ArrayList<DeleteRecordsTopicResult>();
+        var response = new DeleteRecordsResponseData();
         var futures = new ArrayList<CompletableFuture<?>>();
         for (var topic : distinctTopics(request)) {
             var result = new DeleteRecordsTopicResult().setName(topic.name());
-            topics.add(result);
+            response.topics().add(result);
             for (var requested : topic.partitions()) {
                 var partitionResult =
                         new DeleteRecordsPartitionResult()
@@ -65,11 +53,7 @@ public final class DeleteRecordsHandler
             }
         }
         return CompletableFuture.allOf(futures.toArray(CompletableFuture[]::new))
-                .thenApply(_ -> {
-                    var response = new DeleteRecordsResponseData();
-                    topics.forEach(response.topics()::add);
-                    return response;
-                });
+                .thenApply(_ -> response);
     }
 
     private static List<DeleteRecordsTopic> distinctTopics(DeleteRecordsRequestData request) {

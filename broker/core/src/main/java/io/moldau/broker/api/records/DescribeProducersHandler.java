@@ -16,25 +16,13 @@ import org.apache.kafka.common.message.DescribeProducersResponseData;
 import org.apache.kafka.common.message.DescribeProducersResponseData.PartitionResponse;
 import org.apache.kafka.common.message.DescribeProducersResponseData.ProducerState;
 import org.apache.kafka.common.message.DescribeProducersResponseData.TopicResponse;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
 /// `DescribeProducers`, API key 61, version 0.
 ///
 /// Returns the producer state of a partition (KIP-664).
-public final class DescribeProducersHandler
+public record DescribeProducersHandler(ReplicaManager partitions)
         implements RequestHandler<DescribeProducersRequestData, DescribeProducersResponseData> {
-    private final ReplicaManager partitions;
-
-    public DescribeProducersHandler(ReplicaManager partitions) {
-        this.partitions = partitions;
-    }
-
-    @Override
-    public ApiKeys key() {
-        return ApiKeys.DESCRIBE_PRODUCERS;
-    }
-
     @Override
     public CompletableFuture<DescribeProducersResponseData> handle(
             RequestContext context, DescribeProducersRequestData request) {

@@ -32,7 +32,6 @@ import org.apache.kafka.common.message.FetchResponseData.FetchableTopicResponse;
 import org.apache.kafka.common.message.FetchResponseData.LeaderIdAndEpoch;
 import org.apache.kafka.common.message.FetchResponseData.NodeEndpoint;
 import org.apache.kafka.common.message.FetchResponseData.PartitionData;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.BaseRecords;
 import org.apache.kafka.common.record.internal.MemoryRecords;
@@ -89,11 +88,6 @@ public final class FetchHandler implements RequestHandler<FetchRequestData, Fetc
         this.sessions = sessions;
         this.addresses = addresses;
         this.responseBytesMax = responseBytesMax;
-    }
-
-    @Override
-    public ApiKeys key() {
-        return ApiKeys.FETCH;
     }
 
     @Override

@@ -20,7 +20,6 @@ import org.apache.kafka.common.message.ListOffsetsRequestData.ListOffsetsTopic;
 import org.apache.kafka.common.message.ListOffsetsResponseData;
 import org.apache.kafka.common.message.ListOffsetsResponseData.ListOffsetsPartitionResponse;
 import org.apache.kafka.common.message.ListOffsetsResponseData.ListOffsetsTopicResponse;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.ListOffsetsRequest;
 
@@ -34,7 +33,7 @@ import org.apache.kafka.common.requests.ListOffsetsRequest;
 /// - v8: the earliest local offset (KIP-405); without tiered storage it equals the earliest offset
 /// - v9: the last tiered offset (KIP-1005), and in v11 the earliest offset pending upload
 ///   (KIP-1023); neither exists without tiered storage
-public final class ListOffsetsHandler
+public record ListOffsetsHandler(ReplicaManager partitions)
         implements RequestHandler<ListOffsetsRequestData, ListOffsetsResponseData> {
     private static final byte READ_COMMITTED = 1;
     private static final short FIRST_WITH_EPOCHS = 4;
@@ -50,17 +49,6 @@ public final class ListOffsetsHandler
                     ListOffsetsRequest.EARLIEST_LOCAL_TIMESTAMP, 8,
                     ListOffsetsRequest.LATEST_TIERED_TIMESTAMP, 9,
                     ListOffsetsRequest.EARLIEST_PENDING_UPLOAD_TIMESTAMP, 11);
-
-    private final ReplicaManager partitions;
-
-    public ListOffsetsHandler(ReplicaManager partitions) {
-        this.partitions = partitions;
-    }
-
-    @Override
-    public ApiKeys key() {
-        return ApiKeys.LIST_OFFSETS;
-    }
 
     @Override
     public CompletableFuture<ListOffsetsResponseData> handle(

@@ -14,7 +14,6 @@ import org.apache.kafka.common.message.OffsetForLeaderEpochRequestData.OffsetFor
 import org.apache.kafka.common.message.OffsetForLeaderEpochResponseData;
 import org.apache.kafka.common.message.OffsetForLeaderEpochResponseData.EpochEndOffset;
 import org.apache.kafka.common.message.OffsetForLeaderEpochResponseData.OffsetForLeaderTopicResult;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
 /// `OffsetForLeaderEpoch`, API key 23, versions 2–4.
@@ -24,28 +23,17 @@ import org.apache.kafka.common.protocol.Errors;
 ///
 /// - v3: the replica id, which distinguishes consumers from followers
 /// - v4: flexible versions
-public final class OffsetForLeaderEpochHandler
+public record OffsetForLeaderEpochHandler(ReplicaManager partitions)
         implements RequestHandler<
                 OffsetForLeaderEpochRequestData, OffsetForLeaderEpochResponseData> {
-    private final ReplicaManager partitions;
-
-    public OffsetForLeaderEpochHandler(ReplicaManager partitions) {
-        this.partitions = partitions;
-    }
-
-    @Override
-    public ApiKeys key() {
-        return ApiKeys.OFFSET_FOR_LEADER_EPOCH;
-    }
-
     @Override
     public CompletableFuture<OffsetForLeaderEpochResponseData> handle(
             RequestContext context, OffsetForLeaderEpochRequestData request) {
-        List<OffsetForLeaderTopicResult> topics = new ArrayList<>();
+        var response = new OffsetForLeaderEpochResponseData();
         List<CompletableFuture<?>> futures = new ArrayList<>();
         for (var topic : request.topics()) {
             var result = new OffsetForLeaderTopicResult().setTopic(topic.topic());
-            topics.add(result);
+            response.topics().add(result);
             for (var requested : topic.partitions()) {
                 var partitionResult = new EpochEndOffset().setPartition(requested.partition());
                 result.partitions().add(partitionResult);
@@ -57,11 +45,7 @@ public final class OffsetForLeaderEpochHandler
             }
         }
         return CompletableFuture.allOf(futures.toArray(CompletableFuture[]::new))
-                .thenApply(_ -> {
-                    var response = new OffsetForLeaderEpochResponseData();
-                    topics.forEach(response.topics()::add);
-                    return response;
-                });
+                .thenApply(_ -> response);
     }
 
     private CompletableFuture<?> find(

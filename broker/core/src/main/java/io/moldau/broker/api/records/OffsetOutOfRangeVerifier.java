@@ -12,14 +12,8 @@ import java.util.concurrent.CompletableFuture;
 /// A former leader that has not yet learned of its replacement lacks the newest records. It rejects
 /// consumers that send a leader epoch (KIP-320). Its stale metadata can direct other consumers back
 /// to it, so it checks with the quorum first. A Kafka leader relies on its own log only.
-final class OffsetOutOfRangeVerifier {
+record OffsetOutOfRangeVerifier(MetadataAccess metadata) {
     private static final long WAIT_MS_MAX = 1_000;
-
-    private final MetadataAccess metadata;
-
-    OffsetOutOfRangeVerifier(MetadataAccess metadata) {
-        this.metadata = metadata;
-    }
 
     /// Completes with the same items. If the quorum does not respond in time, the out-of-range
     /// items fail with NOT_LEADER_OR_FOLLOWER, so that the consumer looks up the leader again.

@@ -31,7 +31,6 @@ import org.apache.kafka.common.message.ProduceResponseData.LeaderIdAndEpoch;
 import org.apache.kafka.common.message.ProduceResponseData.NodeEndpoint;
 import org.apache.kafka.common.message.ProduceResponseData.PartitionProduceResponse;
 import org.apache.kafka.common.message.ProduceResponseData.TopicProduceResponse;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.CompressionType;
 import org.apache.kafka.common.record.internal.MemoryRecords;
@@ -52,7 +51,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// With `acks=0` there is no response. An error closes the connection, which makes the producer
 /// refresh its metadata.
-public final class ProduceHandler
+public record ProduceHandler(
+        ReplicaManager partitions, TxnPartitionVerifier transactions, NodeAddresses addresses)
         implements RequestHandler<ProduceRequestData, ProduceResponseData> {
     private static final short ACKS_ALL = -1;
     private static final short FIRST_WITH_ZSTD = 7;
@@ -67,22 +67,6 @@ public final class ProduceHandler
                     Errors.NOT_ENOUGH_REPLICAS,
                     Errors.OUT_OF_ORDER_SEQUENCE_NUMBER,
                     Errors.UNKNOWN_PRODUCER_ID);
-
-    private final ReplicaManager partitions;
-    private final TxnPartitionVerifier transactions;
-    private final NodeAddresses addresses;
-
-    public ProduceHandler(
-            ReplicaManager partitions, TxnPartitionVerifier transactions, NodeAddresses addresses) {
-        this.partitions = partitions;
-        this.transactions = transactions;
-        this.addresses = addresses;
-    }
-
-    @Override
-    public ApiKeys key() {
-        return ApiKeys.PRODUCE;
-    }
 
     @Override
     public boolean keepsRequestBuffer() {

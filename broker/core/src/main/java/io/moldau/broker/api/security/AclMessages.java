@@ -2,17 +2,13 @@ package io.moldau.broker.api.security;
 
 import org.apache.kafka.common.acl.AccessControlEntry;
 import org.apache.kafka.common.acl.AccessControlEntryFilter;
-import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclBindingFilter;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.acl.AclPermissionType;
-import org.apache.kafka.common.message.CreateAclsRequestData.AclCreation;
 import org.apache.kafka.common.message.DeleteAclsRequestData.DeleteAclsFilter;
-import org.apache.kafka.common.message.DeleteAclsResponseData.DeleteAclsMatchingAcl;
 import org.apache.kafka.common.message.DescribeAclsRequestData;
 import org.apache.kafka.common.message.DescribeAclsResponseData.AclDescription;
 import org.apache.kafka.common.resource.PatternType;
-import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourcePatternFilter;
 import org.apache.kafka.common.resource.ResourceType;
 
@@ -46,36 +42,11 @@ final class AclMessages {
                         AclPermissionType.fromCode(filter.permissionType())));
     }
 
-    /// @throws IllegalArgumentException if an element is `ANY`, which is valid only in a filter
-    static AclBinding binding(AclCreation creation) {
-        return new AclBinding(
-                new ResourcePattern(
-                        ResourceType.fromCode(creation.resourceType()),
-                        creation.resourceName(),
-                        PatternType.fromCode(creation.resourcePatternType())),
-                new AccessControlEntry(
-                        creation.principal(),
-                        creation.host(),
-                        AclOperation.fromCode(creation.operation()),
-                        AclPermissionType.fromCode(creation.permissionType())));
-    }
-
     static AclDescription description(AccessControlEntry entry) {
         return new AclDescription()
                 .setPrincipal(entry.principal())
                 .setHost(entry.host())
                 .setOperation(entry.operation().code())
                 .setPermissionType(entry.permissionType().code());
-    }
-
-    static DeleteAclsMatchingAcl matching(AclBinding acl) {
-        return new DeleteAclsMatchingAcl()
-                .setResourceType(acl.pattern().resourceType().code())
-                .setResourceName(acl.pattern().name())
-                .setPatternType(acl.pattern().patternType().code())
-                .setPrincipal(acl.entry().principal())
-                .setHost(acl.entry().host())
-                .setOperation(acl.entry().operation().code())
-                .setPermissionType(acl.entry().permissionType().code());
     }
 }

@@ -11,7 +11,6 @@ import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.message.AlterUserScramCredentialsRequestData;
 import org.apache.kafka.common.message.AlterUserScramCredentialsResponseData;
 import org.apache.kafka.common.message.AlterUserScramCredentialsResponseData.AlterUserScramCredentialsResult;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
@@ -19,20 +18,9 @@ import org.jspecify.annotations.Nullable;
 ///
 /// The response has one result per user. It is sent after every live node has applied the change,
 /// so the user can then authenticate with any node.
-public final class AlterUserScramCredentialsHandler
+public record AlterUserScramCredentialsHandler(MetadataAccess metadata)
         implements RequestHandler<
                 AlterUserScramCredentialsRequestData, AlterUserScramCredentialsResponseData> {
-    private final MetadataAccess metadata;
-
-    public AlterUserScramCredentialsHandler(MetadataAccess metadata) {
-        this.metadata = metadata;
-    }
-
-    @Override
-    public ApiKeys key() {
-        return ApiKeys.ALTER_USER_SCRAM_CREDENTIALS;
-    }
-
     @Override
     public CompletableFuture<AlterUserScramCredentialsResponseData> handle(
             RequestContext context, AlterUserScramCredentialsRequestData request) {

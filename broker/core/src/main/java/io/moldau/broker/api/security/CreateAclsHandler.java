@@ -10,8 +10,8 @@ import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.message.CreateAclsRequestData;
 import org.apache.kafka.common.message.CreateAclsResponseData;
 import org.apache.kafka.common.message.CreateAclsResponseData.AclCreationResult;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.CreateAclsRequest;
 import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourceType;
 
@@ -19,33 +19,20 @@ import org.apache.kafka.common.resource.ResourceType;
 ///
 /// Each ACL succeeds or fails independently. The response is sent when every live node enforces the
 /// new ACLs.
-public final class CreateAclsHandler
+public record CreateAclsHandler(AclStore aclStore)
         implements RequestHandler<CreateAclsRequestData, CreateAclsResponseData> {
-    private final AclStore aclStore;
-
-    public CreateAclsHandler(AclStore aclStore) {
-        this.aclStore = aclStore;
-    }
-
-    @Override
-    public ApiKeys key() {
-        return ApiKeys.CREATE_ACLS;
-    }
-
     @Override
     public CompletableFuture<CreateAclsResponseData> handle(
             RequestContext context, CreateAclsRequestData request) {
         if (!aclStore.isEnforced()) {
-            return CompletableFuture.completedFuture(
-                    errorResponse(
-                            request, Errors.SECURITY_DISABLED, "No Authorizer is configured."));
+            return reject(request, Errors.SECURITY_DISABLED, "No Authorizer is configured.");
         }
         var results = new ArrayList<AclCreationResult>();
         var valid = new ArrayList<AclBinding>();
         var pending = new ArrayList<AclCreationResult>();
         for (var creation : request.creations()) {
             try {
-                valid.add(validated(AclMessages.binding(creation)));
+                valid.add(validated(CreateAclsRequest.aclBinding(creation)));
                 pending.add(new AclCreationResult());
                 results.add(pending.getLast());
             } catch (IllegalArgumentException invalid) {

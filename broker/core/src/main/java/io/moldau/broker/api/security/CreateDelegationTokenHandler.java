@@ -10,7 +10,6 @@ import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.CreateDelegationTokenRequestData;
 import org.apache.kafka.common.message.CreateDelegationTokenResponseData;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.CreateDelegationTokenResponse;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
@@ -21,20 +20,9 @@ import org.apache.kafka.common.security.auth.KafkaPrincipal;
 /// - v3: tokens on behalf of another principal (KIP-373)
 ///
 /// The response is sent when every live node accepts the token.
-public final class CreateDelegationTokenHandler
+public record CreateDelegationTokenHandler(DelegationTokenOperations tokens)
         implements RequestHandler<
                 CreateDelegationTokenRequestData, CreateDelegationTokenResponseData> {
-    private final DelegationTokenOperations tokens;
-
-    public CreateDelegationTokenHandler(DelegationTokenOperations tokens) {
-        this.tokens = tokens;
-    }
-
-    @Override
-    public ApiKeys key() {
-        return ApiKeys.CREATE_DELEGATION_TOKEN;
-    }
-
     /// Returns the owner of the new token: the principal in the request, or else the requester.
     public static KafkaPrincipal owner(
             CreateDelegationTokenRequestData request, KafkaPrincipal requester) {

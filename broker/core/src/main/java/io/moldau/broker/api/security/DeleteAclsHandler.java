@@ -8,8 +8,9 @@ import org.apache.kafka.common.message.DeleteAclsRequestData;
 import org.apache.kafka.common.message.DeleteAclsResponseData;
 import org.apache.kafka.common.message.DeleteAclsResponseData.DeleteAclsFilterResult;
 import org.apache.kafka.common.message.DeleteAclsResponseData.DeleteAclsMatchingAcl;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.ApiError;
+import org.apache.kafka.common.requests.DeleteAclsResponse;
 import org.apache.kafka.server.authorizer.AclDeleteResult;
 import org.apache.kafka.server.authorizer.AclDeleteResult.AclBindingDeleteResult;
 
@@ -17,26 +18,13 @@ import org.apache.kafka.server.authorizer.AclDeleteResult.AclBindingDeleteResult
 ///
 /// The result for a filter lists the ACLs that it matched. The response is sent when no live node
 /// enforces them any longer.
-public final class DeleteAclsHandler
+public record DeleteAclsHandler(AclStore aclStore)
         implements RequestHandler<DeleteAclsRequestData, DeleteAclsResponseData> {
-    private final AclStore aclStore;
-
-    public DeleteAclsHandler(AclStore aclStore) {
-        this.aclStore = aclStore;
-    }
-
-    @Override
-    public ApiKeys key() {
-        return ApiKeys.DELETE_ACLS;
-    }
-
     @Override
     public CompletableFuture<DeleteAclsResponseData> handle(
             RequestContext context, DeleteAclsRequestData request) {
         if (!aclStore.isEnforced()) {
-            return CompletableFuture.completedFuture(
-                    errorResponse(
-                            request, Errors.SECURITY_DISABLED, "No Authorizer is configured."));
+            return reject(request, Errors.SECURITY_DISABLED, "No Authorizer is configured.");
         }
         var filters = request.filters().stream().map(AclMessages::filter).toList();
         return aclStore.delete(
@@ -71,9 +59,8 @@ public final class DeleteAclsHandler
 
     private static DeleteAclsMatchingAcl matching(AclBindingDeleteResult deleted) {
         var itemResult = ItemResult.of(deleted.exception());
-        return AclMessages.matching(deleted.aclBinding())
-                .setErrorCode(itemResult.error().code())
-                .setErrorMessage(itemResult.message());
+        return DeleteAclsResponse.matchingAcl(
+                deleted.aclBinding(), new ApiError(itemResult.error(), itemResult.message()));
     }
 
     @Override

@@ -10,7 +10,6 @@ import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.message.DescribeAclsRequestData;
 import org.apache.kafka.common.message.DescribeAclsResponseData;
 import org.apache.kafka.common.message.DescribeAclsResponseData.DescribeAclsResource;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.resource.ResourcePattern;
 
@@ -18,36 +17,19 @@ import org.apache.kafka.common.resource.ResourcePattern;
 ///
 /// Without an authorizer it returns the same error as Kafka, for which admin UIs show an empty page
 /// instead of a failure.
-public final class DescribeAclsHandler
+public record DescribeAclsHandler(AclStore aclStore)
         implements RequestHandler<DescribeAclsRequestData, DescribeAclsResponseData> {
-    private final AclStore aclStore;
-
-    public DescribeAclsHandler(AclStore aclStore) {
-        this.aclStore = aclStore;
-    }
-
-    @Override
-    public ApiKeys key() {
-        return ApiKeys.DESCRIBE_ACLS;
-    }
-
     @Override
     public CompletableFuture<DescribeAclsResponseData> handle(
             RequestContext context, DescribeAclsRequestData request) {
         if (!aclStore.isEnforced()) {
-            return CompletableFuture.completedFuture(
-                    errorResponse(
-                            request,
-                            Errors.SECURITY_DISABLED,
-                            "No Authorizer is configured on the broker"));
+            return reject(
+                    request, Errors.SECURITY_DISABLED, "No Authorizer is configured on the broker");
         }
         var filter = AclMessages.filter(request);
         if (filter.isUnknown()) {
-            return CompletableFuture.completedFuture(
-                    errorResponse(
-                            request,
-                            Errors.INVALID_REQUEST,
-                            "The ACL filter has an unknown element."));
+            return reject(
+                    request, Errors.INVALID_REQUEST, "The ACL filter has an unknown element.");
         }
         return aclStore.describe(filter).thenApply(DescribeAclsHandler::response);
     }

@@ -9,7 +9,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.message.DescribeDelegationTokenRequestData;
 import org.apache.kafka.common.message.DescribeDelegationTokenResponseData;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.DescribeDelegationTokenResponse;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
@@ -23,20 +22,9 @@ import org.apache.kafka.common.security.token.delegation.TokenInformation;
 ///
 /// The response includes the tokens' HMACs. The authorization layer removes the tokens that the
 /// client may not describe.
-public final class DescribeDelegationTokenHandler
+public record DescribeDelegationTokenHandler(DelegationTokenOperations tokens)
         implements RequestHandler<
                 DescribeDelegationTokenRequestData, DescribeDelegationTokenResponseData> {
-    private final DelegationTokenOperations tokens;
-
-    public DescribeDelegationTokenHandler(DelegationTokenOperations tokens) {
-        this.tokens = tokens;
-    }
-
-    @Override
-    public ApiKeys key() {
-        return ApiKeys.DESCRIBE_DELEGATION_TOKEN;
-    }
-
     @Override
     public CompletableFuture<DescribeDelegationTokenResponseData> handle(
             RequestContext context, DescribeDelegationTokenRequestData request) {

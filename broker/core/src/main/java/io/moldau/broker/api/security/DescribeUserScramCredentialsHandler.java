@@ -16,27 +16,15 @@ import org.apache.kafka.common.message.DescribeUserScramCredentialsRequestData.U
 import org.apache.kafka.common.message.DescribeUserScramCredentialsResponseData;
 import org.apache.kafka.common.message.DescribeUserScramCredentialsResponseData.CredentialInfo;
 import org.apache.kafka.common.message.DescribeUserScramCredentialsResponseData.DescribeUserScramCredentialsResult;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
 /// `DescribeUserScramCredentials`, API key 50, version 0 (KIP-554).
 ///
 /// Returns each user's mechanisms and iteration counts, and nothing from which a password could be
 /// derived. A null or empty user list means all users.
-public final class DescribeUserScramCredentialsHandler
+public record DescribeUserScramCredentialsHandler(MetadataAccess metadata)
         implements RequestHandler<
                 DescribeUserScramCredentialsRequestData, DescribeUserScramCredentialsResponseData> {
-    private final MetadataAccess metadata;
-
-    public DescribeUserScramCredentialsHandler(MetadataAccess metadata) {
-        this.metadata = metadata;
-    }
-
-    @Override
-    public ApiKeys key() {
-        return ApiKeys.DESCRIBE_USER_SCRAM_CREDENTIALS;
-    }
-
     @Override
     public CompletableFuture<DescribeUserScramCredentialsResponseData> handle(
             RequestContext context, DescribeUserScramCredentialsRequestData request) {

@@ -7,7 +7,6 @@ import io.moldau.metadata.TokenImage;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.message.ExpireDelegationTokenRequestData;
 import org.apache.kafka.common.message.ExpireDelegationTokenResponseData;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
 /// `ExpireDelegationToken`, API key 40, versions 1–2 (KIP-48).
@@ -16,20 +15,9 @@ import org.apache.kafka.common.protocol.Errors;
 ///
 /// Allowed for the token's owner and renewers. A negative period removes the token immediately,
 /// even if it has already expired.
-public final class ExpireDelegationTokenHandler
+public record ExpireDelegationTokenHandler(DelegationTokenOperations tokens)
         implements RequestHandler<
                 ExpireDelegationTokenRequestData, ExpireDelegationTokenResponseData> {
-    private final DelegationTokenOperations tokens;
-
-    public ExpireDelegationTokenHandler(DelegationTokenOperations tokens) {
-        this.tokens = tokens;
-    }
-
-    @Override
-    public ApiKeys key() {
-        return ApiKeys.EXPIRE_DELEGATION_TOKEN;
-    }
-
     @Override
     public CompletableFuture<ExpireDelegationTokenResponseData> handle(
             RequestContext context, ExpireDelegationTokenRequestData request) {

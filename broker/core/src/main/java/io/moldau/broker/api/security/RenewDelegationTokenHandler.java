@@ -6,7 +6,6 @@ import io.moldau.metadata.TokenImage;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.message.RenewDelegationTokenRequestData;
 import org.apache.kafka.common.message.RenewDelegationTokenResponseData;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
 /// `RenewDelegationToken`, API key 39, versions 1–2 (KIP-48).
@@ -14,20 +13,9 @@ import org.apache.kafka.common.protocol.Errors;
 /// - v2: flexible versions
 ///
 /// Allowed for the token's owner and renewers. An expired token cannot be renewed.
-public final class RenewDelegationTokenHandler
+public record RenewDelegationTokenHandler(DelegationTokenOperations tokens)
         implements RequestHandler<
                 RenewDelegationTokenRequestData, RenewDelegationTokenResponseData> {
-    private final DelegationTokenOperations tokens;
-
-    public RenewDelegationTokenHandler(DelegationTokenOperations tokens) {
-        this.tokens = tokens;
-    }
-
-    @Override
-    public ApiKeys key() {
-        return ApiKeys.RENEW_DELEGATION_TOKEN;
-    }
-
     @Override
     public CompletableFuture<RenewDelegationTokenResponseData> handle(
             RequestContext context, RenewDelegationTokenRequestData request) {

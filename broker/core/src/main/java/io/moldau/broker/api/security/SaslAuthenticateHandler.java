@@ -7,7 +7,6 @@ import io.moldau.env.RateLimitedLogger;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.message.SaslAuthenticateRequestData;
 import org.apache.kafka.common.message.SaslAuthenticateResponseData;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -34,17 +33,11 @@ public final class SaslAuthenticateHandler
             "This listener does not use SASL: set security.protocol to PLAINTEXT.";
 
     @Override
-    public ApiKeys key() {
-        return ApiKeys.SASL_AUTHENTICATE;
-    }
-
-    @Override
     public CompletableFuture<SaslAuthenticateResponseData> handle(
             RequestContext context, SaslAuthenticateRequestData request) {
         var authenticator = context.connection().saslAuthenticator();
         if (authenticator.isEmpty()) {
-            return CompletableFuture.completedFuture(
-                    errorResponse(request, Errors.ILLEGAL_SASL_STATE, SASL_NOT_ENABLED));
+            return reject(request, Errors.ILLEGAL_SASL_STATE, SASL_NOT_ENABLED);
         }
         return authenticator
                 .get()

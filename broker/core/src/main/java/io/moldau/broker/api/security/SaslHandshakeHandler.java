@@ -6,7 +6,6 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.message.SaslHandshakeRequestData;
 import org.apache.kafka.common.message.SaslHandshakeResponseData;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
 /// `SaslHandshake`, API key 17, versions 0–1.
@@ -20,11 +19,6 @@ import org.apache.kafka.common.protocol.Errors;
 /// none, and its connection is closed.
 public final class SaslHandshakeHandler
         implements RequestHandler<SaslHandshakeRequestData, SaslHandshakeResponseData> {
-    @Override
-    public ApiKeys key() {
-        return ApiKeys.SASL_HANDSHAKE;
-    }
-
     @Override
     public CompletableFuture<SaslHandshakeResponseData> handle(
             RequestContext context, SaslHandshakeRequestData request) {

@@ -13,35 +13,20 @@ import org.apache.kafka.common.message.AlterShareGroupOffsetsRequestData;
 import org.apache.kafka.common.message.AlterShareGroupOffsetsResponseData;
 import org.apache.kafka.common.message.AlterShareGroupOffsetsResponseData.AlterShareGroupOffsetsResponsePartition;
 import org.apache.kafka.common.message.AlterShareGroupOffsetsResponseData.AlterShareGroupOffsetsResponseTopic;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
 /// `AlterShareGroupOffsets`, API key 91, version 0 (KIP-932).
 ///
 /// The group must be empty, and is created if it does not exist. A new start offset discards the
 /// partition's delivery counts and acknowledgements.
-final class AlterShareGroupOffsetsHandler
+record AlterShareGroupOffsetsHandler(ShareGroupCoordinator groups, MetadataStore store)
         implements RequestHandler<
                 AlterShareGroupOffsetsRequestData, AlterShareGroupOffsetsResponseData> {
-    private final ShareGroupCoordinator groups;
-    private final MetadataStore store;
-
-    AlterShareGroupOffsetsHandler(ShareGroupCoordinator groups, MetadataStore store) {
-        this.groups = groups;
-        this.store = store;
-    }
-
-    @Override
-    public ApiKeys key() {
-        return ApiKeys.ALTER_SHARE_GROUP_OFFSETS;
-    }
-
     @Override
     public CompletableFuture<AlterShareGroupOffsetsResponseData> handle(
             RequestContext context, AlterShareGroupOffsetsRequestData request) {
         if (request.groupId().isEmpty()) {
-            return CompletableFuture.completedFuture(
-                    errorResponse(request, Errors.INVALID_GROUP_ID, "The group id is empty."));
+            return reject(request, Errors.INVALID_GROUP_ID, "The group id is empty.");
         }
         var image = store.image();
         var response = new AlterShareGroupOffsetsResponseData();

@@ -12,34 +12,19 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.DeleteShareGroupOffsetsRequestData;
 import org.apache.kafka.common.message.DeleteShareGroupOffsetsResponseData;
 import org.apache.kafka.common.message.DeleteShareGroupOffsetsResponseData.DeleteShareGroupOffsetsResponseTopic;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
 /// `DeleteShareGroupOffsets`, API key 92, version 0 (KIP-932).
 ///
 /// The group must be empty. Its next member starts the topic at `share.auto.offset.reset`.
-final class DeleteShareGroupOffsetsHandler
+record DeleteShareGroupOffsetsHandler(ShareGroupCoordinator groups, MetadataStore store)
         implements RequestHandler<
                 DeleteShareGroupOffsetsRequestData, DeleteShareGroupOffsetsResponseData> {
-    private final ShareGroupCoordinator groups;
-    private final MetadataStore store;
-
-    DeleteShareGroupOffsetsHandler(ShareGroupCoordinator groups, MetadataStore store) {
-        this.groups = groups;
-        this.store = store;
-    }
-
-    @Override
-    public ApiKeys key() {
-        return ApiKeys.DELETE_SHARE_GROUP_OFFSETS;
-    }
-
     @Override
     public CompletableFuture<DeleteShareGroupOffsetsResponseData> handle(
             RequestContext context, DeleteShareGroupOffsetsRequestData request) {
         if (request.groupId().isEmpty()) {
-            return CompletableFuture.completedFuture(
-                    errorResponse(request, Errors.INVALID_GROUP_ID, "The group id is empty."));
+            return reject(request, Errors.INVALID_GROUP_ID, "The group id is empty.");
         }
         var image = store.image();
         var group = image.shareGroups().group(request.groupId());

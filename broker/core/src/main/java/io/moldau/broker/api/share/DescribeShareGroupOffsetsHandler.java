@@ -26,7 +26,6 @@ import org.apache.kafka.common.message.DescribeShareGroupOffsetsResponseData;
 import org.apache.kafka.common.message.DescribeShareGroupOffsetsResponseData.DescribeShareGroupOffsetsResponseGroup;
 import org.apache.kafka.common.message.DescribeShareGroupOffsetsResponseData.DescribeShareGroupOffsetsResponsePartition;
 import org.apache.kafka.common.message.DescribeShareGroupOffsetsResponseData.DescribeShareGroupOffsetsResponseTopic;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
 /// `DescribeShareGroupOffsets`, API key 90, versions 0–1 (KIP-932).
@@ -36,28 +35,12 @@ import org.apache.kafka.common.protocol.Errors;
 /// As in Kafka, any node serves a request that names its topics. Unlike in Kafka, an empty
 /// partition has a start offset from the first fetch on. A cluster link needs it: without one, the
 /// group would start at the end of the promoted topic and skip its first records.
-final class DescribeShareGroupOffsetsHandler
+record DescribeShareGroupOffsetsHandler(
+        ShareGroupCoordinator groups,
+        MetadataStore store,
+        Function<ShareGroupImage, CompletableFuture<List<SharePartitionStatus>>> describer)
         implements RequestHandler<
                 DescribeShareGroupOffsetsRequestData, DescribeShareGroupOffsetsResponseData> {
-    private final ShareGroupCoordinator groups;
-    private final MetadataStore store;
-    private final Function<ShareGroupImage, CompletableFuture<List<SharePartitionStatus>>>
-            describer;
-
-    DescribeShareGroupOffsetsHandler(
-            ShareGroupCoordinator groups,
-            MetadataStore store,
-            Function<ShareGroupImage, CompletableFuture<List<SharePartitionStatus>>> describer) {
-        this.groups = groups;
-        this.store = store;
-        this.describer = describer;
-    }
-
-    @Override
-    public ApiKeys key() {
-        return ApiKeys.DESCRIBE_SHARE_GROUP_OFFSETS;
-    }
-
     @Override
     public CompletableFuture<DescribeShareGroupOffsetsResponseData> handle(
             RequestContext context, DescribeShareGroupOffsetsRequestData request) {

@@ -17,7 +17,6 @@ import org.apache.kafka.common.message.ShareAcknowledgeResponseData;
 import org.apache.kafka.common.message.ShareAcknowledgeResponseData.NodeEndpoint;
 import org.apache.kafka.common.message.ShareAcknowledgeResponseData.PartitionData;
 import org.apache.kafka.common.message.ShareAcknowledgeResponseData.ShareAcknowledgeTopicResponse;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
 /// `ShareAcknowledge`, API key 79, versions 1–2 (KIP-932).
@@ -26,29 +25,18 @@ import org.apache.kafka.common.protocol.Errors;
 ///
 /// The acknowledgements of one partition are applied together or not at all, and are durable when
 /// the response reports no error.
-public final class ShareAcknowledgeHandler
+public record ShareAcknowledgeHandler(ShareRequests requests)
         implements RequestHandler<ShareAcknowledgeRequestData, ShareAcknowledgeResponseData> {
-    private final ShareRequests requests;
-
-    public ShareAcknowledgeHandler(ShareRequests requests) {
-        this.requests = requests;
-    }
-
-    @Override
-    public ApiKeys key() {
-        return ApiKeys.SHARE_ACKNOWLEDGE;
-    }
-
     @Override
     public CompletableFuture<ShareAcknowledgeResponseData> handle(
             RequestContext context, ShareAcknowledgeRequestData request) {
         var invalid = ShareRequests.validateIds(request.groupId(), request.memberId());
         if (invalid != null) {
-            return rejection(request, Errors.INVALID_REQUEST, invalid);
+            return reject(request, Errors.INVALID_REQUEST, invalid);
         }
         int epoch = request.shareSessionEpoch();
         if (epoch == ShareSessions.OPEN_EPOCH) {
-            return rejection(
+            return reject(
                     request,
                     Errors.INVALID_SHARE_SESSION_EPOCH,
                     "Only a ShareFetch request can open a session.");
@@ -65,7 +53,7 @@ public final class ShareAcknowledgeHandler
                                     epoch == ShareSessions.CLOSE_EPOCH)
                             .thenApply(items -> response(context, session, items));
             case ShareSessions.Lookup.Rejected(var error, var message) ->
-                    rejection(request, error, message);
+                    reject(request, error, message);
         };
     }
 
@@ -123,11 +111,6 @@ public final class ShareAcknowledgeHandler
                                         .setPort(port)
                                         .setRack(rack)));
         return response;
-    }
-
-    private CompletableFuture<ShareAcknowledgeResponseData> rejection(
-            ShareAcknowledgeRequestData request, Errors error, String message) {
-        return CompletableFuture.completedFuture(errorResponse(request, error, message));
     }
 
     @Override

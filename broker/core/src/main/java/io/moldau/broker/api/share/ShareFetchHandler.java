@@ -25,7 +25,6 @@ import org.apache.kafka.common.message.ShareFetchResponseData.AcquiredRecords;
 import org.apache.kafka.common.message.ShareFetchResponseData.NodeEndpoint;
 import org.apache.kafka.common.message.ShareFetchResponseData.PartitionData;
 import org.apache.kafka.common.message.ShareFetchResponseData.ShareFetchableTopicResponse;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.jspecify.annotations.Nullable;
@@ -37,23 +36,11 @@ import org.jspecify.annotations.Nullable;
 /// A response has whole batches, and lists the offsets in them that the member has acquired. It
 /// includes the partitions that the request adds to the session or acknowledges, and those that
 /// have records or an error. A request that asks for no records does not list the added ones.
-public final class ShareFetchHandler
+///
+/// @param responseBytesMax `fetch.max.bytes` of the broker
+public record ShareFetchHandler(ShareRequests requests, int responseBytesMax)
         implements RequestHandler<ShareFetchRequestData, ShareFetchResponseData> {
     private static final byte RECORD_LIMIT_MODE = 1;
-
-    private final ShareRequests requests;
-    private final int responseBytesMax;
-
-    /// @param responseBytesMax `fetch.max.bytes` of the broker
-    public ShareFetchHandler(ShareRequests requests, int responseBytesMax) {
-        this.requests = requests;
-        this.responseBytesMax = responseBytesMax;
-    }
-
-    @Override
-    public ApiKeys key() {
-        return ApiKeys.SHARE_FETCH;
-    }
 
     @Override
     public CompletableFuture<ShareFetchResponseData> handle(
@@ -74,8 +61,7 @@ public final class ShareFetchHandler
         }
         var invalid = validate(request, !acknowledged.isEmpty());
         if (invalid != null) {
-            return CompletableFuture.completedFuture(
-                    errorResponse(request, Errors.INVALID_REQUEST, invalid));
+            return reject(request, Errors.INVALID_REQUEST, invalid);
         }
         return switch (sessionOf(context, request, named)) {
             case ShareSessions.Lookup.Found(var session) ->

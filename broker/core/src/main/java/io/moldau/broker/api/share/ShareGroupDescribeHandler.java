@@ -15,26 +15,12 @@ import org.apache.kafka.common.message.ShareGroupDescribeResponseData.Assignment
 import org.apache.kafka.common.message.ShareGroupDescribeResponseData.DescribedGroup;
 import org.apache.kafka.common.message.ShareGroupDescribeResponseData.Member;
 import org.apache.kafka.common.message.ShareGroupDescribeResponseData.TopicPartitions;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
 /// `ShareGroupDescribe`, API key 77, version 1 (KIP-932).
-final class ShareGroupDescribeHandler
+record ShareGroupDescribeHandler(ShareGroupCoordinator groups, MetadataStore store)
         implements RequestHandler<ShareGroupDescribeRequestData, ShareGroupDescribeResponseData> {
     private static final String ASSIGNOR = "simple";
-
-    private final ShareGroupCoordinator groups;
-    private final MetadataStore store;
-
-    ShareGroupDescribeHandler(ShareGroupCoordinator groups, MetadataStore store) {
-        this.groups = groups;
-        this.store = store;
-    }
-
-    @Override
-    public ApiKeys key() {
-        return ApiKeys.SHARE_GROUP_DESCRIBE;
-    }
 
     @Override
     public CompletableFuture<ShareGroupDescribeResponseData> handle(
@@ -79,7 +65,7 @@ final class ShareGroupDescribeHandler
 
     private static Member describe(ShareGroupView.Member member, ClusterImage image) {
         var assignment = new Assignment();
-        ShareGroupHeartbeatHandler.byTopic(member.assignment())
+        DescribedGroups.byTopic(member.assignment())
                 .forEach((topicId, partitions) -> {
                     var name = image.topicName(topicId);
                     if (name != null) {

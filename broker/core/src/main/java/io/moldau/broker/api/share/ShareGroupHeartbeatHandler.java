@@ -1,48 +1,28 @@
 package io.moldau.broker.api.share;
 
+import io.moldau.broker.api.DescribedGroups;
 import io.moldau.broker.api.RequestContext;
 import io.moldau.broker.api.RequestHandler;
 import io.moldau.broker.group.ShareGroupCoordinator;
 import io.moldau.broker.group.share.ShareHeartbeat;
 import io.moldau.broker.group.share.ShareHeartbeatResult;
-import io.moldau.metadata.PartitionId;
-import java.util.Comparator;
-import java.util.List;
-import java.util.Map;
-import java.util.Set;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.stream.Collectors;
-import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.ShareGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.ShareGroupHeartbeatResponseData;
 import org.apache.kafka.common.message.ShareGroupHeartbeatResponseData.Assignment;
 import org.apache.kafka.common.message.ShareGroupHeartbeatResponseData.TopicPartitions;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
 /// `ShareGroupHeartbeat`, API key 76, version 1 (KIP-932).
-public final class ShareGroupHeartbeatHandler
+public record ShareGroupHeartbeatHandler(ShareGroupCoordinator groups)
         implements RequestHandler<ShareGroupHeartbeatRequestData, ShareGroupHeartbeatResponseData> {
-    private final ShareGroupCoordinator groups;
-
-    public ShareGroupHeartbeatHandler(ShareGroupCoordinator groups) {
-        this.groups = groups;
-    }
-
-    @Override
-    public ApiKeys key() {
-        return ApiKeys.SHARE_GROUP_HEARTBEAT;
-    }
-
     @Override
     public CompletableFuture<ShareGroupHeartbeatResponseData> handle(
             RequestContext context, ShareGroupHeartbeatRequestData request) {
         var invalid = validate(request);
         if (invalid != null) {
-            return CompletableFuture.completedFuture(
-                    errorResponse(request, Errors.INVALID_REQUEST, invalid));
+            return reject(request, Errors.INVALID_REQUEST, invalid);
         }
         var heartbeat =
                 new ShareHeartbeat(
@@ -89,7 +69,7 @@ public final class ShareGroupHeartbeatHandler
                         .setHeartbeatIntervalMs(result.heartbeatIntervalMs());
         if (result.assignment() != null) {
             var assignment = new Assignment();
-            byTopic(result.assignment())
+            DescribedGroups.byTopic(result.assignment())
                     .forEach((topicId, partitions) ->
                             assignment
                                     .topicPartitions()
@@ -100,17 +80,6 @@ public final class ShareGroupHeartbeatHandler
             response.setAssignment(assignment);
         }
         return response;
-    }
-
-    /// Returns the sorted partition indexes of each topic.
-    static Map<Uuid, List<Integer>> byTopic(Set<PartitionId> partitions) {
-        return partitions.stream()
-                .sorted(Comparator.comparingInt(PartitionId::partition))
-                .collect(
-                        Collectors.groupingBy(
-                                PartitionId::topicId,
-                                TreeMap::new,
-                                Collectors.mapping(PartitionId::partition, Collectors.toList())));
     }
 
     @Override

@@ -21,7 +21,8 @@ import org.slf4j.event.Level;
 
 /// Creates the internal topics of a topology with a CreateTopics request on behalf of a member. The
 /// member's ACLs and mutation quota, the topic policies and the limits therefore all apply.
-final class InternalTopicCreator {
+record InternalTopicCreator(
+        RequestHandler<CreateTopicsRequestData, CreateTopicsResponseData> createTopics) {
     /// The limits of one request. Later heartbeats create the remaining topics.
     private static final int TOPICS_MAX = 100;
 
@@ -29,13 +30,6 @@ final class InternalTopicCreator {
     private static final short DEFAULT_REPLICATION_FACTOR = -1;
     private static final RateLimitedLogger FAILURES =
             new RateLimitedLogger(LoggerFactory.getLogger(InternalTopicCreator.class), Level.WARN);
-
-    private final RequestHandler<CreateTopicsRequestData, CreateTopicsResponseData> createTopics;
-
-    InternalTopicCreator(
-            RequestHandler<CreateTopicsRequestData, CreateTopicsResponseData> createTopics) {
-        this.createTopics = createTopics;
-    }
 
     /// @param heartbeat the context of the heartbeat, whose response must wait for the result
     /// @return a description of each topic that could not be created; never fails

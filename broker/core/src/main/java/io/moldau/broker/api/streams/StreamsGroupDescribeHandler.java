@@ -26,7 +26,6 @@ import org.apache.kafka.common.message.StreamsGroupDescribeResponseData.Member;
 import org.apache.kafka.common.message.StreamsGroupDescribeResponseData.TaskIds;
 import org.apache.kafka.common.message.StreamsGroupDescribeResponseData.TaskOffset;
 import org.apache.kafka.common.message.StreamsGroupDescribeResponseData.TopicInfo;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
 /// `StreamsGroupDescribe`, API key 89, versions 0–1 (KIP-1071).
@@ -35,36 +34,19 @@ import org.apache.kafka.common.protocol.Errors;
 ///
 /// A member's target assignment is the final one. A task that waits for a warm-up is active in the
 /// target of one member, and still in the current assignment of another.
-final class StreamsGroupDescribeHandler
+record StreamsGroupDescribeHandler(
+        StreamsGroupCoordinator groups, StreamsProtocolGate gate, MetadataStore store)
         implements RequestHandler<
                 StreamsGroupDescribeRequestData, StreamsGroupDescribeResponseData> {
     private static final String ASSIGNOR = "sticky";
     private static final byte DESCRIPTION_NOT_STORED = 1;
     private static final byte DESCRIPTION_AVAILABLE = 3;
 
-    private final StreamsGroupCoordinator groups;
-    private final StreamsProtocolGate gate;
-    private final MetadataStore store;
-
-    StreamsGroupDescribeHandler(
-            StreamsGroupCoordinator groups, StreamsProtocolGate gate, MetadataStore store) {
-        this.groups = groups;
-        this.gate = gate;
-        this.store = store;
-    }
-
-    @Override
-    public ApiKeys key() {
-        return ApiKeys.STREAMS_GROUP_DESCRIBE;
-    }
-
     @Override
     public CompletableFuture<StreamsGroupDescribeResponseData> handle(
             RequestContext context, StreamsGroupDescribeRequestData request) {
         if (!gate.isEnabled()) {
-            return CompletableFuture.completedFuture(
-                    errorResponse(
-                            request, Errors.UNSUPPORTED_VERSION, StreamsProtocolGate.DISABLED));
+            return reject(request, Errors.UNSUPPORTED_VERSION, StreamsProtocolGate.DISABLED);
         }
         return DescribedGroups.describeAll(
                         key(),

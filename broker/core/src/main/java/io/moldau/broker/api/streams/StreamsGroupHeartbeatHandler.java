@@ -23,7 +23,6 @@ import org.apache.kafka.common.message.StreamsGroupHeartbeatResponseData.Endpoin
 import org.apache.kafka.common.message.StreamsGroupHeartbeatResponseData.EndpointToPartitions;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatResponseData.TaskIds;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatResponseData.TopicPartition;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.StreamsGroupHeartbeatResponse.Status;
 
@@ -33,37 +32,19 @@ import org.apache.kafka.common.requests.StreamsGroupHeartbeatResponse.Status;
 ///   the acceptable recovery lag
 ///
 /// If internal topics are missing, the response waits for their creation and reports its failure.
-final class StreamsGroupHeartbeatHandler
+record StreamsGroupHeartbeatHandler(
+        StreamsGroupCoordinator groups,
+        StreamsProtocolGate gate,
+        TopologyAdmission admission,
+        InternalTopicCreator topicCreator)
         implements RequestHandler<
                 StreamsGroupHeartbeatRequestData, StreamsGroupHeartbeatResponseData> {
-    private final StreamsGroupCoordinator groups;
-    private final StreamsProtocolGate gate;
-    private final TopologyAdmission admission;
-    private final InternalTopicCreator topicCreator;
-
-    StreamsGroupHeartbeatHandler(
-            StreamsGroupCoordinator groups,
-            StreamsProtocolGate gate,
-            TopologyAdmission admission,
-            InternalTopicCreator topicCreator) {
-        this.groups = groups;
-        this.gate = gate;
-        this.admission = admission;
-        this.topicCreator = topicCreator;
-    }
-
-    @Override
-    public ApiKeys key() {
-        return ApiKeys.STREAMS_GROUP_HEARTBEAT;
-    }
-
     @Override
     public CompletableFuture<StreamsGroupHeartbeatResponseData> handle(
             RequestContext context, StreamsGroupHeartbeatRequestData request) {
         var rejection = gate.rejection();
         if (rejection.isPresent()) {
-            return CompletableFuture.completedFuture(
-                    errorResponse(request, rejection.get().error(), rejection.get().message()));
+            return reject(request, rejection.get().error(), rejection.get().message());
         }
         return Futures.offloadIfMany(
                 HeartbeatRequests.elementCount(request), () -> process(context, request));
@@ -75,15 +56,13 @@ final class StreamsGroupHeartbeatHandler
         try {
             heartbeat = HeartbeatRequests.convert(context, request);
         } catch (ApiException invalid) {
-            return CompletableFuture.completedFuture(
-                    errorResponse(request, Errors.forException(invalid), invalid.getMessage()));
+            return reject(request, Errors.forException(invalid), invalid.getMessage());
         }
         var rejection =
                 Optional.ofNullable(heartbeat.topology())
                         .flatMap(topology -> admission.rejection(request.groupId(), topology));
         if (rejection.isPresent()) {
-            return CompletableFuture.completedFuture(
-                    errorResponse(request, rejection.get().error(), rejection.get().message()));
+            return reject(request, rejection.get().error(), rejection.get().message());
         }
         return groups.heartbeat(request.groupId(), heartbeat)
                 .thenCompose(result ->

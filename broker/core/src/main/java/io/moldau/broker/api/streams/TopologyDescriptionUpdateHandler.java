@@ -9,33 +9,17 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.message.StreamsGroupTopologyDescriptionUpdateRequestData;
 import org.apache.kafka.common.message.StreamsGroupTopologyDescriptionUpdateResponseData;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
 /// `StreamsGroupTopologyDescriptionUpdate`, API key 93, version 0 (KIP-1331).
 ///
 /// The description is stored with the group, so no plug-in is needed.
-final class TopologyDescriptionUpdateHandler
+record TopologyDescriptionUpdateHandler(
+        StreamsGroupCoordinator groups, StreamsProtocolGate gate, TopologyAdmission admission)
         implements RequestHandler<
                 StreamsGroupTopologyDescriptionUpdateRequestData,
                 StreamsGroupTopologyDescriptionUpdateResponseData> {
     private static final int SIZE_BYTES_MAX = 1 << 20;
-
-    private final StreamsGroupCoordinator groups;
-    private final StreamsProtocolGate gate;
-    private final TopologyAdmission admission;
-
-    TopologyDescriptionUpdateHandler(
-            StreamsGroupCoordinator groups, StreamsProtocolGate gate, TopologyAdmission admission) {
-        this.groups = groups;
-        this.gate = gate;
-        this.admission = admission;
-    }
-
-    @Override
-    public ApiKeys key() {
-        return ApiKeys.STREAMS_GROUP_TOPOLOGY_DESCRIPTION_UPDATE;
-    }
 
     @Override
     public CompletableFuture<StreamsGroupTopologyDescriptionUpdateResponseData> handle(
@@ -48,17 +32,15 @@ final class TopologyDescriptionUpdateHandler
                                                 new Outcome.Rejected(
                                                         Errors.INVALID_REQUEST, message)));
         if (rejection.isPresent()) {
-            return CompletableFuture.completedFuture(
-                    errorResponse(request, rejection.get().error(), rejection.get().message()));
+            return reject(request, rejection.get().error(), rejection.get().message());
         }
         var description = TopologyDescriptions.encode(request.topologyDescription());
         var sizeProblem = sizeProblem(request.groupId(), description);
         if (sizeProblem.isPresent()) {
-            return CompletableFuture.completedFuture(
-                    errorResponse(
-                            request,
-                            Errors.STREAMS_TOPOLOGY_DESCRIPTION_UPDATE_FAILED,
-                            sizeProblem.get() + " The application is not affected."));
+            return reject(
+                    request,
+                    Errors.STREAMS_TOPOLOGY_DESCRIPTION_UPDATE_FAILED,
+                    sizeProblem.get() + " The application is not affected.");
         }
         return groups.updateDescription(
                         request.groupId(), request.memberId(), request.topologyEpoch(), description)

@@ -19,7 +19,6 @@ import org.apache.kafka.common.message.AlterPartitionReassignmentsRequestData.Re
 import org.apache.kafka.common.message.AlterPartitionReassignmentsResponseData;
 import org.apache.kafka.common.message.AlterPartitionReassignmentsResponseData.ReassignablePartitionResponse;
 import org.apache.kafka.common.message.AlterPartitionReassignmentsResponseData.ReassignableTopicResponse;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
@@ -30,20 +29,9 @@ import org.jspecify.annotations.Nullable;
 /// The response is sent when the reassignment is committed, not when the replicas have been copied;
 /// ListPartitionReassignments shows the reassignments in progress. A null replica list cancels a
 /// reassignment.
-public final class AlterPartitionReassignmentsHandler
+public record AlterPartitionReassignmentsHandler(MetadataAccess metadata)
         implements RequestHandler<
                 AlterPartitionReassignmentsRequestData, AlterPartitionReassignmentsResponseData> {
-    private final MetadataAccess metadata;
-
-    public AlterPartitionReassignmentsHandler(MetadataAccess metadata) {
-        this.metadata = metadata;
-    }
-
-    @Override
-    public ApiKeys key() {
-        return ApiKeys.ALTER_PARTITION_REASSIGNMENTS;
-    }
-
     @Override
     public CompletableFuture<AlterPartitionReassignmentsResponseData> handle(
             RequestContext context, AlterPartitionReassignmentsRequestData request) {

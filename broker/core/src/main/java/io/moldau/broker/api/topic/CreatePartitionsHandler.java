@@ -18,7 +18,6 @@ import org.apache.kafka.common.message.CreatePartitionsRequestData;
 import org.apache.kafka.common.message.CreatePartitionsRequestData.CreatePartitionsTopic;
 import org.apache.kafka.common.message.CreatePartitionsResponseData;
 import org.apache.kafka.common.message.CreatePartitionsResponseData.CreatePartitionsTopicResult;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
 /// `CreatePartitions`, API key 37, versions 0–3.
@@ -27,19 +26,8 @@ import org.apache.kafka.common.protocol.Errors;
 ///
 /// - v2: flexible versions
 /// - v3: THROTTLING_QUOTA_EXCEEDED if the client exceeds `controller_mutation_rate` (KIP-599)
-public final class CreatePartitionsHandler
+public record CreatePartitionsHandler(MetadataAccess metadata)
         implements RequestHandler<CreatePartitionsRequestData, CreatePartitionsResponseData> {
-    private final MetadataAccess metadata;
-
-    public CreatePartitionsHandler(MetadataAccess metadata) {
-        this.metadata = metadata;
-    }
-
-    @Override
-    public ApiKeys key() {
-        return ApiKeys.CREATE_PARTITIONS;
-    }
-
     @Override
     public CompletableFuture<CreatePartitionsResponseData> handle(
             RequestContext context, CreatePartitionsRequestData request) {

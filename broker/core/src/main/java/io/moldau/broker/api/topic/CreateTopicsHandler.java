@@ -24,7 +24,6 @@ import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopic;
 import org.apache.kafka.common.message.CreateTopicsResponseData;
 import org.apache.kafka.common.message.CreateTopicsResponseData.CreatableTopicConfigs;
 import org.apache.kafka.common.message.CreateTopicsResponseData.CreatableTopicResult;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
 /// `CreateTopics`, API key 19, versions 2–7.
@@ -55,20 +54,13 @@ public final class CreateTopicsHandler
     }
 
     @Override
-    public ApiKeys key() {
-        return ApiKeys.CREATE_TOPICS;
-    }
-
-    @Override
     public CompletableFuture<CreateTopicsResponseData> handle(
             RequestContext context, CreateTopicsRequestData request) {
         if (requestedPartitionCount(request) > MAX_PARTITIONS) {
-            return CompletableFuture.completedFuture(
-                    errorResponse(
-                            request,
-                            Errors.POLICY_VIOLATION,
-                            "One request can create at most %s partitions."
-                                    .formatted(MAX_PARTITIONS)));
+            return reject(
+                    request,
+                    Errors.POLICY_VIOLATION,
+                    "One request can create at most %s partitions.".formatted(MAX_PARTITIONS));
         }
         var quota = context.connection().mutationQuota();
         CommandExecutor executor =

@@ -26,7 +26,6 @@ import org.apache.kafka.common.message.DeleteTopicsRequestData;
 import org.apache.kafka.common.message.DeleteTopicsRequestData.DeleteTopicState;
 import org.apache.kafka.common.message.DeleteTopicsResponseData;
 import org.apache.kafka.common.message.DeleteTopicsResponseData.DeletableTopicResult;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
@@ -38,26 +37,11 @@ import org.jspecify.annotations.Nullable;
 /// - v6: topics by id (KIP-516)
 ///
 /// A topic that appears twice in the request is not deleted, even if once by name and once by id.
-public final class DeleteTopicsHandler
+public record DeleteTopicsHandler(
+        MetadataAccess metadata, Supplier<BrokerConfig> settings, Clock clock)
         implements RequestHandler<DeleteTopicsRequestData, DeleteTopicsResponseData> {
     private static final short DELETION_DISABLED_VERSION = 3;
     private static final short STATES_VERSION = 6;
-
-    private final MetadataAccess metadata;
-    private final Supplier<BrokerConfig> settings;
-    private final Clock clock;
-
-    public DeleteTopicsHandler(
-            MetadataAccess metadata, Supplier<BrokerConfig> settings, Clock clock) {
-        this.clock = clock;
-        this.metadata = metadata;
-        this.settings = settings;
-    }
-
-    @Override
-    public ApiKeys key() {
-        return ApiKeys.DELETE_TOPICS;
-    }
 
     @Override
     public CompletableFuture<DeleteTopicsResponseData> handle(
@@ -67,9 +51,7 @@ public final class DeleteTopicsHandler
                     context.apiVersion() < DELETION_DISABLED_VERSION
                             ? Errors.INVALID_REQUEST
                             : Errors.TOPIC_DELETION_DISABLED;
-            return CompletableFuture.completedFuture(
-                    errorResponse(
-                            request, error, "Topics cannot be deleted: delete.topic.enable=false"));
+            return reject(request, error, "Topics cannot be deleted: delete.topic.enable=false");
         }
         var requested = requested(request, context.apiVersion() >= STATES_VERSION);
         // With stale metadata, the name of a re-created topic would resolve to its old id, or to

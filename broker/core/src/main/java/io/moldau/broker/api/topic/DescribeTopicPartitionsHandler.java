@@ -20,7 +20,6 @@ import org.apache.kafka.common.message.DescribeTopicPartitionsResponseData;
 import org.apache.kafka.common.message.DescribeTopicPartitionsResponseData.Cursor;
 import org.apache.kafka.common.message.DescribeTopicPartitionsResponseData.DescribeTopicPartitionsResponsePartition;
 import org.apache.kafka.common.message.DescribeTopicPartitionsResponseData.DescribeTopicPartitionsResponseTopic;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
 /// `DescribeTopicPartitions`, API key 75, version 0.
@@ -28,26 +27,12 @@ import org.apache.kafka.common.protocol.Errors;
 /// Returns paginated metadata, including the eligible leader replicas (KIP-966). Topics are sorted
 /// by name, and a page has as many partitions as the client requests, up to the broker's limit. The
 /// cursor is the first partition that did not fit. An empty topic list means all topics.
-public final class DescribeTopicPartitionsHandler
+///
+/// @param partitionsMax `max.request.partition.size.limit`
+public record DescribeTopicPartitionsHandler(
+        MetadataAccess metadata, NodeAddresses addresses, int partitionsMax)
         implements RequestHandler<
                 DescribeTopicPartitionsRequestData, DescribeTopicPartitionsResponseData> {
-    private final MetadataAccess metadata;
-    private final NodeAddresses addresses;
-    private final int partitionsMax;
-
-    /// @param partitionsMax `max.request.partition.size.limit`
-    public DescribeTopicPartitionsHandler(
-            MetadataAccess metadata, NodeAddresses addresses, int partitionsMax) {
-        this.partitionsMax = partitionsMax;
-        this.metadata = metadata;
-        this.addresses = addresses;
-    }
-
-    @Override
-    public ApiKeys key() {
-        return ApiKeys.DESCRIBE_TOPIC_PARTITIONS;
-    }
-
     @Override
     public CompletableFuture<DescribeTopicPartitionsResponseData> handle(
             RequestContext context, DescribeTopicPartitionsRequestData request) {
@@ -65,8 +50,7 @@ public final class DescribeTopicPartitionsHandler
         }
         var rest = names.tailSet(cursor.topicName());
         if (cursor.partitionIndex() < 0 || (rest.isEmpty() && !names.isEmpty())) {
-            return CompletableFuture.completedFuture(
-                    errorResponse(request, Errors.INVALID_REQUEST, "The cursor is invalid."));
+            return reject(request, Errors.INVALID_REQUEST, "The cursor is invalid.");
         }
         return CompletableFuture.completedFuture(
                 page(

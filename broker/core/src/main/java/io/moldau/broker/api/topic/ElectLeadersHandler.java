@@ -18,7 +18,6 @@ import org.apache.kafka.common.message.ElectLeadersRequestData;
 import org.apache.kafka.common.message.ElectLeadersResponseData;
 import org.apache.kafka.common.message.ElectLeadersResponseData.PartitionResult;
 import org.apache.kafka.common.message.ElectLeadersResponseData.ReplicaElectionResult;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
 /// `ElectLeaders`, API key 43, versions 0–2.
@@ -28,19 +27,8 @@ import org.apache.kafka.common.protocol.Errors;
 /// - v2: flexible versions
 ///
 /// A null topic list means all partitions; the response then omits those that needed no election.
-public final class ElectLeadersHandler
+public record ElectLeadersHandler(MetadataAccess metadata)
         implements RequestHandler<ElectLeadersRequestData, ElectLeadersResponseData> {
-    private final MetadataAccess metadata;
-
-    public ElectLeadersHandler(MetadataAccess metadata) {
-        this.metadata = metadata;
-    }
-
-    @Override
-    public ApiKeys key() {
-        return ApiKeys.ELECT_LEADERS;
-    }
-
     @Override
     public CompletableFuture<ElectLeadersResponseData> handle(
             RequestContext context, ElectLeadersRequestData request) {

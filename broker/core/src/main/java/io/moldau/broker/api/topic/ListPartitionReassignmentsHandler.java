@@ -12,7 +12,6 @@ import org.apache.kafka.common.message.ListPartitionReassignmentsRequestData.Lis
 import org.apache.kafka.common.message.ListPartitionReassignmentsResponseData;
 import org.apache.kafka.common.message.ListPartitionReassignmentsResponseData.OngoingPartitionReassignment;
 import org.apache.kafka.common.message.ListPartitionReassignmentsResponseData.OngoingTopicReassignment;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
 /// `ListPartitionReassignments`, API key 46, version 0 (KIP-455).
@@ -20,20 +19,9 @@ import org.apache.kafka.common.protocol.Errors;
 /// Returns the reassignments in progress, for the requested partitions or for all. Partitions
 /// without a reassignment are omitted. `kafka-topics --describe` sends this request for every topic
 /// that it shows.
-public final class ListPartitionReassignmentsHandler
+public record ListPartitionReassignmentsHandler(MetadataAccess metadata)
         implements RequestHandler<
                 ListPartitionReassignmentsRequestData, ListPartitionReassignmentsResponseData> {
-    private final MetadataAccess metadata;
-
-    public ListPartitionReassignmentsHandler(MetadataAccess metadata) {
-        this.metadata = metadata;
-    }
-
-    @Override
-    public ApiKeys key() {
-        return ApiKeys.LIST_PARTITION_REASSIGNMENTS;
-    }
-
     @Override
     public CompletableFuture<ListPartitionReassignmentsResponseData> handle(
             RequestContext context, ListPartitionReassignmentsRequestData request) {

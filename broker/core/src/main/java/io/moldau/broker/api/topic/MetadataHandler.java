@@ -36,7 +36,6 @@ import org.apache.kafka.common.message.MetadataResponseData;
 import org.apache.kafka.common.message.MetadataResponseData.MetadataResponseBroker;
 import org.apache.kafka.common.message.MetadataResponseData.MetadataResponsePartition;
 import org.apache.kafka.common.message.MetadataResponseData.MetadataResponseTopic;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
 /// `Metadata`, API key 3, versions 0–13.
@@ -86,11 +85,6 @@ public final class MetadataHandler
     }
 
     @Override
-    public ApiKeys key() {
-        return ApiKeys.METADATA;
-    }
-
-    @Override
     public CompletableFuture<MetadataResponseData> handle(
             RequestContext context, MetadataRequestData request) {
         return LeaderElectionWait.await(
@@ -128,11 +122,8 @@ public final class MetadataHandler
         var names = new LinkedHashSet<String>();
         for (var topic : request.topics()) {
             if (topic.name() == null) {
-                return CompletableFuture.completedFuture(
-                        errorResponse(
-                                request,
-                                Errors.INVALID_REQUEST,
-                                "A topic has neither a name nor an id."));
+                return reject(
+                        request, Errors.INVALID_REQUEST, "A topic has neither a name nor an id.");
             }
             names.add(topic.name());
         }

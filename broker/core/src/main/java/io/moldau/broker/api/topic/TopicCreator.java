@@ -27,20 +27,11 @@ import org.apache.kafka.common.protocol.Errors;
 /// Converts a requested topic into a `CreateTopic` command: fills in defaults and validates the
 /// configs and the replica assignment. Checks that depend on other topics or on the nodes are made
 /// when the command is applied.
-public final class TopicCreator {
+///
+/// @param settings the current broker configuration
+public record TopicCreator(
+        MetadataAccess metadata, Supplier<BrokerConfig> settings, AdminPolicies policies) {
     private static final int USE_DEFAULT = -1;
-
-    private final MetadataAccess metadata;
-    private final Supplier<BrokerConfig> settings;
-    private final AdminPolicies policies;
-
-    /// @param settings the current broker configuration
-    public TopicCreator(
-            MetadataAccess metadata, Supplier<BrokerConfig> settings, AdminPolicies policies) {
-        this.policies = policies;
-        this.metadata = metadata;
-        this.settings = settings;
-    }
 
     /// The result of validating a requested topic.
     sealed interface Validation {

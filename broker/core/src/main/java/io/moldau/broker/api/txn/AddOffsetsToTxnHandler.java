@@ -8,7 +8,6 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.message.AddOffsetsToTxnRequestData;
 import org.apache.kafka.common.message.AddOffsetsToTxnResponseData;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
 /// `AddOffsetsToTxn`, API key 25, versions 0–4: adds a group to a transaction, so that the
@@ -16,20 +15,9 @@ import org.apache.kafka.common.protocol.Errors;
 ///
 /// - v2: PRODUCER_FENCED replaces INVALID_PRODUCER_EPOCH (KIP-588)
 /// - v3: flexible versions
-public final class AddOffsetsToTxnHandler
+public record AddOffsetsToTxnHandler(TransactionCoordinator transactions)
         implements RequestHandler<AddOffsetsToTxnRequestData, AddOffsetsToTxnResponseData> {
     private static final short FENCED_VERSION = 2;
-
-    private final TransactionCoordinator transactions;
-
-    public AddOffsetsToTxnHandler(TransactionCoordinator transactions) {
-        this.transactions = transactions;
-    }
-
-    @Override
-    public ApiKeys key() {
-        return ApiKeys.ADD_OFFSETS_TO_TXN;
-    }
 
     @Override
     public CompletableFuture<AddOffsetsToTxnResponseData> handle(

@@ -23,7 +23,6 @@ import org.apache.kafka.common.message.AddPartitionsToTxnResponseData.AddPartiti
 import org.apache.kafka.common.message.AddPartitionsToTxnResponseData.AddPartitionsToTxnResult;
 import org.apache.kafka.common.message.AddPartitionsToTxnResponseData.AddPartitionsToTxnTopicResult;
 import org.apache.kafka.common.message.AddPartitionsToTxnResponseData.AddPartitionsToTxnTopicResultCollection;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
 /// `AddPartitionsToTxn`, API key 24, versions 0–5.
@@ -35,23 +34,11 @@ import org.apache.kafka.common.protocol.Errors;
 /// - v2: PRODUCER_FENCED replaces INVALID_PRODUCER_EPOCH (KIP-588)
 /// - v3: flexible versions
 /// - v4: batches of transactions and the verify-only mode; used by brokers
-public final class AddPartitionsToTxnHandler
+public record AddPartitionsToTxnHandler(
+        TransactionCoordinator transactions, MetadataAccess metadata)
         implements RequestHandler<AddPartitionsToTxnRequestData, AddPartitionsToTxnResponseData> {
     private static final short FENCED_VERSION = 2;
     private static final short BATCH_VERSION = 4;
-
-    private final TransactionCoordinator transactions;
-    private final MetadataAccess metadata;
-
-    public AddPartitionsToTxnHandler(TransactionCoordinator transactions, MetadataAccess metadata) {
-        this.transactions = transactions;
-        this.metadata = metadata;
-    }
-
-    @Override
-    public ApiKeys key() {
-        return ApiKeys.ADD_PARTITIONS_TO_TXN;
-    }
 
     @Override
     public CompletableFuture<AddPartitionsToTxnResponseData> handle(

@@ -17,29 +17,15 @@ import org.apache.kafka.common.message.DescribeTransactionsRequestData;
 import org.apache.kafka.common.message.DescribeTransactionsResponseData;
 import org.apache.kafka.common.message.DescribeTransactionsResponseData.TopicData;
 import org.apache.kafka.common.message.DescribeTransactionsResponseData.TransactionState;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
 /// `DescribeTransactions`, API key 65, version 0: returns the producer of a transactional id and
 /// the partitions of its open transaction.
-public final class DescribeTransactionsHandler
+public record DescribeTransactionsHandler(
+        TransactionCoordinator transactions, MetadataAccess metadata)
         implements RequestHandler<
                 DescribeTransactionsRequestData, DescribeTransactionsResponseData> {
     private static final int NONE = -1;
-
-    private final TransactionCoordinator transactions;
-    private final MetadataAccess metadata;
-
-    public DescribeTransactionsHandler(
-            TransactionCoordinator transactions, MetadataAccess metadata) {
-        this.transactions = transactions;
-        this.metadata = metadata;
-    }
-
-    @Override
-    public ApiKeys key() {
-        return ApiKeys.DESCRIBE_TRANSACTIONS;
-    }
 
     @Override
     public CompletableFuture<DescribeTransactionsResponseData> handle(

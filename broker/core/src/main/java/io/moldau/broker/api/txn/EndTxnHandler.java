@@ -9,7 +9,6 @@ import io.moldau.metadata.ProducerEpoch;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.message.EndTxnRequestData;
 import org.apache.kafka.common.message.EndTxnResponseData;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
 /// `EndTxn`, API key 26, versions 0–5: commits or aborts a transaction. The response is sent when
@@ -27,11 +26,6 @@ public final class EndTxnHandler implements RequestHandler<EndTxnRequestData, En
 
     public EndTxnHandler(TransactionCoordinator transactions) {
         this.transactions = transactions;
-    }
-
-    @Override
-    public ApiKeys key() {
-        return ApiKeys.END_TXN;
     }
 
     @Override

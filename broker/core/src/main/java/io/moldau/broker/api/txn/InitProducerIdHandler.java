@@ -9,7 +9,6 @@ import io.moldau.metadata.ProducerEpoch;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.message.InitProducerIdRequestData;
 import org.apache.kafka.common.message.InitProducerIdResponseData;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -27,25 +26,12 @@ import org.slf4j.event.Level;
 /// - v3: the producer's current id and epoch
 /// - v4: PRODUCER_FENCED replaces INVALID_PRODUCER_EPOCH (KIP-588)
 /// - v5: transaction error codes
-public final class InitProducerIdHandler
+public record InitProducerIdHandler(ProducerIdManager ids, TransactionCoordinator transactions)
         implements RequestHandler<InitProducerIdRequestData, InitProducerIdResponseData> {
     private static final Logger LOGGER = LoggerFactory.getLogger(InitProducerIdHandler.class);
     private static final RateLimitedLogger REJECTIONS = new RateLimitedLogger(LOGGER, Level.WARN);
     private static final short FENCED_VERSION = 4;
     private static final int NONE = -1;
-
-    private final ProducerIdManager ids;
-    private final TransactionCoordinator transactions;
-
-    public InitProducerIdHandler(ProducerIdManager ids, TransactionCoordinator transactions) {
-        this.ids = ids;
-        this.transactions = transactions;
-    }
-
-    @Override
-    public ApiKeys key() {
-        return ApiKeys.INIT_PRODUCER_ID;
-    }
 
     @Override
     public CompletableFuture<InitProducerIdResponseData> handle(

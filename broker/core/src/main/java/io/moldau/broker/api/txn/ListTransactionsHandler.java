@@ -16,7 +16,6 @@ import java.util.function.Predicate;
 import org.apache.kafka.common.message.ListTransactionsRequestData;
 import org.apache.kafka.common.message.ListTransactionsResponseData;
 import org.apache.kafka.common.message.ListTransactionsResponseData.TransactionState;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
 /// `ListTransactions`, API key 66, versions 0–2: returns the transactional ids that this node
@@ -24,7 +23,8 @@ import org.apache.kafka.common.protocol.Errors;
 ///
 /// - v1: filter by the minimum duration of the open transaction (KIP-994)
 /// - v2: filter by an RE2 regular expression on the transactional id (KIP-1152)
-public final class ListTransactionsHandler
+public record ListTransactionsHandler(
+        TransactionCoordinator transactions, MetadataAccess metadata, Clock clock)
         implements RequestHandler<ListTransactionsRequestData, ListTransactionsResponseData> {
     private static final List<String> STATES =
             List.of(
@@ -37,22 +37,6 @@ public final class ListTransactionsHandler
                     "Dead",
                     "PrepareEpochFence");
 
-    private final TransactionCoordinator transactions;
-    private final MetadataAccess metadata;
-    private final Clock clock;
-
-    public ListTransactionsHandler(
-            TransactionCoordinator transactions, MetadataAccess metadata, Clock clock) {
-        this.transactions = transactions;
-        this.metadata = metadata;
-        this.clock = clock;
-    }
-
-    @Override
-    public ApiKeys key() {
-        return ApiKeys.LIST_TRANSACTIONS;
-    }
-
     @Override
     public CompletableFuture<ListTransactionsResponseData> handle(
             RequestContext context, ListTransactionsRequestData request) {
@@ -60,8 +44,7 @@ public final class ListTransactionsHandler
         try {
             predicate = filter(request);
         } catch (PatternSyntaxException _) {
-            return CompletableFuture.completedFuture(
-                    errorResponse(request, Errors.INVALID_REGULAR_EXPRESSION, null));
+            return reject(request, Errors.INVALID_REGULAR_EXPRESSION, null);
         }
         // Another node may have acknowledged records of a transaction that is not applied here yet.
         return transactions

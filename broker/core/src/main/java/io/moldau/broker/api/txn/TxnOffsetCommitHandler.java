@@ -20,7 +20,6 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.IntSupplier;
-import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.OffsetCommitRequestData.OffsetCommitRequestPartition;
 import org.apache.kafka.common.message.OffsetCommitRequestData.OffsetCommitRequestTopic;
 import org.apache.kafka.common.message.OffsetCommitResponseData;
@@ -30,8 +29,8 @@ import org.apache.kafka.common.message.TxnOffsetCommitRequestData.TxnOffsetCommi
 import org.apache.kafka.common.message.TxnOffsetCommitResponseData;
 import org.apache.kafka.common.message.TxnOffsetCommitResponseData.TxnOffsetCommitResponsePartition;
 import org.apache.kafka.common.message.TxnOffsetCommitResponseData.TxnOffsetCommitResponseTopic;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.TxnOffsetCommitRequest;
 
 /// `TxnOffsetCommit`, API key 28, versions 0–6: adds offsets to a transaction. They take effect
 /// atomically when the transaction commits.
@@ -41,7 +40,14 @@ import org.apache.kafka.common.protocol.Errors;
 /// - v4: TRANSACTION_ABORTABLE (KIP-890)
 /// - v5: the group is added to the transaction implicitly, without AddOffsetsToTxn (KIP-890)
 /// - v6: topic ids replace names (KIP-1319)
-public final class TxnOffsetCommitHandler
+///
+/// @param metadataMaxChars `offset.metadata.max.bytes`, which Kafka counts in characters
+public record TxnOffsetCommitHandler(
+        GroupCoordinator groups,
+        MetadataStore store,
+        TransactionCoordinator transactions,
+        IntSupplier metadataMaxChars,
+        Clock clock)
         implements RequestHandler<TxnOffsetCommitRequestData, TxnOffsetCommitResponseData> {
     private static final short ABORTABLE_VERSION = 4;
     private static final short IMPLICIT_ADD_VERSION = 5;
@@ -55,37 +61,11 @@ public final class TxnOffsetCommitHandler
                     Errors.STALE_MEMBER_EPOCH,
                     Errors.UNKNOWN_MEMBER_ID);
 
-    private final GroupCoordinator groups;
-    private final MetadataStore store;
-    private final TransactionCoordinator transactions;
-    private final IntSupplier metadataMaxChars;
-    private final Clock clock;
-
-    /// @param metadataMaxChars `offset.metadata.max.bytes`, which Kafka counts in characters
-    public TxnOffsetCommitHandler(
-            GroupCoordinator groups,
-            MetadataStore store,
-            TransactionCoordinator transactions,
-            IntSupplier metadataMaxChars,
-            Clock clock) {
-        this.groups = groups;
-        this.store = store;
-        this.transactions = transactions;
-        this.metadataMaxChars = metadataMaxChars;
-        this.clock = clock;
-    }
-
-    @Override
-    public ApiKeys key() {
-        return ApiKeys.TXN_OFFSET_COMMIT;
-    }
-
     @Override
     public CompletableFuture<TxnOffsetCommitResponseData> handle(
             RequestContext context, TxnOffsetCommitRequestData request) {
         if (!transactions.isSupported()) {
-            return CompletableFuture.completedFuture(
-                    errorResponse(request, Errors.UNSUPPORTED_VERSION, ""));
+            return reject(request, Errors.UNSUPPORTED_VERSION, "");
         }
         var commits =
                 ParsedOffsetCommit.parse(
@@ -186,7 +166,12 @@ public final class TxnOffsetCommitHandler
                     topic.partitions().stream()
                             .map(p -> result(p.partitionIndex(), p.errorCode()))
                             .toList();
-            response.topics().add(results(topic.name(), topic.topicId(), partitions));
+            response.topics()
+                    .add(
+                            new TxnOffsetCommitResponseTopic()
+                                    .setName(topic.name())
+                                    .setTopicId(topic.topicId())
+                                    .setPartitions(partitions));
         }
         return response;
     }
@@ -194,23 +179,7 @@ public final class TxnOffsetCommitHandler
     @Override
     public TxnOffsetCommitResponseData errorResponse(
             TxnOffsetCommitRequestData request, Errors error, String message) {
-        var response = new TxnOffsetCommitResponseData();
-        for (var topic : request.topics()) {
-            var partitions =
-                    topic.partitions().stream()
-                            .map(p -> result(p.partitionIndex(), error.code()))
-                            .toList();
-            response.topics().add(results(topic.name(), topic.topicId(), partitions));
-        }
-        return response;
-    }
-
-    private static TxnOffsetCommitResponseTopic results(
-            String name, Uuid id, List<TxnOffsetCommitResponsePartition> partitions) {
-        return new TxnOffsetCommitResponseTopic()
-                .setName(name)
-                .setTopicId(id)
-                .setPartitions(partitions);
+        return TxnOffsetCommitRequest.getErrorResponse(request, error);
     }
 
     private static TxnOffsetCommitResponsePartition result(int index, short error) {

@@ -21,7 +21,6 @@ import org.apache.kafka.common.message.WriteTxnMarkersResponseData;
 import org.apache.kafka.common.message.WriteTxnMarkersResponseData.WritableTxnMarkerPartitionResult;
 import org.apache.kafka.common.message.WriteTxnMarkersResponseData.WritableTxnMarkerResult;
 import org.apache.kafka.common.message.WriteTxnMarkersResponseData.WritableTxnMarkerTopicResult;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.pcollections.HashTreePSet;
 
@@ -30,21 +29,8 @@ import org.pcollections.HashTreePSet;
 ///
 /// A transaction that is still open is aborted in all its partitions, because a marker in only one
 /// partition would break atomicity.
-public final class WriteTxnMarkersHandler
+public record WriteTxnMarkersHandler(ReplicaManager partitions, TransactionCoordinator transactions)
         implements RequestHandler<WriteTxnMarkersRequestData, WriteTxnMarkersResponseData> {
-    private final ReplicaManager partitions;
-    private final TransactionCoordinator transactions;
-
-    public WriteTxnMarkersHandler(ReplicaManager partitions, TransactionCoordinator transactions) {
-        this.partitions = partitions;
-        this.transactions = transactions;
-    }
-
-    @Override
-    public ApiKeys key() {
-        return ApiKeys.WRITE_TXN_MARKERS;
-    }
-
     @Override
     public CompletableFuture<WriteTxnMarkersResponseData> handle(
             RequestContext context, WriteTxnMarkersRequestData request) {

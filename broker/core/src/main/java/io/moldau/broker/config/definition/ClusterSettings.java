@@ -2,8 +2,11 @@ package io.moldau.broker.config.definition;
 
 import static io.moldau.broker.config.definition.Setting.ofBoolean;
 import static io.moldau.broker.config.definition.Setting.ofInt;
+import static io.moldau.broker.config.definition.Setting.ofList;
 import static io.moldau.broker.config.definition.Setting.ofLong;
-import static io.moldau.broker.config.definition.Setting.ofType;
+import static io.moldau.broker.config.definition.Setting.ofString;
+import static io.moldau.broker.config.definition.Setting.optionalString;
+import static io.moldau.broker.config.definition.Setting.password;
 import static io.moldau.broker.config.definition.Setting.withoutDefault;
 
 import java.util.List;
@@ -17,9 +20,8 @@ public final class ClusterSettings {
     public static final long STALL_TIMEOUT_MS_DEFAULT = 2_500;
 
     public static final Setting LISTEN =
-            withoutDefault(
+            optionalString(
                             "cluster.listen",
-                            ConfigDef.Type.STRING,
                             "The address of the port between nodes, as HOST:PORT; all"
                                     + " traffic between nodes uses this port. With Kafka's"
                                     + " KRaft settings the default is the controller listener,"
@@ -41,17 +43,15 @@ public final class ClusterSettings {
                                     + " join. MOLDAU_JOIN and --join also set it.")
                     .withValidator(ClusterSettingParser.ADDRESSES);
     public static final Setting SECRET =
-            withoutDefault(
+            password(
                     "cluster.secret",
-                    ConfigDef.Type.PASSWORD,
                     "A shared secret of at least 16 characters with which both ends of a"
                             + " connection between nodes authenticate before any other traffic."
                             + " It does not encrypt the connection; use cluster.tls.* for"
                             + " that.");
     public static final Setting SECRET_FILE =
-            withoutDefault(
+            optionalString(
                     "cluster.secret.file",
-                    ConfigDef.Type.STRING,
                     "A file whose first line is the cluster secret; an alternative to"
                             + " cluster.secret.");
     public static final Setting SECRET_REQUIRED =
@@ -62,9 +62,8 @@ public final class ClusterSettings {
                             + " cluster secret. Set it to false only during the rolling"
                             + " restarts that add or change the secret.");
     public static final Setting PROTECTION =
-            ofType(
+            ofString(
                             "cluster.protection",
-                            ConfigDef.Type.STRING,
                             "auto",
                             "How the credentials of the controller or inter-broker listener"
                                     + " protect the port between nodes when neither"
@@ -168,18 +167,16 @@ public final class ClusterSettings {
                     "A follower is removed from the ISR if it has not caught up with the"
                             + " leader's log end offset within this time.");
     public static final Setting ADMIN_LISTEN =
-            withoutDefault(
+            optionalString(
                             "admin.listen",
-                            ConfigDef.Type.STRING,
                             "The address of the HTTP admin endpoint, as HOST:PORT; none"
                                     + " disables it. It serves the probes, the metrics and the admin API. The default is"
                                     + " 127.0.0.1:9644; if that port is in use, the node"
                                     + " runs without the endpoint.")
                     .withValidator(ClusterSettingParser.ADDRESS_OR_NONE);
     public static final Setting ADMIN_ALLOWED_HOSTS =
-            ofType(
+            ofList(
                     "admin.allowed.hosts",
-                    ConfigDef.Type.LIST,
                     "",
                     "Host names that the admin endpoint accepts in the Host header, besides"
                             + " IP addresses, localhost and the node's own names; *.suffix and"
@@ -191,9 +188,8 @@ public final class ClusterSettings {
                     false,
                     "Serves the whole admin endpoint, including probes and metrics, over HTTPS. It uses the TLS settings of the first listener with TLS in admin.listener.name, or else among all listeners. The admin API needs this for clients on other machines.");
     public static final Setting ADMIN_LISTENER_NAME =
-            withoutDefault(
+            optionalString(
                     "admin.listener.name",
-                    ConfigDef.Type.STRING,
                     "The listeners whose mechanisms and principal builders authenticate the users of the admin API, separated by commas and tried in that order. The default is the first listener with SASL_SSL, or else with SASL_PLAINTEXT, SSL or PLAINTEXT.");
     public static final Setting ADMIN_DIAGNOSTICS_LOGIN_REQUIRED =
             ofBoolean(
@@ -216,21 +212,18 @@ public final class ClusterSettings {
             List.of(
                     LISTEN,
                     JOIN,
-                    withoutDefault(
+                    optionalString(
                             "cluster.tls.certificate",
-                            ConfigDef.Type.STRING,
                             "The PEM file with the certificate chain that this node presents to"
                                     + " other nodes. It must be set together with cluster.tls.key and"
                                     + " cluster.tls.trusted."),
-                    withoutDefault(
+                    optionalString(
                             "cluster.tls.key",
-                            ConfigDef.Type.STRING,
                             "The PEM file with the unencrypted private key for"
                                     + " cluster.tls.certificate, in PKCS#8 or OpenSSL's traditional"
                                     + " format."),
-                    withoutDefault(
+                    optionalString(
                             "cluster.tls.trusted",
-                            ConfigDef.Type.STRING,
                             "The PEM file with the trusted certificates for connections between"
                                     + " nodes. Both ends of a connection verify the other's certificate"
                                     + " against it."),
@@ -238,9 +231,8 @@ public final class ClusterSettings {
                     SECRET_FILE,
                     SECRET_REQUIRED,
                     PROTECTION,
-                    ofType(
+                    ofString(
                             "ssl.endpoint.identification.algorithm",
-                            ConfigDef.Type.STRING,
                             "https",
                             "Whether a node verifies the host name when it connects to another node"
                                     + " with a listener's certificates: https, or empty for no"

@@ -1,7 +1,9 @@
 package io.moldau.broker.config.definition;
 
 import static io.moldau.broker.config.definition.Setting.ofInt;
+import static io.moldau.broker.config.definition.Setting.ofList;
 import static io.moldau.broker.config.definition.Setting.ofLong;
+import static io.moldau.broker.config.definition.Setting.ofString;
 import static io.moldau.broker.config.definition.Setting.ofType;
 
 import java.util.List;
@@ -66,9 +68,8 @@ public final class GroupSettings {
                             "The maximum number of members in a consumer group.")
                     .withValidator(Range.atLeast(1));
     public static final Setting CONSUMER_ASSIGNORS =
-            ofType(
+            ofList(
                             "group.consumer.assignors",
-                            ConfigDef.Type.LIST,
                             "uniform,range",
                             "The assignors that members of a consumer group can select:"
                                     + " uniform and range, by name or by Kafka's class name."
@@ -76,18 +77,16 @@ public final class GroupSettings {
                                     + " node does not start.")
                     .withValidator(GroupSettingValidators.ASSIGNORS);
     public static final Setting COORDINATOR_REBALANCE_PROTOCOLS =
-            ofType(
+            ofList(
                             "group.coordinator.rebalance.protocols",
-                            ConfigDef.Type.LIST,
                             "classic,consumer,streams",
                             "The enabled group protocols; classic is required. Without"
                                     + " consumer or streams, the requests of KIP-848 or"
                                     + " KIP-1071 are rejected. share has no effect.")
                     .withValidator(GroupSettingValidators.PROTOCOLS);
     public static final Setting CONSUMER_MIGRATION_POLICY =
-            ofType(
+            ofString(
                             "group.consumer.migration.policy",
-                            ConfigDef.Type.STRING,
                             "bidirectional",
                             "Whether a non-empty classic group may become a consumer group"
                                     + " when the first member with the consumer protocol joins"

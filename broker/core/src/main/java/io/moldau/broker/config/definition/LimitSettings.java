@@ -56,29 +56,22 @@ public final class LimitSettings {
                     .withValidator(Range.atLeast(1))
                     .clusterWide();
     public static final Setting MAX_TOPICS =
-            ofInt("max.topics", 100_000, "The maximum number of topics in the cluster.")
-                    .withValidator(Range.atLeast(0))
-                    .clusterWide();
+            stateLimit("max.topics", 100_000, "The maximum number of topics in the cluster.");
     public static final Setting MAX_PARTITIONS =
-            ofInt("max.partitions", 500_000, "The maximum number of partitions in the cluster.")
-                    .withValidator(Range.atLeast(0))
-                    .clusterWide();
+            stateLimit(
+                    "max.partitions", 500_000, "The maximum number of partitions in the cluster.");
     public static final Setting MAX_GROUPS =
-            ofInt(
-                            "max.groups",
-                            200_000,
-                            "The maximum number of groups in the cluster, including those"
-                                    + " that only have committed offsets.")
-                    .withValidator(Range.atLeast(0))
-                    .clusterWide();
+            stateLimit(
+                    "max.groups",
+                    200_000,
+                    "The maximum number of groups in the cluster, including those"
+                            + " that only have committed offsets.");
     public static final Setting MAX_GROUP_MEMBERS_PER_NODE =
-            ofInt(
-                            "max.group.members.per.node",
-                            200_000,
-                            "The maximum total number of members in the groups that one"
-                                    + " node coordinates.")
-                    .withValidator(Range.atLeast(0))
-                    .clusterWide();
+            stateLimit(
+                    "max.group.members.per.node",
+                    200_000,
+                    "The maximum total number of members in the groups that one"
+                            + " node coordinates.");
     public static final Setting MAX_GROUP_MEMBER_BYTES_PER_NODE =
             ofLong(
                             "max.group.member.bytes.per.node",
@@ -90,55 +83,40 @@ public final class LimitSettings {
                     .withValidator(Range.atLeast(-1))
                     .clusterWide();
     public static final Setting MAX_COMMITTED_OFFSETS =
-            ofInt(
-                            "max.committed.offsets",
-                            10_000_000,
-                            "The maximum number of committed offsets in the cluster,"
-                                    + " counting one for each group and partition.")
-                    .withValidator(Range.atLeast(0))
-                    .clusterWide();
+            stateLimit(
+                    "max.committed.offsets",
+                    10_000_000,
+                    "The maximum number of committed offsets in the cluster,"
+                            + " counting one for each group and partition.");
     public static final Setting MAX_TRANSACTIONAL_IDS =
-            ofInt(
-                            "max.transactional.ids",
-                            500_000,
-                            "The maximum number of transactional ids in the cluster.")
-                    .withValidator(Range.atLeast(0))
-                    .clusterWide();
+            stateLimit(
+                    "max.transactional.ids",
+                    500_000,
+                    "The maximum number of transactional ids in the cluster.");
     public static final Setting MAX_ACLS =
-            ofInt("max.acls", 500_000, "The maximum number of ACLs in the cluster.")
-                    .withValidator(Range.atLeast(0))
-                    .clusterWide();
+            stateLimit("max.acls", 500_000, "The maximum number of ACLs in the cluster.");
     public static final Setting MAX_SCRAM_USERS =
-            ofInt(
-                            "max.scram.users",
-                            100_000,
-                            "The maximum number of users with SCRAM credentials in the"
-                                    + " cluster.")
-                    .withValidator(Range.atLeast(0))
-                    .clusterWide();
+            stateLimit(
+                    "max.scram.users",
+                    100_000,
+                    "The maximum number of users with SCRAM credentials in the" + " cluster.");
     public static final Setting MAX_DELEGATION_TOKENS =
-            ofInt(
-                            "max.delegation.tokens",
-                            100_000,
-                            "The maximum number of delegation tokens in the cluster.")
-                    .withValidator(Range.atLeast(0))
-                    .clusterWide();
+            stateLimit(
+                    "max.delegation.tokens",
+                    100_000,
+                    "The maximum number of delegation tokens in the cluster.");
     public static final Setting MAX_QUOTA_ENTITIES =
-            ofInt(
-                            "max.quota.entities",
-                            100_000,
-                            "The maximum number of users, client ids and addresses with"
-                                    + " quotas in the cluster.")
-                    .withValidator(Range.atLeast(0))
-                    .clusterWide();
+            stateLimit(
+                    "max.quota.entities",
+                    100_000,
+                    "The maximum number of users, client ids and addresses with"
+                            + " quotas in the cluster.");
     public static final Setting MAX_CONFIG_RESOURCES =
-            ofInt(
-                            "max.config.resources",
-                            100_000,
-                            "The maximum number of groups and client metrics subscriptions"
-                                    + " with a configuration in the cluster.")
-                    .withValidator(Range.atLeast(0))
-                    .clusterWide();
+            stateLimit(
+                    "max.config.resources",
+                    100_000,
+                    "The maximum number of groups and client metrics subscriptions"
+                            + " with a configuration in the cluster.");
     public static final Setting FETCH_SESSION_PARTITIONS =
             ofInt(
                             "max.incremental.fetch.session.cache.partitions",
@@ -186,4 +164,10 @@ public final class LimitSettings {
                     FETCH_SESSION_PARTITIONS);
 
     private LimitSettings() {}
+
+    private static Setting stateLimit(String name, int defaultValue, String documentation) {
+        return ofInt(name, defaultValue, documentation)
+                .withValidator(Range.atLeast(0))
+                .clusterWide();
+    }
 }

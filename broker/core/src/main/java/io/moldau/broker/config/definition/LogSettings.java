@@ -2,8 +2,9 @@ package io.moldau.broker.config.definition;
 
 import static io.moldau.broker.config.definition.Setting.ofBoolean;
 import static io.moldau.broker.config.definition.Setting.ofInt;
+import static io.moldau.broker.config.definition.Setting.ofList;
 import static io.moldau.broker.config.definition.Setting.ofLong;
-import static io.moldau.broker.config.definition.Setting.ofType;
+import static io.moldau.broker.config.definition.Setting.ofString;
 import static io.moldau.broker.config.definition.Setting.withoutDefault;
 
 import java.util.List;
@@ -80,9 +81,8 @@ public final class LogSettings {
 
     public static final List<Setting> RETENTION =
             List.of(
-                    ofType(
+                    ofList(
                                     "log.cleanup.policy",
-                                    ConfigDef.Type.LIST,
                                     "delete",
                                     "How old records are removed: delete removes whole segments by"
                                             + " age or size, and compact keeps the latest record of"
@@ -162,9 +162,8 @@ public final class LogSettings {
                                             + " decompression.")
                             .withValidator(Range.between(1, Integer.MAX_VALUE - 8))
                             .clusterWide(),
-                    ofType(
+                    ofString(
                                     "log.message.timestamp.type",
-                                    ConfigDef.Type.STRING,
                                     "CreateTime",
                                     "The source of record timestamps: CreateTime keeps the"
                                             + " producer's timestamp, and LogAppendTime replaces it"
@@ -185,9 +184,8 @@ public final class LogSettings {
                                             + " than this far ahead of the leader's clock.")
                             .withValidator(Range.atLeast(0))
                             .clusterWide(),
-                    ofType(
+                    ofString(
                                     "compression.type",
-                                    ConfigDef.Type.STRING,
                                     "producer",
                                     "The compression codec of batches on disk. With producer,"
                                             + " batches are stored as they were sent; with any other"

@@ -1,8 +1,10 @@
 package io.moldau.broker.config.definition;
 
 import static io.moldau.broker.config.definition.Setting.ofInt;
+import static io.moldau.broker.config.definition.Setting.ofList;
 import static io.moldau.broker.config.definition.Setting.ofLong;
-import static io.moldau.broker.config.definition.Setting.ofType;
+import static io.moldau.broker.config.definition.Setting.ofString;
+import static io.moldau.broker.config.definition.Setting.optionalString;
 import static io.moldau.broker.config.definition.Setting.withoutDefault;
 
 import java.util.List;
@@ -12,9 +14,8 @@ import org.apache.kafka.common.config.ConfigDef.Range;
 /// Defines the settings for listeners, sockets, threads and connection limits.
 public final class NetworkSettings {
     public static final Setting LISTENERS =
-            ofType(
+            ofList(
                     "listeners",
-                    ConfigDef.Type.LIST,
                     "PLAINTEXT://:9092",
                     "The addresses that the node binds, as NAME://host:port separated by"
                             + " commas; an empty host means all interfaces.");
@@ -27,16 +28,14 @@ public final class NetworkSettings {
                             + " advertises its bound address or, if it is bound to all"
                             + " interfaces, the address that the client connected to.");
     public static final Setting LISTENER_SECURITY_PROTOCOL_MAP =
-            ofType(
+            ofString(
                     "listener.security.protocol.map",
-                    ConfigDef.Type.STRING,
                     "SASL_SSL:SASL_SSL,PLAINTEXT:PLAINTEXT,SSL:SSL,SASL_PLAINTEXT:SASL_PLAINTEXT",
                     "The security protocol of each listener, as NAME:PROTOCOL separated by"
                             + " commas.");
     public static final Setting SECURITY_INTER_BROKER_PROTOCOL =
-            ofType(
+            ofString(
                             "security.inter.broker.protocol",
-                            ConfigDef.Type.STRING,
                             "PLAINTEXT",
                             "Selects the inter-broker listener by its security protocol, if"
                                     + " inter.broker.listener.name is not set.")
@@ -44,9 +43,8 @@ public final class NetworkSettings {
                             ConfigDef.ValidString.in(
                                     "PLAINTEXT", "SSL", "SASL_PLAINTEXT", "SASL_SSL"));
     public static final Setting INTER_BROKER_LISTENER_NAME =
-            withoutDefault(
+            optionalString(
                     "inter.broker.listener.name",
-                    ConfigDef.Type.STRING,
                     "The inter-broker listener. Nodes do not replicate through it, but its"
                             + " host is the default host of cluster.listen, and its credentials"
                             + " can protect that port; see cluster.protection.");
@@ -124,9 +122,8 @@ public final class NetworkSettings {
                                     + " max.connections.per.ip.overrides can connect.")
                     .withValidator(Range.atLeast(0));
     public static final Setting MAX_CONNECTIONS_PER_IP_OVERRIDES =
-            ofType(
+            ofString(
                             "max.connections.per.ip.overrides",
-                            ConfigDef.Type.STRING,
                             "",
                             "Overrides of max.connections.per.ip for individual addresses,"
                                     + " as host:count separated by commas.")

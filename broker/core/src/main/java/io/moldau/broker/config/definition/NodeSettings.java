@@ -1,7 +1,8 @@
 package io.moldau.broker.config.definition;
 
 import static io.moldau.broker.config.definition.Setting.ofInt;
-import static io.moldau.broker.config.definition.Setting.ofType;
+import static io.moldau.broker.config.definition.Setting.ofList;
+import static io.moldau.broker.config.definition.Setting.optionalString;
 import static io.moldau.broker.config.definition.Setting.withoutDefault;
 
 import java.util.List;
@@ -29,40 +30,32 @@ public final class NodeSettings {
                                     + " client listener.")
                     .withValidator(ConfigDef.ValidList.in("broker", "controller"));
     public static final Setting CONTROLLER_QUORUM_VOTERS =
-            ofType(
+            ofList(
                     "controller.quorum.voters",
-                    ConfigDef.Type.LIST,
                     "",
                     "All controllers, as ID@HOST:PORT separated by commas. They bootstrap"
                             + " one cluster, with the controller listener as the port between"
                             + " nodes, and brokers join it. cluster.join takes precedence.");
     public static final Setting CONTROLLER_QUORUM_BOOTSTRAP_SERVERS =
-            ofType(
+            ofList(
                     "controller.quorum.bootstrap.servers",
-                    ConfigDef.Type.LIST,
                     "",
                     "Some or all controllers, as HOST:PORT separated by commas; used like"
                             + " controller.quorum.voters if that is not set. A controller that"
                             + " lists only itself bootstraps the cluster.");
     public static final Setting BROKER_RACK =
-            withoutDefault(
+            optionalString(
                     "broker.rack",
-                    ConfigDef.Type.STRING,
                     "The rack or availability zone of this node. The replicas of a"
                             + " partition are spread across racks.");
     public static final Setting MOLDAU_CLUSTER_ID =
-            withoutDefault(
+            optionalString(
                     "moldau.cluster.id",
-                    ConfigDef.Type.STRING,
                     "The id of a new cluster; if not set, a random id is generated. A node"
                             + " does not start if its data belongs to a cluster with a"
                             + " different id. CLUSTER_ID also sets it.");
     public static final Setting LOG_DIR =
-            ofType(
-                    "log.dir",
-                    ConfigDef.Type.LIST,
-                    "/tmp/kafka-logs",
-                    "The data directory, if log.dirs is not set.");
+            ofList("log.dir", "/tmp/kafka-logs", "The data directory, if log.dirs is not set.");
     public static final Setting LOG_DIRS =
             withoutDefault(
                     "log.dirs",
@@ -70,9 +63,8 @@ public final class NodeSettings {
                     "The data directories for partition logs, separated by commas. Each"
                             + " replica is stored in one of them.");
     public static final Setting METADATA_LOG_DIR =
-            withoutDefault(
+            optionalString(
                     "metadata.log.dir",
-                    ConfigDef.Type.STRING,
                     "The directory for the log and snapshots of the metadata quorum; the"
                             + " first of log.dirs if not set.");
     public static final Setting PLUGIN_PATH =

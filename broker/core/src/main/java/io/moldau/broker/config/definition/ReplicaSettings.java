@@ -1,18 +1,16 @@
 package io.moldau.broker.config.definition;
 
 import static io.moldau.broker.config.definition.Setting.ofLong;
-import static io.moldau.broker.config.definition.Setting.withoutDefault;
+import static io.moldau.broker.config.definition.Setting.optionalString;
 
 import java.util.List;
-import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigDef.Range;
 
 /// Defines the settings for replication throttles and for fetching from followers.
 public final class ReplicaSettings {
     public static final Setting REPLICA_SELECTOR_CLASS =
-            withoutDefault(
+            optionalString(
                             "replica.selector.class",
-                            ConfigDef.Type.STRING,
                             "Selects the replica that a consumer fetches from. The only"
                                     + " supported class is Kafka's RackAwareReplicaSelector,"
                                     + " which selects an in-sync replica in the consumer's"

@@ -2,8 +2,12 @@ package io.moldau.broker.config.definition;
 
 import static io.moldau.broker.config.definition.Setting.ofBoolean;
 import static io.moldau.broker.config.definition.Setting.ofInt;
+import static io.moldau.broker.config.definition.Setting.ofList;
 import static io.moldau.broker.config.definition.Setting.ofLong;
+import static io.moldau.broker.config.definition.Setting.ofString;
 import static io.moldau.broker.config.definition.Setting.ofType;
+import static io.moldau.broker.config.definition.Setting.optionalString;
+import static io.moldau.broker.config.definition.Setting.password;
 import static io.moldau.broker.config.definition.Setting.withoutDefault;
 
 import java.util.List;
@@ -14,9 +18,8 @@ import org.apache.kafka.common.config.ConfigDef.Range;
 /// a setting for one listener.
 public final class SaslSettings {
     public static final Setting SASL_MECHANISM_INTER_BROKER_PROTOCOL =
-            ofType(
+            ofString(
                             "sasl.mechanism.inter.broker.protocol",
-                            ConfigDef.Type.STRING,
                             "GSSAPI",
                             "The mechanism whose JAAS password authenticates nodes to each"
                                     + " other if a SASL inter-broker listener protects the port"
@@ -24,9 +27,8 @@ public final class SaslSettings {
                                     + " SCRAM can be used for that.")
                     .perBroker();
     public static final Setting SASL_MECHANISM_CONTROLLER_PROTOCOL =
-            ofType(
+            ofString(
                     "sasl.mechanism.controller.protocol",
-                    ConfigDef.Type.STRING,
                     "GSSAPI",
                     "The mechanism whose JAAS password authenticates nodes to each other if"
                             + " a SASL controller listener protects the port between nodes; see"
@@ -35,9 +37,8 @@ public final class SaslSettings {
 
     public static final List<Setting> ALL =
             List.of(
-                    ofType(
+                    ofList(
                                     "sasl.enabled.mechanisms",
-                                    ConfigDef.Type.LIST,
                                     "GSSAPI",
                                     "The SASL mechanisms that clients may use: SCRAM-SHA-256,"
                                             + " SCRAM-SHA-512, PLAIN, OAUTHBEARER, GSSAPI, or one that"
@@ -46,9 +47,8 @@ public final class SaslSettings {
                                             + " mechanism and has no JAAS entry, both SCRAM mechanisms"
                                             + " are enabled instead.")
                             .perBroker(),
-                    withoutDefault(
+                    password(
                                     "sasl.jaas.config",
-                                    ConfigDef.Type.PASSWORD,
                                     "The JAAS entry of one mechanism; as in Kafka, it is read only"
                                             + " as listener.name.NAME.MECHANISM.sasl.jaas.config. For"
                                             + " PLAIN, user_NAME=\"password\" defines a user. The file"
@@ -71,9 +71,8 @@ public final class SaslSettings {
                             0,
                             "The session lifetime after which a client must re-authenticate. With"
                                     + " 0, a session ends only when its token expires."),
-                    withoutDefault(
+                    optionalString(
                             "sasl.oauthbearer.jwks.endpoint.url",
-                            ConfigDef.Type.STRING,
                             "The https or file URL of the JSON Web Key Set (JWKS) that verifies"
                                     + " token signatures. A listener with this setting never accepts"
                                     + " unsigned tokens."),
@@ -107,14 +106,12 @@ public final class SaslSettings {
                             "sasl.oauthbearer.jwks.endpoint.retry.backoff.max.ms",
                             10_000,
                             "The maximum backoff before a failed load of the JWKS is retried."),
-                    ofType(
+                    ofList(
                             "sasl.oauthbearer.expected.audience",
-                            ConfigDef.Type.LIST,
                             "",
                             "Accepted values of the JWT aud claim; a token must match one."),
-                    withoutDefault(
+                    optionalString(
                             "sasl.oauthbearer.expected.issuer",
-                            ConfigDef.Type.STRING,
                             "The required value of the JWT iss claim."),
                     ofBoolean(
                             "sasl.oauthbearer.allow.unverified.audience",
@@ -131,28 +128,24 @@ public final class SaslSettings {
                             30,
                             "The tolerated difference between the clocks of the issuer and this"
                                     + " node when a token's times are validated."),
-                    ofType(
+                    ofString(
                             "sasl.oauthbearer.scope.claim.name",
-                            ConfigDef.Type.STRING,
                             "scope",
                             "The JWT claim that contains the token's scope."),
-                    ofType(
+                    ofString(
                             "sasl.oauthbearer.sub.claim.name",
-                            ConfigDef.Type.STRING,
                             "sub",
                             "The JWT claim that contains the token's subject, which becomes the"
                                     + " principal name."),
-                    withoutDefault(
+                    optionalString(
                                     "sasl.kerberos.service.name",
-                                    ConfigDef.Type.STRING,
                                     "The Kerberos service name that clients use, which is the first"
                                             + " component of the node's principal; kafka if not set."
                                             + " The node logs a warning at startup if its principal"
                                             + " does not match.")
                             .perBroker(),
-                    ofType(
+                    ofList(
                                     "sasl.kerberos.principal.to.local.rules",
-                                    ConfigDef.Type.LIST,
                                     "DEFAULT",
                                     "The rules that map a Kerberos principal to a user name, such"
                                             + " as `RULE:[1:$1@$0](.*@OTHER)s/@.*//`. The first matching"

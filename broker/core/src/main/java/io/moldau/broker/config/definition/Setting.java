@@ -65,6 +65,22 @@ public record Setting(
         return ofType(name, ConfigDef.Type.BOOLEAN, defaultValue, documentation);
     }
 
+    static Setting ofString(String name, String defaultValue, String documentation) {
+        return ofType(name, ConfigDef.Type.STRING, defaultValue, documentation);
+    }
+
+    static Setting ofList(String name, String defaultValue, String documentation) {
+        return ofType(name, ConfigDef.Type.LIST, defaultValue, documentation);
+    }
+
+    static Setting optionalString(String name, String documentation) {
+        return withoutDefault(name, ConfigDef.Type.STRING, documentation);
+    }
+
+    static Setting password(String name, String documentation) {
+        return withoutDefault(name, ConfigDef.Type.PASSWORD, documentation);
+    }
+
     public Setting withValidator(Validator newValidator) {
         return new Setting(
                 name,
@@ -77,27 +93,18 @@ public record Setting(
     }
 
     Setting clusterWide() {
-        return new Setting(
-                name,
-                type,
-                defaultValue,
-                validator,
-                documentation,
-                UpdateMode.CLUSTER_WIDE,
-                unsupportedFeature);
+        return withUpdateMode(UpdateMode.CLUSTER_WIDE);
     }
 
     /// Allows dynamic changes for individual nodes only, because the value refers to a node's files
     /// or users.
     Setting perBroker() {
+        return withUpdateMode(UpdateMode.PER_BROKER);
+    }
+
+    Setting withUpdateMode(UpdateMode mode) {
         return new Setting(
-                name,
-                type,
-                defaultValue,
-                validator,
-                documentation,
-                UpdateMode.PER_BROKER,
-                unsupportedFeature);
+                name, type, defaultValue, validator, documentation, mode, unsupportedFeature);
     }
 
     /// Returns a copy with a different name.

@@ -2,13 +2,13 @@ package io.moldau.broker.config.definition;
 
 import static io.moldau.broker.config.definition.Setting.ofBoolean;
 import static io.moldau.broker.config.definition.Setting.ofInt;
-import static io.moldau.broker.config.definition.Setting.ofType;
+import static io.moldau.broker.config.definition.Setting.ofList;
+import static io.moldau.broker.config.definition.Setting.ofString;
 
 import java.time.Duration;
 import java.time.format.DateTimeParseException;
 import java.util.List;
 import java.util.Set;
-import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigDef.LambdaValidator;
 import org.apache.kafka.common.config.ConfigDef.Range;
 import org.apache.kafka.common.config.ConfigDef.ValidString;
@@ -58,9 +58,8 @@ public final class ShareSettings {
                     Range.atLeast(1),
                     "The maximum number of share sessions on a node. A member has one on each node that it fetches from.");
     public static final Setting DEAD_LETTER_PREFIX =
-            ofType(
+            ofString(
                     "errors.deadletterqueue.topic.name.prefix",
-                    ConfigDef.Type.STRING,
                     "dlq.",
                     "The prefix that the name of a share group's dead-letter topic must have; empty allows any name.");
     public static final Setting DEAD_LETTER_AUTO_CREATE =
@@ -98,9 +97,8 @@ public final class ShareSettings {
                     max("delivery.count.limit", 10, Range.between(5, 25)),
                     min("partition.max.record.locks", 100, Range.between(100, 2_000)),
                     max("partition.max.record.locks", 4_000, Range.between(2_000, 10_000)),
-                    ofType(
+                    ofList(
                                     "group.share.assignors",
-                                    ConfigDef.Type.LIST,
                                     "simple",
                                     "The assignor of share groups: simple, by name or by Kafka's class name. With any other class, the node does not start.")
                             .withValidator(
@@ -119,18 +117,16 @@ public final class ShareSettings {
                     group("record.lock.duration.ms", 30_000, 1_000, LOCK),
                     group("delivery.count.limit", 5, 2, DELIVERIES),
                     group("partition.max.record.locks", 2_000, 100, LOCKS),
-                    ofType(
+                    ofString(
                                     "share.auto.offset.reset",
-                                    ConfigDef.Type.STRING,
                                     "latest",
                                     "The start position of a share group that has no offset yet: latest, earliest or by_duration:<ISO 8601 duration>.")
                             .withValidator(
                                     LambdaValidator.with(
                                             ShareSettings::validateReset,
                                             () -> "latest, earliest, by_duration:<duration>")),
-                    ofType(
+                    ofString(
                                     "share.isolation.level",
-                                    ConfigDef.Type.STRING,
                                     "read_uncommitted",
                                     "Whether a share group receives records of uncommitted transactions.")
                             .withValidator(ValidString.in("read_committed", "read_uncommitted")),
@@ -138,9 +134,8 @@ public final class ShareSettings {
                             "share.renew.acknowledge.enable",
                             true,
                             "Whether a member may renew its lock on a record."),
-                    ofType(
+                    ofString(
                                     "errors.deadletterqueue.topic.name",
-                                    ConfigDef.Type.STRING,
                                     "",
                                     "The topic that receives a dead letter for each record that is rejected or reaches the delivery limit; empty for none.")
                             .withValidator(
@@ -160,9 +155,8 @@ public final class ShareSettings {
                             60_000,
                             0,
                             "The delay at which share.redelivery.backoff.ms stops doubling."),
-                    ofType(
+                    ofString(
                                     "share.partition.lock.limit.mode",
-                                    ConfigDef.Type.STRING,
                                     "window",
                                     "What share.partition.max.record.locks counts: all records from the oldest unfinished one to the last delivered one (window), or only the unfinished ones (unfinished).")
                             .withValidator(ValidString.in("window", "unfinished")),

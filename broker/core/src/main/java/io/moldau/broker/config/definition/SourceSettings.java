@@ -1,6 +1,6 @@
 package io.moldau.broker.config.definition;
 
-import static io.moldau.broker.config.definition.Setting.ofType;
+import static io.moldau.broker.config.definition.Setting.ofList;
 import static io.moldau.broker.config.definition.Setting.withoutDefault;
 
 import java.util.List;
@@ -10,9 +10,8 @@ import org.apache.kafka.common.config.ConfigDef;
 public final class SourceSettings {
     public static final List<Setting> ALL =
             List.of(
-                    ofType(
+                    ofList(
                             "config.providers",
-                            ConfigDef.Type.LIST,
                             "",
                             "The names of the config providers that resolve ${NAME:[PATH:]KEY} in"
                                     + " other settings. config.providers.NAME.class names the class of"

@@ -1,8 +1,8 @@
 package io.moldau.broker.config.definition;
 
 import static io.moldau.broker.config.definition.Setting.ofInt;
+import static io.moldau.broker.config.definition.Setting.ofList;
 import static io.moldau.broker.config.definition.Setting.ofLong;
-import static io.moldau.broker.config.definition.Setting.ofType;
 
 import java.util.List;
 import java.util.Optional;
@@ -82,9 +82,8 @@ public final class StreamsSettings {
                             + " tasks. A warm-up task that has caught up is reported"
                             + " immediately.");
     public static final Setting RACK_AWARE_ASSIGNMENT_TAGS =
-            ofType(
+            ofList(
                             "group.streams.rack.aware.assignment.tags",
-                            ConfigDef.Type.LIST,
                             "",
                             "The client tags (client.tag.NAME) in which the instances with"
                                     + " an active task and its standby tasks should differ.")
@@ -115,9 +114,8 @@ public final class StreamsSettings {
     private static final List<Setting> OTHERS =
             List.of(
                     MAX_SIZE,
-                    ofType(
+                    ofList(
                                     ASSIGNORS,
-                                    ConfigDef.Type.LIST,
                                     STICKY,
                                     "The task assignor: sticky, by name or by Kafka's class name."
                                             + " With any other class, the node does not start.")

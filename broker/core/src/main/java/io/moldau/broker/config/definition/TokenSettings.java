@@ -1,19 +1,17 @@
 package io.moldau.broker.config.definition;
 
 import static io.moldau.broker.config.definition.Setting.ofLong;
-import static io.moldau.broker.config.definition.Setting.withoutDefault;
+import static io.moldau.broker.config.definition.Setting.password;
 
 import java.util.List;
-import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigDef.Range;
 
 /// Defines the settings for delegation tokens (KIP-48), which authenticate a client as the token's
 /// owner for a limited time.
 public final class TokenSettings {
     public static final Setting SECRET_KEY =
-            withoutDefault(
+            password(
                     "delegation.token.secret.key",
-                    ConfigDef.Type.PASSWORD,
                     "The secret from which the HMACs of delegation tokens are derived; it"
                             + " must be the same on every node. Tokens are disabled if it is"
                             + " not set, and changing it invalidates all existing tokens.");

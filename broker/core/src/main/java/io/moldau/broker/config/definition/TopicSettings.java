@@ -1,9 +1,8 @@
 package io.moldau.broker.config.definition;
 
 import static io.moldau.broker.config.definition.Setting.ofBoolean;
-import static io.moldau.broker.config.definition.Setting.ofInt;
+import static io.moldau.broker.config.definition.Setting.ofList;
 import static io.moldau.broker.config.definition.Setting.ofLong;
-import static io.moldau.broker.config.definition.Setting.ofType;
 import static io.moldau.broker.config.definition.TopicSetting.hours;
 import static io.moldau.broker.config.definition.TopicSetting.minutes;
 import static io.moldau.broker.config.definition.TopicSetting.sameUnit;
@@ -11,24 +10,29 @@ import static io.moldau.broker.config.definition.TopicSetting.withSynonyms;
 import static io.moldau.broker.config.definition.TopicSetting.withoutSynonyms;
 
 import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigDef.Range;
 
 /// Defines the topic settings and the broker settings that supply their defaults.
 final class TopicSettings {
     static final String TIERED_STORAGE = "tiered storage";
 
+    private static final Map<String, Setting> BROKER_DEFAULTS =
+            Stream.of(
+                            LogSettings.SEGMENTS,
+                            LogSettings.RETENTION,
+                            LogSettings.FLUSHING,
+                            LogSettings.RECORDS,
+                            LogSettings.TOPICS,
+                            CleanerSettings.TOPIC_DEFAULTS)
+                    .flatMap(List::stream)
+                    .collect(Collectors.toMap(Setting::name, setting -> setting));
+
     private static final List<TopicSetting> SEGMENTS =
             List.of(
-                    withSynonyms(
-                            ofInt(
-                                            "segment.bytes",
-                                            1073741824,
-                                            "The size at which the active segment is closed and a"
-                                                    + " new segment starts.")
-                                    .withValidator(Range.atLeast(1024 * 1024)),
-                            sameUnit("log.segment.bytes")),
+                    overriding("log.segment.bytes", "segment.bytes"),
                     withSynonyms(
                             ofLong(
                                             "segment.ms",
@@ -49,30 +53,9 @@ final class TopicSettings {
                                     .withValidator(Range.atLeast(0)),
                             sameUnit("log.roll.jitter.ms"),
                             hours("log.roll.jitter.hours")),
-                    withSynonyms(
-                            ofInt(
-                                            "segment.index.bytes",
-                                            10485760,
-                                            "The maximum size of a segment's offset index. The log"
-                                                    + " rolls to a new segment when the index is full.")
-                                    .withValidator(Range.atLeast(4)),
-                            sameUnit("log.index.size.max.bytes")),
-                    withSynonyms(
-                            ofInt(
-                                            "index.interval.bytes",
-                                            4096,
-                                            "The approximate number of record bytes between two"
-                                                    + " entries of the offset index.")
-                                    .withValidator(Range.atLeast(0)),
-                            sameUnit("log.index.interval.bytes")),
-                    withSynonyms(
-                            ofLong(
-                                            "file.delete.delay.ms",
-                                            60_000,
-                                            "How long the files of a deleted segment remain on disk"
-                                                    + " before they are removed.")
-                                    .withValidator(Range.atLeast(0)),
-                            sameUnit("log.segment.delete.delay.ms")),
+                    overriding("log.index.size.max.bytes", "segment.index.bytes"),
+                    overriding("log.index.interval.bytes", "index.interval.bytes"),
+                    overriding("log.segment.delete.delay.ms", "file.delete.delay.ms"),
                     withoutSynonyms(
                             ofBoolean(
                                     "preallocate",
@@ -82,17 +65,7 @@ final class TopicSettings {
 
     private static final List<TopicSetting> RETENTION =
             List.of(
-                    withSynonyms(
-                            ofType(
-                                            "cleanup.policy",
-                                            ConfigDef.Type.LIST,
-                                            "delete",
-                                            "How old records are removed: delete removes whole"
-                                                    + " segments by age or size, and compact keeps the"
-                                                    + " latest record of each key. Both may be listed."
-                                                    + " If empty, no records are removed.")
-                                    .withValidator(SettingValidators.CLEANUP_POLICY),
-                            sameUnit("log.cleanup.policy")),
+                    overriding("log.cleanup.policy", "cleanup.policy"),
                     withSynonyms(
                             ofLong(
                                             "retention.ms",
@@ -103,59 +76,15 @@ final class TopicSettings {
                             sameUnit("log.retention.ms"),
                             minutes("log.retention.minutes"),
                             hours("log.retention.hours")),
-                    withSynonyms(
-                            ofLong(
-                                    "retention.bytes",
-                                    -1,
-                                    "The size of a partition's log above which its oldest segments"
-                                            + " are deleted; -1 means no size limit."),
-                            sameUnit("log.retention.bytes")),
-                    withSynonyms(
-                            ofType(
-                                            "min.cleanable.dirty.ratio",
-                                            ConfigDef.Type.DOUBLE,
-                                            0.5,
-                                            "The fraction of a log that must be uncompacted (its"
-                                                    + " dirty ratio) before the log is compacted.")
-                                    .withValidator(Range.between(0, 1)),
-                            sameUnit("log.cleaner.min.cleanable.ratio")),
-                    withSynonyms(
-                            ofLong(
-                                            "delete.retention.ms",
-                                            86_400_000,
-                                            "How long a compacted log retains tombstones, the"
-                                                    + " records that mark a key as deleted.")
-                                    .withValidator(Range.atLeast(0)),
-                            sameUnit("log.cleaner.delete.retention.ms")),
-                    withSynonyms(
-                            ofLong(
-                                            "min.compaction.lag.ms",
-                                            0,
-                                            "The minimum age of a record before compaction may"
-                                                    + " remove it.")
-                                    .withValidator(Range.atLeast(0)),
-                            sameUnit("log.cleaner.min.compaction.lag.ms")),
-                    withSynonyms(
-                            ofLong(
-                                            "max.compaction.lag.ms",
-                                            Long.MAX_VALUE,
-                                            "The age of the oldest uncompacted record at which the"
-                                                    + " log is compacted, regardless of its dirty"
-                                                    + " ratio.")
-                                    .withValidator(Range.atLeast(1)),
-                            sameUnit("log.cleaner.max.compaction.lag.ms")));
+                    overriding("log.retention.bytes", "retention.bytes"),
+                    overriding("log.cleaner.min.cleanable.ratio", "min.cleanable.dirty.ratio"),
+                    overriding("log.cleaner.delete.retention.ms", "delete.retention.ms"),
+                    overriding("log.cleaner.min.compaction.lag.ms", "min.compaction.lag.ms"),
+                    overriding("log.cleaner.max.compaction.lag.ms", "max.compaction.lag.ms"));
 
     private static final List<TopicSetting> DURABILITY =
             List.of(
-                    withSynonyms(
-                            ofLong(
-                                            "flush.messages",
-                                            Long.MAX_VALUE,
-                                            "The number of unflushed records at which a partition"
-                                                    + " is flushed to disk. With 1, every write is"
-                                                    + " flushed before it is acknowledged.")
-                                    .withValidator(Range.atLeast(1)),
-                            sameUnit("log.flush.interval.messages")),
+                    overriding("log.flush.interval.messages", "flush.messages"),
                     withSynonyms(
                             ofLong(
                                             "flush.ms",
@@ -165,39 +94,19 @@ final class TopicSettings {
                                     .withValidator(Range.atLeast(0)),
                             sameUnit("log.flush.interval.ms"),
                             sameUnit("log.flush.scheduler.interval.ms")),
-                    withSynonyms(
-                            ofInt(
-                                            "min.insync.replicas",
-                                            1,
-                                            "The number of in-sync replicas that a write with"
-                                                    + " acks=all requires, capped by the replication"
-                                                    + " factor.")
-                                    .withValidator(Range.atLeast(1)),
-                            sameUnit("min.insync.replicas")),
-                    withSynonyms(
-                            ofBoolean(
-                                    "unclean.leader.election.enable",
-                                    false,
-                                    "Whether a replica that may lack acknowledged records can"
-                                            + " become the leader. If false, the partition stays"
-                                            + " offline until a replica with all acknowledged records"
-                                            + " returns. If true, the first live replica is elected at"
-                                            + " once; the records that it lacks are lost, and the other"
-                                            + " replicas truncate their logs to match."),
-                            sameUnit("unclean.leader.election.enable")),
+                    overriding("min.insync.replicas"),
+                    overriding("unclean.leader.election.enable"),
                     withoutSynonyms(
-                            ofType(
+                            ofList(
                                             "leader.replication.throttled.replicas",
-                                            ConfigDef.Type.LIST,
                                             "",
                                             "The replicas that leader.replication.throttled.rate"
                                                     + " applies to while they lead, as partition:node"
                                                     + " separated by commas, or * for all.")
                                     .withValidator(SettingValidators.THROTTLED_REPLICAS)),
                     withoutSynonyms(
-                            ofType(
+                            ofList(
                                             "follower.replication.throttled.replicas",
-                                            ConfigDef.Type.LIST,
                                             "",
                                             "The replicas that follower.replication.throttled.rate"
                                                     + " applies to while they follow, as partition:node"
@@ -206,85 +115,18 @@ final class TopicSettings {
 
     private static final List<TopicSetting> RECORDS =
             List.of(
-                    withSynonyms(
-                            ofInt(
-                                            "max.message.bytes",
-                                            1048588,
-                                            "The maximum size of a record batch as the producer"
-                                                    + " sends it, that is, after compression.")
-                                    .withValidator(Range.atLeast(0)),
-                            sameUnit("message.max.bytes")),
-                    withSynonyms(
-                            ofInt(
-                                            "max.decompressed.message.bytes",
-                                            Integer.MAX_VALUE - 8,
-                                            "The maximum size of one record in a compressed batch,"
-                                                    + " after decompression.")
-                                    .withValidator(Range.between(1, Integer.MAX_VALUE - 8)),
-                            sameUnit("max.decompressed.message.bytes")),
-                    withSynonyms(
-                            ofType(
-                                            "message.timestamp.type",
-                                            ConfigDef.Type.STRING,
-                                            "CreateTime",
-                                            "The source of record timestamps: CreateTime keeps the"
-                                                    + " producer's timestamp, and LogAppendTime"
-                                                    + " replaces it with the leader's clock.")
-                                    .withValidator(SettingValidators.TIMESTAMP_TYPE),
-                            sameUnit("log.message.timestamp.type")),
-                    withSynonyms(
-                            ofLong(
-                                            "message.timestamp.before.max.ms",
-                                            Long.MAX_VALUE,
-                                            "With CreateTime, a record is rejected if its timestamp"
-                                                    + " is more than this far behind the leader's"
-                                                    + " clock.")
-                                    .withValidator(Range.atLeast(0)),
-                            sameUnit("log.message.timestamp.before.max.ms")),
-                    withSynonyms(
-                            ofLong(
-                                            "message.timestamp.after.max.ms",
-                                            3_600_000,
-                                            "With CreateTime, a record is rejected if its timestamp"
-                                                    + " is more than this far ahead of the leader's"
-                                                    + " clock.")
-                                    .withValidator(Range.atLeast(0)),
-                            sameUnit("log.message.timestamp.after.max.ms")),
-                    withSynonyms(
-                            ofType(
-                                            "compression.type",
-                                            ConfigDef.Type.STRING,
-                                            "producer",
-                                            "The compression codec of batches on disk. With"
-                                                    + " producer, batches are stored as they were sent;"
-                                                    + " with any other value, the leader recompresses"
-                                                    + " batches that use a different codec.")
-                                    .withValidator(SettingValidators.COMPRESSION_TYPE),
-                            sameUnit("compression.type")),
-                    withSynonyms(
-                            ofInt(
-                                            "compression.gzip.level",
-                                            -1,
-                                            "The compression level when the broker compresses with"
-                                                    + " gzip.")
-                                    .withValidator(SettingValidators.GZIP_LEVEL),
-                            sameUnit("compression.gzip.level")),
-                    withSynonyms(
-                            ofInt(
-                                            "compression.lz4.level",
-                                            9,
-                                            "The compression level when the broker compresses with"
-                                                    + " lz4.")
-                                    .withValidator(SettingValidators.LZ4_LEVEL),
-                            sameUnit("compression.lz4.level")),
-                    withSynonyms(
-                            ofInt(
-                                            "compression.zstd.level",
-                                            3,
-                                            "The compression level when the broker compresses with"
-                                                    + " zstd.")
-                                    .withValidator(SettingValidators.ZSTD_LEVEL),
-                            sameUnit("compression.zstd.level")));
+                    overriding("message.max.bytes", "max.message.bytes"),
+                    overriding("max.decompressed.message.bytes"),
+                    overriding("log.message.timestamp.type", "message.timestamp.type"),
+                    overriding(
+                            "log.message.timestamp.before.max.ms",
+                            "message.timestamp.before.max.ms"),
+                    overriding(
+                            "log.message.timestamp.after.max.ms", "message.timestamp.after.max.ms"),
+                    overriding("compression.type"),
+                    overriding("compression.gzip.level"),
+                    overriding("compression.lz4.level"),
+                    overriding("compression.zstd.level"));
 
     private static final List<TopicSetting> GROUPS =
             List.of(
@@ -358,4 +200,15 @@ final class TopicSettings {
                     .toList();
 
     private TopicSettings() {}
+
+    private static TopicSetting overriding(String name) {
+        return overriding(name, name);
+    }
+
+    /// Defines a topic setting with the type, default, valid values and documentation of the broker
+    /// setting that it overrides.
+    private static TopicSetting overriding(String brokerName, String topicName) {
+        var setting = BROKER_DEFAULTS.get(brokerName).withName(topicName);
+        return withSynonyms(setting.withUpdateMode(UpdateMode.READ_ONLY), sameUnit(brokerName));
+    }
 }

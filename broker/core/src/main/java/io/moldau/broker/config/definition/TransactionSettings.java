@@ -1,6 +1,7 @@
 package io.moldau.broker.config.definition;
 
 import static io.moldau.broker.config.definition.Setting.ofInt;
+import static io.moldau.broker.config.definition.Setting.ofList;
 import static io.moldau.broker.config.definition.Setting.ofType;
 
 import java.util.List;
@@ -44,9 +45,8 @@ public final class TransactionSettings {
                                     + " number of brokers.")
                     .withValidator(Range.atLeast(1));
     public static final Setting IMPORT_OUTCOMES =
-            ofType(
+            ofList(
                             "import.transaction.outcomes",
-                            ConfigDef.Type.LIST,
                             "",
                             "Decides the imported records whose outcome Kafka's logs do"
                                     + " not prove. Set it only if the first start after moldau"

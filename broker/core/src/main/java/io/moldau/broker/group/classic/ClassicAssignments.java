@@ -16,14 +16,12 @@ import java.util.function.Function;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.ConsumerProtocolAssignment;
 import org.apache.kafka.common.message.ConsumerProtocolAssignment.TopicPartition;
-import org.apache.kafka.common.protocol.ByteBufferAccessor;
 import org.apache.kafka.common.protocol.MessageUtil;
 import org.jspecify.annotations.Nullable;
 
 /// Reads and writes the assignments of consumers that use the classic protocol. The group leader
 /// may send arbitrary bytes; a malformed assignment is treated as empty.
 public final class ClassicAssignments {
-    private static final int VERSION_BYTES = 2;
 
     private ClassicAssignments() {}
 
@@ -69,22 +67,7 @@ public final class ClassicAssignments {
 
     /// Returns empty if the bytes are not a valid `ConsumerProtocolAssignment`.
     public static Optional<ConsumerProtocolAssignment> parse(ByteString assignment) {
-        if (assignment.size() < VERSION_BYTES) {
-            return Optional.empty();
-        }
-        var buffer = assignment.asReadOnlyByteBuffer();
-        short version = buffer.getShort();
-        if (version < ConsumerProtocolAssignment.LOWEST_SUPPORTED_VERSION) {
-            return Optional.empty();
-        }
-        short readVersion =
-                (short) Math.min(version, ConsumerProtocolAssignment.HIGHEST_SUPPORTED_VERSION);
-        try {
-            return Optional.of(
-                    new ConsumerProtocolAssignment(new ByteBufferAccessor(buffer), readVersion));
-        } catch (RuntimeException malformed) {
-            return Optional.empty();
-        }
+        return ClassicSubscriptions.readVersioned(assignment, new ConsumerProtocolAssignment());
     }
 
     /// Serializes an assignment in a version that the member supports. Deleted topics are omitted.

@@ -11,15 +11,18 @@ package io.moldau.broker.group.classic;
 /// - [InitialRebalanceDelay] or [PreparingRebalance] to [Empty]: no member is left.
 sealed interface ClassicGroupPhase {
     /// Returns Kafka's name for the state.
-    String stateName();
+    default String stateName() {
+        return switch (this) {
+            case Empty _ -> "Empty";
+            case InitialRebalanceDelay _, PreparingRebalance _ -> "PreparingRebalance";
+            case CompletingRebalance _ -> "CompletingRebalance";
+            case Stable _ -> "Stable";
+            case Dead _ -> "Dead";
+        };
+    }
 
     /// The group has no members. It is retained for its committed offsets.
-    record Empty() implements ClassicGroupPhase {
-        @Override
-        public String stateName() {
-            return "Empty";
-        }
-    }
+    record Empty() implements ClassicGroupPhase {}
 
     /// The first rebalance of an empty group waits for further members, so that starting ten
     /// consumers does not cause ten rebalances (KIP-134).
@@ -30,11 +33,6 @@ sealed interface ClassicGroupPhase {
     record InitialRebalanceDelay(
             long sinceMs, long deadlineMs, long remainingMs, boolean hasNewMembers)
             implements ClassicGroupPhase {
-        @Override
-        public String stateName() {
-            return "PreparingRebalance";
-        }
-
         InitialRebalanceDelay withNewMember() {
             return hasNewMembers
                     ? this
@@ -53,12 +51,7 @@ sealed interface ClassicGroupPhase {
     }
 
     /// The members must rejoin. Dynamic members that have not rejoined by the deadline are removed.
-    record PreparingRebalance(long sinceMs, long deadlineMs) implements ClassicGroupPhase {
-        @Override
-        public String stateName() {
-            return "PreparingRebalance";
-        }
-    }
+    record PreparingRebalance(long sinceMs, long deadlineMs) implements ClassicGroupPhase {}
 
     /// The generation is formed and its leader computes the assignment.
     ///
@@ -67,30 +60,15 @@ sealed interface ClassicGroupPhase {
     record CompletingRebalance(long saveId) implements ClassicGroupPhase {
         static final long NOT_SAVING = -1;
 
-        @Override
-        public String stateName() {
-            return "CompletingRebalance";
-        }
-
         boolean isSaving() {
             return saveId != NOT_SAVING;
         }
     }
 
     /// The assignment is durable and available to all members.
-    record Stable() implements ClassicGroupPhase {
-        @Override
-        public String stateName() {
-            return "Stable";
-        }
-    }
+    record Stable() implements ClassicGroupPhase {}
 
     /// The group was deleted, unloaded or upgraded. A caller that still references it must look it
     /// up again.
-    record Dead() implements ClassicGroupPhase {
-        @Override
-        public String stateName() {
-            return "Dead";
-        }
-    }
+    record Dead() implements ClassicGroupPhase {}
 }

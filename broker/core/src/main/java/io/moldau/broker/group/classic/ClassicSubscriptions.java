@@ -6,6 +6,7 @@ import java.util.Optional;
 import java.util.Set;
 import org.apache.kafka.common.message.ConsumerProtocolSubscription;
 import org.apache.kafka.common.protocol.ByteBufferAccessor;
+import org.apache.kafka.common.protocol.Message;
 
 /// Parses the subscriptions of consumers that use the classic protocol. Members may send arbitrary
 /// bytes; a malformed subscription is treated as unknown.
@@ -45,19 +46,23 @@ public final class ClassicSubscriptions {
 
     /// Parses one member's metadata; empty if it is malformed.
     public static Optional<ConsumerProtocolSubscription> read(ByteString metadata) {
-        if (metadata.size() < VERSION_BYTES) {
+        return readVersioned(metadata, new ConsumerProtocolSubscription());
+    }
+
+    /// Fills `message` from bytes that start with its version; empty if they are malformed.
+    static <M extends Message> Optional<M> readVersioned(ByteString bytes, M message) {
+        if (bytes.size() < VERSION_BYTES) {
             return Optional.empty();
         }
-        var buffer = metadata.asReadOnlyByteBuffer();
+        var buffer = bytes.asReadOnlyByteBuffer();
         short version = buffer.getShort();
-        if (version < ConsumerProtocolSubscription.LOWEST_SUPPORTED_VERSION) {
+        if (version < message.lowestSupportedVersion()) {
             return Optional.empty();
         }
-        short readVersion =
-                (short) Math.min(version, ConsumerProtocolSubscription.HIGHEST_SUPPORTED_VERSION);
+        short readVersion = (short) Math.min(version, message.highestSupportedVersion());
         try {
-            return Optional.of(
-                    new ConsumerProtocolSubscription(new ByteBufferAccessor(buffer), readVersion));
+            message.read(new ByteBufferAccessor(buffer), readVersion);
+            return Optional.of(message);
         } catch (RuntimeException malformed) {
             return Optional.empty();
         }

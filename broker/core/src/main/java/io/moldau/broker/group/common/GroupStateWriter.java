@@ -10,16 +10,8 @@ import org.apache.kafka.common.protocol.Errors;
 
 /// Saves and deletes groups, and retries commands whose outcome is unknown. Futures complete on the
 /// coordinator shard's serial executor.
-public final class GroupStateWriter {
-    private final CoordinatorRuntime<GroupEntry> runtime;
-    private final CommandWriter<GroupEntry> commandWriter;
-
-    public GroupStateWriter(
-            CoordinatorRuntime<GroupEntry> runtime, CommandWriter<GroupEntry> commandWriter) {
-        this.runtime = runtime;
-        this.commandWriter = commandWriter;
-    }
-
+public record GroupStateWriter(
+        CoordinatorRuntime<GroupEntry> runtime, CommandWriter<GroupEntry> commandWriter) {
     /// Submits a command that contains the complete state of a group.
     ///
     /// @param retry saves the then current state if the outcome is unknown

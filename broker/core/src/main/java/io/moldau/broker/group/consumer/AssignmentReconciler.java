@@ -8,18 +8,8 @@ import java.util.Set;
 
 /// Reconciles members with the target assignment. A partition is assigned to its new owner only
 /// after the previous owner has revoked it.
-final class AssignmentReconciler {
-    private final ConsumerMembers members;
-    private final TargetAssignment target;
-    private final MemberTimeouts timeouts;
-
-    AssignmentReconciler(
-            ConsumerMembers members, TargetAssignment target, MemberTimeouts timeouts) {
-        this.members = members;
-        this.target = target;
-        this.timeouts = timeouts;
-    }
-
+record AssignmentReconciler(
+        ConsumerMembers members, TargetAssignment target, MemberTimeouts timeouts) {
     /// Moves a member as close to its target assignment as is currently possible.
     ///
     /// @param owned the partitions that the member owns, if the heartbeat reports them

@@ -23,30 +23,16 @@ import org.apache.kafka.common.protocol.Errors;
 /// There is no group-wide join phase and no leader. Each member rejoins when its heartbeat returns
 /// `REBALANCE_IN_PROGRESS`, and receives the partitions of its target assignment that no other
 /// member owns.
-final class ClassicMemberProcessor {
-    private final ConsumerGroup group;
-    private final Supplier<ClassicGroupSettings> classicSettings;
-    private final Supplier<ConsumerGroupSettings> consumerSettings;
-    private final Supplier<TopicsSnapshot> topics;
-    private final Responder responder;
-
+record ClassicMemberProcessor(
+        ConsumerGroup group,
+        Supplier<ClassicGroupSettings> classicSettings,
+        Supplier<ConsumerGroupSettings> consumerSettings,
+        Supplier<TopicsSnapshot> topics,
+        Responder responder) {
     interface Responder {
         /// Sends the response once the members in `memberIds` are saved, so that it remains valid
         /// after a coordinator failover.
         void respond(Caller caller, Set<String> memberIds, GroupResponse response);
-    }
-
-    ClassicMemberProcessor(
-            ConsumerGroup group,
-            Supplier<ClassicGroupSettings> classicSettings,
-            Supplier<ConsumerGroupSettings> consumerSettings,
-            Supplier<TopicsSnapshot> topics,
-            Responder responder) {
-        this.group = group;
-        this.classicSettings = classicSettings;
-        this.consumerSettings = consumerSettings;
-        this.topics = topics;
-        this.responder = responder;
     }
 
     void step(GroupEvent event, long nowMs) {

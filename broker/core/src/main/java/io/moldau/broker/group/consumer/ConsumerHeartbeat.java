@@ -32,34 +32,6 @@ public record ConsumerHeartbeat(
     /// A static member leaves temporarily and keeps its partitions.
     public static final int LEAVING_TEMPORARILY = -2;
 
-    /// Creates a heartbeat of the consumer protocol.
-    public ConsumerHeartbeat(
-            String memberId,
-            int memberEpoch,
-            Optional<String> instanceId,
-            Optional<String> rackId,
-            int rebalanceTimeoutMs,
-            Optional<List<String>> topics,
-            Optional<String> topicRegex,
-            Optional<String> assignor,
-            Optional<Set<PartitionId>> owned,
-            String clientId,
-            String clientHost) {
-        this(
-                memberId,
-                memberEpoch,
-                instanceId,
-                rackId,
-                rebalanceTimeoutMs,
-                topics,
-                topicRegex,
-                assignor,
-                owned,
-                clientId,
-                clientHost,
-                Optional.empty());
-    }
-
     /// The member's regular expression after this heartbeat. An empty string removes it.
     public Optional<String> regexOr(Optional<String> current) {
         return topicRegex.isPresent() ? topicRegex.filter(regex -> !regex.isEmpty()) : current;

@@ -12,13 +12,7 @@ import org.jspecify.annotations.Nullable;
 /// A member can be authorized only while its own heartbeat is processed. Between its heartbeats its
 /// topics may be an estimate, which keeps the target assignment stable. An estimate is never
 /// assigned: a member receives partitions only in its own heartbeat, after [#update].
-final class RegexSubscriptions {
-    private final ConsumerMembers members;
-
-    RegexSubscriptions(ConsumerMembers members) {
-        this.members = members;
-    }
-
+record RegexSubscriptions(ConsumerMembers members) {
     /// Estimates the topics of restored members: the matching topics that the group consumes.
     void estimate(TopicsSnapshot topics) {
         var consumed = names(members.owned(), topics);

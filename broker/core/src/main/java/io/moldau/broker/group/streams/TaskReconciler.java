@@ -10,15 +10,7 @@ import org.jspecify.annotations.Nullable;
 /// any role only after the other members of its process have revoked it, because they share a state
 /// directory. A task that only changes its role on a member does so in one response, so that the
 /// member keeps its state stores open, including those in memory.
-final class TaskReconciler {
-    private final StreamsMembers members;
-    private final UnsavedChanges unsaved;
-
-    TaskReconciler(StreamsMembers members, UnsavedChanges unsaved) {
-        this.members = members;
-        this.unsaved = unsaved;
-    }
-
+record TaskReconciler(StreamsMembers members, UnsavedChanges unsaved) {
     /// @param owned the tasks that the member runs, if the heartbeat reports them
     /// @param acknowledgedEpoch the last member epoch that the member is known to have received
     /// @param assignmentEpoch the epoch of the planned tasks

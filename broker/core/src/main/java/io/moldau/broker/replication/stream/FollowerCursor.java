@@ -60,10 +60,6 @@ public final class FollowerCursor {
         return partition;
     }
 
-    int handle() {
-        return handle;
-    }
-
     /// Accepts the open request and starts sending records at `fromOffset`.
     public void accept(long fromOffset) {
         nextOffset = fromOffset;

@@ -199,7 +199,8 @@ final class ConsumerGroupFixture {
                     Optional.empty(),
                     isFull || sendsOwned ? Optional.of(Set.copyOf(owned)) : Optional.empty(),
                     "client",
-                    "/127.0.0.1");
+                    "/127.0.0.1",
+                    Optional.empty());
         }
 
         /// Sends a heartbeat to a coordinator that crashes before it saves the result.

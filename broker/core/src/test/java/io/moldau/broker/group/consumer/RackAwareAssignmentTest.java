@@ -37,7 +37,8 @@ class RackAwareAssignmentTest {
                         Optional.empty(),
                         Optional.of(Set.of()),
                         "client",
-                        "/127.0.0.1");
+                        "/127.0.0.1",
+                        Optional.empty());
         return group.heartbeat(heartbeat, null, TopicsSnapshot.of(store.image()), settings, nowMs);
     }
 

@@ -1,15 +1,15 @@
-package io.moldau.broker.security;
+package io.moldau.env;
 
 import java.io.IOException;
 import java.util.concurrent.CompletionException;
 
 /// Finds the reason for a failure in a chain of exceptions.
-final class FailureCauses {
+public final class FailureCauses {
     private static final int DEPTH_MAX = 32;
 
     private FailureCauses() {}
 
-    static Throwable rootCause(Throwable failure) {
+    public static Throwable rootCause(Throwable failure) {
         var cause = failure;
         for (int depth = 0; cause.getCause() != null && depth < DEPTH_MAX; depth++) {
             cause = cause.getCause();
@@ -18,14 +18,14 @@ final class FailureCauses {
     }
 
     /// The failure without the wrapper that a future adds.
-    static Throwable unwrap(Throwable failure) {
+    public static Throwable unwrap(Throwable failure) {
         return failure instanceof CompletionException && failure.getCause() != null
                 ? failure.getCause()
                 : failure;
     }
 
     /// The outermost message, which names the operation, and the innermost, which names the cause.
-    static String describe(Throwable failure) {
+    public static String describe(Throwable failure) {
         var outer = unwrap(failure);
         var root = rootCause(outer);
         boolean needsType =
