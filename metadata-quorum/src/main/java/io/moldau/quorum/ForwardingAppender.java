@@ -3,8 +3,8 @@ package io.moldau.quorum;
 import com.google.protobuf.UnsafeByteOperations;
 import io.grpc.Channel;
 import io.grpc.stub.StreamObserver;
-import io.moldau.proto.quorum.AppendReply;
 import io.moldau.proto.quorum.AppendRequest;
+import io.moldau.proto.quorum.AppendResponse;
 import io.moldau.proto.quorum.ForwardGrpc;
 import java.util.HashMap;
 import java.util.List;
@@ -15,7 +15,7 @@ import org.apache.ratis.protocol.RaftPeerId;
 
 /// Forwards entries to the leader over one stream. When the stream ends, the outcome of all
 /// in-flight entries is unknown.
-final class ForwardingAppender implements EntryAppender, StreamObserver<AppendReply> {
+final class ForwardingAppender implements EntryAppender, StreamObserver<AppendResponse> {
     private final RaftPeerId leader;
     private final String clusterId;
     private final StreamObserver<AppendRequest> requests;
@@ -47,8 +47,8 @@ final class ForwardingAppender implements EntryAppender, StreamObserver<AppendRe
             requests.onNext(
                     AppendRequest.newBuilder()
                             .setClusterId(clusterId)
-                            .setNumber(lastNumber)
-                            .setQuiet(true)
+                            .setCorrelationId(lastNumber)
+                            .setRespondOnlyOnFailure(true)
                             .setEntry(
                                     UnsafeByteOperations.unsafeWrap(
                                             entry.getContent().asReadOnlyByteBuffer()))
@@ -62,10 +62,10 @@ final class ForwardingAppender implements EntryAppender, StreamObserver<AppendRe
     }
 
     @Override
-    public void onNext(AppendReply reply) {
+    public void onNext(AppendResponse reply) {
         CompletableFuture<Long> future;
         synchronized (this) {
-            future = inFlight.remove(reply.getNumber());
+            future = inFlight.remove(reply.getCorrelationId());
         }
         if (future == null) {
             return;

@@ -4,8 +4,8 @@ import io.grpc.stub.StreamObserver;
 import io.moldau.env.HostPort;
 import io.moldau.peer.PeerChannels;
 import io.moldau.peer.PeerServer;
-import io.moldau.proto.quorum.AppendReply;
 import io.moldau.proto.quorum.AppendRequest;
+import io.moldau.proto.quorum.AppendResponse;
 import io.moldau.proto.quorum.ForwardGrpc;
 import io.moldau.quorum.progress.ProgressMonitor;
 import io.moldau.quorum.progress.ProgressService;
@@ -112,7 +112,7 @@ final class QuorumPeerServices {
     /// block.
     private final class ForwardService extends ForwardGrpc.ForwardImplBase {
         @Override
-        public StreamObserver<AppendRequest> append(StreamObserver<AppendReply> replies) {
+        public StreamObserver<AppendRequest> append(StreamObserver<AppendResponse> replies) {
             return new StreamObserver<>() {
                 @Override
                 public void onNext(AppendRequest request) {
@@ -135,7 +135,7 @@ final class QuorumPeerServices {
         }
     }
 
-    private void appendForwarded(AppendRequest request, StreamObserver<AppendReply> replies) {
+    private void appendForwarded(AppendRequest request, StreamObserver<AppendResponse> replies) {
         if (!request.getClusterId().equals(clusterId)) {
             reply(
                     request,
@@ -155,7 +155,7 @@ final class QuorumPeerServices {
                         .whenComplete((index, failure) -> {
                             if (failure != null) {
                                 reply(request, -1, failure.toString(), replies);
-                            } else if (!request.getQuiet()) {
+                            } else if (!request.getRespondOnlyOnFailure()) {
                                 reply(request, index, "", replies);
                             }
                         });
@@ -165,10 +165,10 @@ final class QuorumPeerServices {
             AppendRequest request,
             long index,
             String failure,
-            StreamObserver<AppendReply> replies) {
+            StreamObserver<AppendResponse> replies) {
         var reply =
-                AppendReply.newBuilder()
-                        .setNumber(request.getNumber())
+                AppendResponse.newBuilder()
+                        .setCorrelationId(request.getCorrelationId())
                         .setIndex(index)
                         .setFailure(failure)
                         .build();

@@ -12,8 +12,8 @@ import io.grpc.protobuf.ProtoUtils;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.ServerCalls;
 import io.moldau.env.HostPort;
-import io.moldau.proto.quorum.AppendReply;
 import io.moldau.proto.quorum.AppendRequest;
+import io.moldau.proto.quorum.AppendResponse;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -42,10 +42,10 @@ class PeerSecretTest {
             secret("another river, another town", true);
     private static final Optional<PeerSecret> OPTIONAL_OTHER_SECRET =
             secret("another river, another town", false);
-    private static final MethodDescriptor<AppendRequest, AppendReply> ECHO =
+    private static final MethodDescriptor<AppendRequest, AppendResponse> ECHO =
             MethodDescriptor.newBuilder(
                             ProtoUtils.marshaller(AppendRequest.getDefaultInstance()),
-                            ProtoUtils.marshaller(AppendReply.getDefaultInstance()))
+                            ProtoUtils.marshaller(AppendResponse.getDefaultInstance()))
                     .setType(MethodDescriptor.MethodType.UNARY)
                     .setFullMethodName("test.Echo/Echo")
                     .build();
@@ -75,7 +75,7 @@ class PeerSecretTest {
                                 ECHO,
                                 ServerCalls.asyncUnaryCall((request, replies) -> {
                                     calls.incrementAndGet();
-                                    replies.onNext(AppendReply.getDefaultInstance());
+                                    replies.onNext(AppendResponse.getDefaultInstance());
                                     replies.onCompleted();
                                 }))
                         .build());

@@ -15,8 +15,8 @@ import io.grpc.stub.ClientCalls;
 import io.grpc.stub.ServerCalls;
 import io.moldau.env.FreePorts;
 import io.moldau.env.HostPort;
-import io.moldau.proto.quorum.AppendReply;
 import io.moldau.proto.quorum.AppendRequest;
+import io.moldau.proto.quorum.AppendResponse;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -40,10 +40,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 @Timeout(60)
 class PeerServerTest {
-    private static final MethodDescriptor<AppendRequest, AppendReply> ECHO =
+    private static final MethodDescriptor<AppendRequest, AppendResponse> ECHO =
             MethodDescriptor.newBuilder(
                             ProtoUtils.marshaller(AppendRequest.getDefaultInstance()),
-                            ProtoUtils.marshaller(AppendReply.getDefaultInstance()))
+                            ProtoUtils.marshaller(AppendResponse.getDefaultInstance()))
                     .setType(MethodDescriptor.MethodType.UNARY)
                     .setFullMethodName("test.Echo/Echo")
                     .build();
@@ -71,8 +71,8 @@ class PeerServerTest {
                                 ECHO,
                                 ServerCalls.asyncUnaryCall((request, replies) -> {
                                     replies.onNext(
-                                            AppendReply.newBuilder()
-                                                    .setNumber(request.getNumber())
+                                            AppendResponse.newBuilder()
+                                                    .setCorrelationId(request.getCorrelationId())
                                                     .build());
                                     replies.onCompleted();
                                 }))
@@ -96,8 +96,8 @@ class PeerServerTest {
                         channels.to(address),
                         ECHO,
                         CallOptions.DEFAULT.withDeadlineAfter(10, TimeUnit.SECONDS),
-                        AppendRequest.newBuilder().setNumber(number).build())
-                .getNumber();
+                        AppendRequest.newBuilder().setCorrelationId(number).build())
+                .getCorrelationId();
     }
 
     private static Status.Code statusCode(PeerChannels channels, HostPort address) {

@@ -4,9 +4,9 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import io.moldau.broker.replication.stream.LeaderStream;
 import io.moldau.proto.metadata.Uuid;
 import io.moldau.proto.replication.Ack;
-import io.moldau.proto.replication.Doubt;
 import io.moldau.proto.replication.FollowerFrame;
 import io.moldau.proto.replication.Hello;
+import io.moldau.proto.replication.InvalidRecordsReport;
 import io.moldau.proto.replication.LeaderFrame;
 import io.moldau.proto.replication.Open;
 import io.moldau.proto.replication.Update;
@@ -66,8 +66,8 @@ final class FollowerFrameFuzzTarget implements FuzzTarget {
                             .setLogStartOffset(number(random)));
         }
         if (random.nextInt(4) == 0) {
-            frame.addDoubts(
-                    Doubt.newBuilder()
+            frame.addInvalidRecordsReports(
+                    InvalidRecordsReport.newBuilder()
                             .setHandle(random.nextInt(HANDLES))
                             .setOffset(number(random)));
         }
@@ -164,10 +164,10 @@ final class FollowerFrameFuzzTarget implements FuzzTarget {
     }
 
     private static String describe(Update update) {
-        if (update.hasRefused()) {
-            return "error " + update.getRefused().getError();
+        if (update.hasRejected()) {
+            return "error " + update.getRejected().getError();
         }
-        return update.getAnswerCase() + (update.getRecordsBytes() > 0 ? " with records" : "");
+        return update.getResultCase() + (update.getRecordsBytes() > 0 ? " with records" : "");
     }
 
     @Override

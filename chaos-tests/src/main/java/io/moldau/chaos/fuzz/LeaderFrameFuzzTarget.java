@@ -7,7 +7,7 @@ import io.moldau.proto.replication.Accepted;
 import io.moldau.proto.replication.Diverged;
 import io.moldau.proto.replication.LeaderFrame;
 import io.moldau.proto.replication.LeaderHeader;
-import io.moldau.proto.replication.Refused;
+import io.moldau.proto.replication.Rejected;
 import io.moldau.proto.replication.Update;
 import io.netty.buffer.Unpooled;
 import java.io.IOException;
@@ -45,7 +45,7 @@ final class LeaderFrameFuzzTarget implements FuzzTarget {
         return switch (random.nextInt(4)) {
             case 0 -> update.setAccepted(Accepted.newBuilder().setFromOffset(1)).build();
             case 1 -> update.setDiverged(Diverged.newBuilder().setEndOffset(1)).build();
-            case 2 -> update.setRefused(Refused.newBuilder().setError(1)).build();
+            case 2 -> update.setRejected(Rejected.newBuilder().setError(1)).build();
             default -> update.build();
         };
     }

@@ -1,6 +1,6 @@
 package io.moldau.metadata.codec;
 
-import io.moldau.proto.metadata.AccessRule;
+import io.moldau.proto.metadata.Acl;
 import org.apache.kafka.common.acl.AccessControlEntry;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclOperation;
@@ -13,8 +13,8 @@ import org.apache.kafka.common.resource.ResourceType;
 final class AclCodec {
     private AclCodec() {}
 
-    static AccessRule encode(AclBinding acl) {
-        return AccessRule.newBuilder()
+    static Acl encode(AclBinding acl) {
+        return Acl.newBuilder()
                 .setResourceType(acl.pattern().resourceType().code())
                 .setResourceName(acl.pattern().name())
                 .setPatternType(acl.pattern().patternType().code())
@@ -25,7 +25,7 @@ final class AclCodec {
                 .build();
     }
 
-    static AclBinding decode(AccessRule proto) {
+    static AclBinding decode(Acl proto) {
         return new AclBinding(
                 new ResourcePattern(
                         ResourceType.fromCode((byte) proto.getResourceType()),

@@ -80,9 +80,9 @@ public final class CommandCodec {
         var proto = Command.newBuilder();
         switch (command) {
             case SetClusterId(var clusterId) ->
-                    proto.getNameClusterBuilder().setClusterId(clusterId);
+                    proto.getSetClusterIdBuilder().setClusterId(clusterId);
             case RaiseFeatureLevel(var clusterId, var level) ->
-                    proto.getNameClusterBuilder().setClusterId(clusterId).setFeatureLevel(level);
+                    proto.getSetClusterIdBuilder().setClusterId(clusterId).setFeatureLevel(level);
             case RequireFeatureLevel(var level) ->
                     proto.getRequireFeatureLevelBuilder().setLevel(level);
             case RegisterNode register -> proto.setRegisterNode(encode(register));
@@ -117,33 +117,35 @@ public final class CommandCodec {
             case MetadataCommand.ShareCommand share -> ShareGroupCodec.encode(share, proto);
             case ChangeStreamsGroup change ->
                     proto.setChangeStreamsGroup(StreamsGroupCodec.encode(change));
-            case AlterPartition change -> proto.setChangeIsr(LeaderCommandCodec.encode(change));
+            case AlterPartition change ->
+                    proto.setAlterPartition(LeaderCommandCodec.encode(change));
             case AlterPartitionBatch changes ->
-                    proto.setChangeIsrs(LeaderCommandCodec.encode(changes));
-            case LeaveIsr leave -> proto.setGiveUpReplica(LeaderCommandCodec.encode(leave));
+                    proto.setAlterPartitionBatch(LeaderCommandCodec.encode(changes));
+            case LeaveIsr leave -> proto.setLeaveIsr(LeaderCommandCodec.encode(leave));
             case UnfenceNode(var id, var epoch) ->
                     proto.getUnfenceNodeBuilder().setNodeId(id).setNodeEpoch(epoch);
             case FenceNode(var id, var epoch) ->
                     proto.getFenceNodeBuilder().setNodeId(id).setNodeEpoch(epoch);
             case BeginControlledShutdown(var id, var epoch) ->
-                    proto.getBeginShutdownBuilder().setNodeId(id).setNodeEpoch(epoch);
+                    proto.getBeginControlledShutdownBuilder().setNodeId(id).setNodeEpoch(epoch);
             case UnregisterNode(var id) -> proto.getUnregisterNodeBuilder().setNodeId(id);
             case SetObserverOnly(var id, var observerOnly) ->
-                    proto.getObserveOnlyBuilder().setNodeId(id).setObserverOnly(observerOnly);
+                    proto.getSetObserverOnlyBuilder().setNodeId(id).setObserverOnly(observerOnly);
             case MetadataCommand.SetImpairments set ->
                     proto.setSetImpairments(ImpairmentCodec.encode(set));
             case ElectLeaders elect -> proto.setElectLeaders(LeaderCommandCodec.encode(elect));
             case AlterReassignments alter ->
                     proto.setAlterReassignments(LeaderCommandCodec.encode(alter));
-            case InitProducerId init -> proto.setBeginProducer(TransactionCodec.encode(init));
-            case AddPartitionsToTxn add -> proto.setJoinTransaction(TransactionCodec.encode(add));
+            case InitProducerId init -> proto.setInitProducerId(TransactionCodec.encode(init));
+            case AddPartitionsToTxn add ->
+                    proto.setAddPartitionsToTxn(TransactionCodec.encode(add));
             case TxnOffsetCommit commit ->
-                    proto.setCommitInTransaction(TransactionCodec.encode(commit));
+                    proto.setTxnOffsetCommit(TransactionCodec.encode(commit));
             case EndTransaction end -> proto.setEndTransaction(TransactionCodec.encode(end));
             case ConfirmTxnMarkers confirm ->
-                    proto.setNoteMarkers(TransactionCodec.encode(confirm));
+                    proto.setConfirmTxnMarkers(TransactionCodec.encode(confirm));
             case ExpireTransactionalIds expire ->
-                    proto.setForgetProducers(TransactionCodec.encode(expire));
+                    proto.setExpireTransactionalIds(TransactionCodec.encode(expire));
             case MetadataCommand.ImportFromKafka(var step) ->
                     proto.setKafkaImport(ImportCodec.encode(step));
             case AlterUser alter -> proto.setAlterUser(UserCodec.encode(alter));
@@ -151,9 +153,9 @@ public final class CommandCodec {
             case IssueToken(var token) -> proto.setIssueToken(TokenCodec.encode(token));
             case SetTokenExpiry set -> proto.setSetTokenExpiry(TokenCodec.encode(set));
             case RemoveExpiredTokens(var beforeMs) ->
-                    proto.getForgetTokensBuilder().setExpiredBeforeMs(beforeMs);
-            case CreateAcl(var rule) -> proto.setAddAccessRule(AclCodec.encode(rule));
-            case DeleteAcl(var rule) -> proto.setRemoveAccessRule(AclCodec.encode(rule));
+                    proto.getRemoveExpiredTokensBuilder().setExpiredBeforeMs(beforeMs);
+            case CreateAcl(var acl) -> proto.setCreateAcl(AclCodec.encode(acl));
+            case DeleteAcl(var acl) -> proto.setDeleteAcl(AclCodec.encode(acl));
             case ChangeLink(var change) -> proto.setChangeLink(change);
             case MetadataCommand.ChangeBalancer(var change) ->
                     proto.setChangeBalancer(BalancerCodec.encode(change));
@@ -166,7 +168,7 @@ public final class CommandCodec {
     ///   does not support
     public static MetadataCommand decode(Command proto) {
         return switch (proto.getKindCase()) {
-            case NAME_CLUSTER -> decode(proto.getNameCluster());
+            case SET_CLUSTER_ID -> decode(proto.getSetClusterId());
             case REQUIRE_FEATURE_LEVEL ->
                     new RequireFeatureLevel(proto.getRequireFeatureLevel().getLevel());
             case REGISTER_NODE -> decode(proto.getRegisterNode());
@@ -199,9 +201,9 @@ public final class CommandCodec {
             case ALTER_SHARE_OFFSETS -> ShareGroupCodec.decode(proto.getAlterShareOffsets());
             case SAVE_SHARE_PARTITIONS -> ShareGroupCodec.decode(proto.getSaveSharePartitions());
             case CHANGE_STREAMS_GROUP -> StreamsGroupCodec.decode(proto.getChangeStreamsGroup());
-            case CHANGE_ISR -> LeaderCommandCodec.decode(proto.getChangeIsr());
-            case CHANGE_ISRS -> LeaderCommandCodec.decode(proto.getChangeIsrs());
-            case GIVE_UP_REPLICA -> LeaderCommandCodec.decode(proto.getGiveUpReplica());
+            case ALTER_PARTITION -> LeaderCommandCodec.decode(proto.getAlterPartition());
+            case ALTER_PARTITION_BATCH -> LeaderCommandCodec.decode(proto.getAlterPartitionBatch());
+            case LEAVE_ISR -> LeaderCommandCodec.decode(proto.getLeaveIsr());
             case UNFENCE_NODE ->
                     new UnfenceNode(
                             proto.getUnfenceNode().getNodeId(),
@@ -209,24 +211,25 @@ public final class CommandCodec {
             case FENCE_NODE ->
                     new FenceNode(
                             proto.getFenceNode().getNodeId(), proto.getFenceNode().getNodeEpoch());
-            case BEGIN_SHUTDOWN ->
+            case BEGIN_CONTROLLED_SHUTDOWN ->
                     new BeginControlledShutdown(
-                            proto.getBeginShutdown().getNodeId(),
-                            proto.getBeginShutdown().getNodeEpoch());
+                            proto.getBeginControlledShutdown().getNodeId(),
+                            proto.getBeginControlledShutdown().getNodeEpoch());
             case UNREGISTER_NODE -> new UnregisterNode(proto.getUnregisterNode().getNodeId());
-            case OBSERVE_ONLY ->
+            case SET_OBSERVER_ONLY ->
                     new SetObserverOnly(
-                            proto.getObserveOnly().getNodeId(),
-                            proto.getObserveOnly().getObserverOnly());
+                            proto.getSetObserverOnly().getNodeId(),
+                            proto.getSetObserverOnly().getObserverOnly());
             case SET_IMPAIRMENTS -> ImpairmentCodec.decode(proto.getSetImpairments());
             case ELECT_LEADERS -> LeaderCommandCodec.decode(proto.getElectLeaders());
             case ALTER_REASSIGNMENTS -> LeaderCommandCodec.decode(proto.getAlterReassignments());
-            case BEGIN_PRODUCER -> TransactionCodec.decode(proto.getBeginProducer());
-            case JOIN_TRANSACTION -> TransactionCodec.decode(proto.getJoinTransaction());
-            case COMMIT_IN_TRANSACTION -> TransactionCodec.decode(proto.getCommitInTransaction());
+            case INIT_PRODUCER_ID -> TransactionCodec.decode(proto.getInitProducerId());
+            case ADD_PARTITIONS_TO_TXN -> TransactionCodec.decode(proto.getAddPartitionsToTxn());
+            case TXN_OFFSET_COMMIT -> TransactionCodec.decode(proto.getTxnOffsetCommit());
             case END_TRANSACTION -> TransactionCodec.decode(proto.getEndTransaction());
-            case NOTE_MARKERS -> TransactionCodec.decode(proto.getNoteMarkers());
-            case FORGET_PRODUCERS -> TransactionCodec.decode(proto.getForgetProducers());
+            case CONFIRM_TXN_MARKERS -> TransactionCodec.decode(proto.getConfirmTxnMarkers());
+            case EXPIRE_TRANSACTIONAL_IDS ->
+                    TransactionCodec.decode(proto.getExpireTransactionalIds());
             case KAFKA_IMPORT ->
                     new MetadataCommand.ImportFromKafka(
                             ImportCodec.decodeCommand(proto.getKafkaImport()));
@@ -234,10 +237,10 @@ public final class CommandCodec {
             case ENSURE_USER -> new EnsureUser(UserCodec.decode(proto.getEnsureUser()));
             case ISSUE_TOKEN -> new IssueToken(TokenCodec.decode(proto.getIssueToken()));
             case SET_TOKEN_EXPIRY -> TokenCodec.decode(proto.getSetTokenExpiry());
-            case FORGET_TOKENS ->
-                    new RemoveExpiredTokens(proto.getForgetTokens().getExpiredBeforeMs());
-            case ADD_ACCESS_RULE -> new CreateAcl(AclCodec.decode(proto.getAddAccessRule()));
-            case REMOVE_ACCESS_RULE -> new DeleteAcl(AclCodec.decode(proto.getRemoveAccessRule()));
+            case REMOVE_EXPIRED_TOKENS ->
+                    new RemoveExpiredTokens(proto.getRemoveExpiredTokens().getExpiredBeforeMs());
+            case CREATE_ACL -> new CreateAcl(AclCodec.decode(proto.getCreateAcl()));
+            case DELETE_ACL -> new DeleteAcl(AclCodec.decode(proto.getDeleteAcl()));
             case CHANGE_LINK -> new ChangeLink(proto.getChangeLink());
             case CHANGE_BALANCER ->
                     new MetadataCommand.ChangeBalancer(
@@ -250,7 +253,7 @@ public final class CommandCodec {
         };
     }
 
-    private static MetadataCommand decode(io.moldau.proto.metadata.NameCluster proto) {
+    private static MetadataCommand decode(io.moldau.proto.metadata.SetClusterId proto) {
         return proto.getFeatureLevel() == 0
                 ? new SetClusterId(proto.getClusterId())
                 : new RaiseFeatureLevel(proto.getClusterId(), proto.getFeatureLevel());

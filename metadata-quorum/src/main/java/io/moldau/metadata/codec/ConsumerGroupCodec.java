@@ -23,7 +23,7 @@ final class ConsumerGroupCodec {
                 .setStateTimestampMs(change.stateTimestampMs())
                 .addAllChanged(change.changed().stream().map(ConsumerGroupCodec::encode).toList())
                 .addAllRemoved(change.removed())
-                .setWhole(change.replacesAllMembers())
+                .setReplacesAllMembers(change.replacesAllMembers())
                 .setCoordinatorEpoch(change.coordinatorEpoch())
                 .build();
     }
@@ -35,7 +35,7 @@ final class ConsumerGroupCodec {
                 proto.getStateTimestampMs(),
                 proto.getChangedList().stream().map(ConsumerGroupCodec::decode).toList(),
                 List.copyOf(proto.getRemovedList()),
-                proto.getWhole(),
+                proto.getReplacesAllMembers(),
                 proto.getCoordinatorEpoch());
     }
 

@@ -23,9 +23,9 @@ import org.apache.kafka.common.Uuid;
 final class LeaderCommandCodec {
     private LeaderCommandCodec() {}
 
-    static io.moldau.proto.metadata.ChangeIsr encode(AlterPartition change) {
+    static io.moldau.proto.metadata.AlterPartition encode(AlterPartition change) {
         var proto =
-                io.moldau.proto.metadata.ChangeIsr.newBuilder()
+                io.moldau.proto.metadata.AlterPartition.newBuilder()
                         .setTopicId(toProto(change.topicId()))
                         .setPartition(change.partition())
                         .setLeaderEpoch(change.leaderEpoch())
@@ -36,7 +36,7 @@ final class LeaderCommandCodec {
         return proto.build();
     }
 
-    static AlterPartition decode(io.moldau.proto.metadata.ChangeIsr proto) {
+    static AlterPartition decode(io.moldau.proto.metadata.AlterPartition proto) {
         return new AlterPartition(
                 fromProto(proto.getTopicId()),
                 proto.getPartition(),
@@ -45,10 +45,10 @@ final class LeaderCommandCodec {
                 members(proto.getIsrList(), proto.getNodeEpochsList()));
     }
 
-    static io.moldau.proto.metadata.ChangeIsrs encode(AlterPartitionBatch batch) {
-        var proto = io.moldau.proto.metadata.ChangeIsrs.newBuilder();
+    static io.moldau.proto.metadata.AlterPartitionBatch encode(AlterPartitionBatch batch) {
+        var proto = io.moldau.proto.metadata.AlterPartitionBatch.newBuilder();
         var isrIndexes = new HashMap<List<IsrMember>, Integer>();
-        io.moldau.proto.metadata.ChangeIsrs.Topic.Builder topic = null;
+        io.moldau.proto.metadata.AlterPartitionBatch.Topic.Builder topic = null;
         Uuid topicId = null;
         for (var change : batch.changes()) {
             if (topic == null || !change.topicId().equals(topicId)) {
@@ -72,7 +72,7 @@ final class LeaderCommandCodec {
         return proto.build();
     }
 
-    static AlterPartitionBatch decode(io.moldau.proto.metadata.ChangeIsrs proto) {
+    static AlterPartitionBatch decode(io.moldau.proto.metadata.AlterPartitionBatch proto) {
         var isrs = new ArrayList<List<IsrMember>>(proto.getIsrsCount());
         for (var isr : proto.getIsrsList()) {
             isrs.add(members(isr.getNodesList(), isr.getNodeEpochsList()));
@@ -101,25 +101,25 @@ final class LeaderCommandCodec {
         return List.copyOf(members);
     }
 
-    static io.moldau.proto.metadata.GiveUpReplica encode(LeaveIsr leave) {
-        return io.moldau.proto.metadata.GiveUpReplica.newBuilder()
+    static io.moldau.proto.metadata.LeaveIsr encode(LeaveIsr leave) {
+        return io.moldau.proto.metadata.LeaveIsr.newBuilder()
                 .setNodeId(leave.nodeId())
                 .setNodeEpoch(leave.nodeEpoch())
                 .setTopicId(toProto(leave.topicId()))
                 .setPartition(leave.partition())
                 .setLeaderEpoch(leave.leaderEpoch())
-                .setLost(leave.recordsLost())
+                .setRecordsLost(leave.recordsLost())
                 .build();
     }
 
-    static LeaveIsr decode(io.moldau.proto.metadata.GiveUpReplica proto) {
+    static LeaveIsr decode(io.moldau.proto.metadata.LeaveIsr proto) {
         return new LeaveIsr(
                 proto.getNodeId(),
                 proto.getNodeEpoch(),
                 fromProto(proto.getTopicId()),
                 proto.getPartition(),
                 proto.getLeaderEpoch(),
-                proto.getLost());
+                proto.getRecordsLost());
     }
 
     static io.moldau.proto.metadata.ElectLeaders encode(ElectLeaders elect) {

@@ -19,8 +19,8 @@ import io.moldau.metadata.TransactionsImage;
 import io.moldau.metadata.decision.MetadataState;
 import io.moldau.proto.metadata.Configs;
 import io.moldau.proto.metadata.GroupOffsets;
-import io.moldau.proto.metadata.GroupPast;
 import io.moldau.proto.metadata.Node;
+import io.moldau.proto.metadata.OffsetHistory;
 import io.moldau.proto.metadata.SnapshotEnd;
 import io.moldau.proto.metadata.SnapshotHeader;
 import io.moldau.proto.metadata.SnapshotRecord;
@@ -114,7 +114,7 @@ public final class SnapshotCodec {
             write(SnapshotRecord.newBuilder().setDelegationToken(TokenCodec.encode(token)));
         }
         for (var acl : image.acls().sorted()) {
-            write(SnapshotRecord.newBuilder().setAccessRule(AclCodec.encode(acl)));
+            write(SnapshotRecord.newBuilder().setAcl(AclCodec.encode(acl)));
         }
         for (var quotas : QuotaCodec.encode(image.parts().quotas())) {
             write(SnapshotRecord.newBuilder().setQuotas(quotas));
@@ -140,11 +140,11 @@ public final class SnapshotCodec {
             write(SnapshotRecord.newBuilder().setBalancer(BalancerCodec.encode(image.balancer())));
         }
         for (var group : offsets.history().entrySet()) {
-            var history = GroupPast.newBuilder().setGroup(group.getKey());
+            var history = OffsetHistory.newBuilder().setGroup(group.getKey());
             group.getValue()
                     .forEach(entry ->
-                            history.addPlaces(UnsafeByteOperations.unsafeWrap(entry.bytes())));
-            write(SnapshotRecord.newBuilder().setGroupPast(history));
+                            history.addEntries(UnsafeByteOperations.unsafeWrap(entry.bytes())));
+            write(SnapshotRecord.newBuilder().setOffsetHistory(history));
         }
         write(SnapshotRecord.newBuilder().setEnd(SnapshotEnd.newBuilder().setRecordCount(count)));
     }

@@ -100,7 +100,7 @@ final class SnapshotReader {
             case KAFKA_IMPORT -> edit.put(ImportCodec.decodeState(record.getKafkaImport()));
             case USER -> edit.put(UserCodec.decode(record.getUser()));
             case DELEGATION_TOKEN -> edit.put(TokenCodec.decode(record.getDelegationToken()));
-            case ACCESS_RULE -> edit.put(AclCodec.decode(record.getAccessRule()));
+            case ACL -> edit.put(AclCodec.decode(record.getAcl()));
             case QUOTAS ->
                     edit.quotas(
                             QuotaCodec.decode(record.getQuotas().getEntity()),
@@ -116,9 +116,9 @@ final class SnapshotReader {
                     edit.shareGroups(
                             edit.shareGroups().withLastStateEpoch(record.getLastShareStateEpoch()));
             case STREAMS_GROUP -> edit.put(StreamsGroupCodec.decode(record.getStreamsGroup()));
-            case GROUP_PAST -> {
-                var history = record.getGroupPast();
-                for (var entry : history.getPlacesList()) {
+            case OFFSET_HISTORY -> {
+                var history = record.getOffsetHistory();
+                for (var entry : history.getEntriesList()) {
                     offsets.history().add(history.getGroup(), new OffsetBlock(entry.toByteArray()));
                 }
             }

@@ -40,28 +40,28 @@ final class TransactionCodec {
 
     // ---- commands ----
 
-    static io.moldau.proto.metadata.BeginProducer encode(InitProducerId init) {
+    static io.moldau.proto.metadata.InitProducerId encode(InitProducerId init) {
         var proto =
-                io.moldau.proto.metadata.BeginProducer.newBuilder()
+                io.moldau.proto.metadata.InitProducerId.newBuilder()
                         .setTransactionalId(init.transactionalId())
                         .setTimeoutMs(init.timeoutMs())
                         .setNowMs(init.nowMs());
         if (init.currentProducer() != null) {
-            proto.setKnown(encode(init.currentProducer()));
+            proto.setCurrentProducer(encode(init.currentProducer()));
         }
         return proto.build();
     }
 
-    static InitProducerId decode(io.moldau.proto.metadata.BeginProducer proto) {
+    static InitProducerId decode(io.moldau.proto.metadata.InitProducerId proto) {
         return new InitProducerId(
                 proto.getTransactionalId(),
                 proto.getTimeoutMs(),
-                proto.hasKnown() ? decode(proto.getKnown()) : null,
+                proto.hasCurrentProducer() ? decode(proto.getCurrentProducer()) : null,
                 proto.getNowMs());
     }
 
-    static io.moldau.proto.metadata.JoinTransaction encode(AddPartitionsToTxn add) {
-        return io.moldau.proto.metadata.JoinTransaction.newBuilder()
+    static io.moldau.proto.metadata.AddPartitionsToTxn encode(AddPartitionsToTxn add) {
+        return io.moldau.proto.metadata.AddPartitionsToTxn.newBuilder()
                 .setTransactionalId(add.transactionalId())
                 .setProducer(encode(add.producer()))
                 .addAllPartitions(ProtoValues.byTopic(add.partitions()))
@@ -70,7 +70,7 @@ final class TransactionCodec {
                 .build();
     }
 
-    static AddPartitionsToTxn decode(io.moldau.proto.metadata.JoinTransaction proto) {
+    static AddPartitionsToTxn decode(io.moldau.proto.metadata.AddPartitionsToTxn proto) {
         return new AddPartitionsToTxn(
                 proto.getTransactionalId(),
                 decode(proto.getProducer()),
@@ -79,21 +79,21 @@ final class TransactionCodec {
                 proto.getNowMs());
     }
 
-    static io.moldau.proto.metadata.CommitInTransaction encode(TxnOffsetCommit commit) {
-        return io.moldau.proto.metadata.CommitInTransaction.newBuilder()
+    static io.moldau.proto.metadata.TxnOffsetCommit encode(TxnOffsetCommit commit) {
+        return io.moldau.proto.metadata.TxnOffsetCommit.newBuilder()
                 .setTransactionalId(commit.transactionalId())
                 .setProducer(encode(commit.producer()))
-                .setJoins(commit.addsGroup())
+                .setAddsGroup(commit.addsGroup())
                 .setOffsets(encode(commit.offsets()))
                 .setNowMs(commit.nowMs())
                 .build();
     }
 
-    static TxnOffsetCommit decode(io.moldau.proto.metadata.CommitInTransaction proto) {
+    static TxnOffsetCommit decode(io.moldau.proto.metadata.TxnOffsetCommit proto) {
         return new TxnOffsetCommit(
                 proto.getTransactionalId(),
                 decode(proto.getProducer()),
-                proto.getJoins(),
+                proto.getAddsGroup(),
                 decode(proto.getOffsets()),
                 proto.getNowMs());
     }
@@ -103,7 +103,7 @@ final class TransactionCodec {
                 .setTransactionalId(end.transactionalId())
                 .setProducer(encode(end.producer()))
                 .setCommit(end.isCommit())
-                .setNextEpoch(end.bumpEpoch())
+                .setBumpEpoch(end.bumpEpoch())
                 .setNowMs(end.nowMs())
                 .build();
     }
@@ -113,28 +113,28 @@ final class TransactionCodec {
                 proto.getTransactionalId(),
                 decode(proto.getProducer()),
                 proto.getCommit(),
-                proto.getNextEpoch(),
+                proto.getBumpEpoch(),
                 proto.getNowMs());
     }
 
-    static io.moldau.proto.metadata.NoteMarkers encode(ConfirmTxnMarkers confirm) {
+    static io.moldau.proto.metadata.ConfirmTxnMarkers encode(ConfirmTxnMarkers confirm) {
         Map<ProducerEpoch, List<PartitionId>> byProducer = new LinkedHashMap<>();
         for (var marker : confirm.markers()) {
             byProducer
                     .computeIfAbsent(marker.producer(), _ -> new ArrayList<>())
                     .add(marker.partition());
         }
-        var proto = io.moldau.proto.metadata.NoteMarkers.newBuilder();
+        var proto = io.moldau.proto.metadata.ConfirmTxnMarkers.newBuilder();
         byProducer.forEach((producer, partitions) ->
-                proto.addMarkedBuilder()
+                proto.addMarkersBuilder()
                         .setProducer(encode(producer))
                         .addAllPartitions(ProtoValues.byTopic(partitions)));
         return proto.build();
     }
 
-    static ConfirmTxnMarkers decode(io.moldau.proto.metadata.NoteMarkers proto) {
+    static ConfirmTxnMarkers decode(io.moldau.proto.metadata.ConfirmTxnMarkers proto) {
         var markers = new ArrayList<TxnMarker>();
-        for (var marked : proto.getMarkedList()) {
+        for (var marked : proto.getMarkersList()) {
             var producer = decode(marked.getProducer());
             ProtoValues.partitions(marked.getPartitionsList())
                     .forEach(partition -> markers.add(new TxnMarker(producer, partition)));
@@ -142,14 +142,14 @@ final class TransactionCodec {
         return new ConfirmTxnMarkers(List.copyOf(markers));
     }
 
-    static io.moldau.proto.metadata.ForgetProducers encode(ExpireTransactionalIds expire) {
-        return io.moldau.proto.metadata.ForgetProducers.newBuilder()
+    static io.moldau.proto.metadata.ExpireTransactionalIds encode(ExpireTransactionalIds expire) {
+        return io.moldau.proto.metadata.ExpireTransactionalIds.newBuilder()
                 .addAllTransactionalIds(expire.transactionalIds())
                 .setUnusedSinceMs(expire.unusedSinceMs())
                 .build();
     }
 
-    static ExpireTransactionalIds decode(io.moldau.proto.metadata.ForgetProducers proto) {
+    static ExpireTransactionalIds decode(io.moldau.proto.metadata.ExpireTransactionalIds proto) {
         return new ExpireTransactionalIds(
                 List.copyOf(proto.getTransactionalIdsList()), proto.getUnusedSinceMs());
     }
@@ -170,8 +170,8 @@ final class TransactionCodec {
         proto.addAllExpected(ProtoValues.byTopic(transaction.expected()));
         var lastOperation = transaction.past();
         if (lastOperation != null) {
-            proto.setPast(encode(lastOperation.producer()))
-                    .setPastStep(encode(lastOperation.type()));
+            proto.setLastOperationProducer(encode(lastOperation.producer()))
+                    .setLastOperationType(encode(lastOperation.type()));
         }
         return proto.build();
     }
@@ -237,20 +237,26 @@ final class TransactionCodec {
                 offsets);
     }
 
-    private static Transaction.Step encode(OperationType type) {
+    private static Transaction.OperationType encode(OperationType type) {
         return switch (type) {
-            case REPLACED -> Transaction.Step.REPLACED;
-            case COMMITTED -> Transaction.Step.COMMITTED;
-            case ABORTED -> Transaction.Step.ABORTED;
+            case REPLACED -> Transaction.OperationType.REPLACED;
+            case COMMITTED -> Transaction.OperationType.COMMITTED;
+            case ABORTED -> Transaction.OperationType.ABORTED;
         };
     }
 
     private static @Nullable LastOperation decodeLastOperation(Transaction proto) {
-        return switch (proto.getPastStep()) {
+        return switch (proto.getLastOperationType()) {
             case NONE -> null;
-            case REPLACED -> new LastOperation(decode(proto.getPast()), OperationType.REPLACED);
-            case COMMITTED -> new LastOperation(decode(proto.getPast()), OperationType.COMMITTED);
-            case ABORTED -> new LastOperation(decode(proto.getPast()), OperationType.ABORTED);
+            case REPLACED ->
+                    new LastOperation(
+                            decode(proto.getLastOperationProducer()), OperationType.REPLACED);
+            case COMMITTED ->
+                    new LastOperation(
+                            decode(proto.getLastOperationProducer()), OperationType.COMMITTED);
+            case ABORTED ->
+                    new LastOperation(
+                            decode(proto.getLastOperationProducer()), OperationType.ABORTED);
             case UNRECOGNIZED ->
                     throw new IllegalArgumentException(
                             "unknown transaction operation: it was written by a newer version of"
@@ -264,7 +270,7 @@ final class TransactionCodec {
                 .setProducer(encode(decided.producer()))
                 .setMarkerEpoch(decided.markerEpoch())
                 .setCommit(decided.isCommit())
-                .addAllUnmarked(ProtoValues.byTopic(decided.pendingMarkers()))
+                .addAllPendingMarkers(ProtoValues.byTopic(decided.pendingMarkers()))
                 .build();
     }
 
@@ -274,7 +280,7 @@ final class TransactionCodec {
                 decode(proto.getProducer()),
                 (short) proto.getMarkerEpoch(),
                 proto.getCommit(),
-                HashTreePSet.from(ProtoValues.partitions(proto.getUnmarkedList())));
+                HashTreePSet.from(ProtoValues.partitions(proto.getPendingMarkersList())));
     }
 
     // ---- shared values ----

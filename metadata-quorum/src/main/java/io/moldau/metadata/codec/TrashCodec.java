@@ -13,7 +13,6 @@ import io.moldau.metadata.PartitionId;
 import io.moldau.metadata.ProducerEpoch;
 import io.moldau.metadata.TrashedTopic;
 import io.moldau.proto.metadata.Command;
-import io.moldau.proto.metadata.MoveToTrash;
 import io.moldau.proto.metadata.TrashEntry;
 import java.util.Comparator;
 import java.util.List;
@@ -39,7 +38,7 @@ final class TrashCodec {
         }
     }
 
-    static TrashTopic decode(MoveToTrash proto) {
+    static TrashTopic decode(io.moldau.proto.metadata.TrashTopic proto) {
         return new TrashTopic(
                 fromProto(proto.getTopicId()), proto.getDeletedAtMs(), proto.getExpiresAtMs());
     }

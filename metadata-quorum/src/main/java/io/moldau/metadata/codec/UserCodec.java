@@ -20,16 +20,18 @@ final class UserCodec {
         var proto =
                 io.moldau.proto.metadata.AlterUser.newBuilder()
                         .setName(alter.name())
-                        .addAllGiven(encode(alter.upsertions()));
-        alter.deletions().stream().sorted().forEach(mechanism -> proto.addTaken(mechanism.type()));
+                        .addAllUpsertions(encode(alter.upsertions()));
+        alter.deletions().stream()
+                .sorted()
+                .forEach(mechanism -> proto.addDeletions(mechanism.type()));
         return proto.build();
     }
 
     static AlterUser decode(io.moldau.proto.metadata.AlterUser proto) {
         return new AlterUser(
                 proto.getName(),
-                decode(proto.getGivenList()),
-                proto.getTakenList().stream()
+                decode(proto.getUpsertionsList()),
+                proto.getDeletionsList().stream()
                         .map(UserCodec::mechanism)
                         .collect(Collectors.toUnmodifiableSet()));
     }

@@ -240,8 +240,8 @@ public final class ClusterBootstrap {
                             .joinCluster(request.build());
             return switch (response.getResultCase()) {
                 case ADMITTED -> Optional.of(toMembership(response.getAdmitted(), own));
-                case REFUSED -> throw new BootstrapException(false, response.getRefused());
-                case NOT_NOW, RESULT_NOT_SET -> retryLater(response.getNotNow());
+                case REJECTED -> throw new BootstrapException(false, response.getRejected());
+                case RETRY_LATER, RESULT_NOT_SET -> retryLater(response.getRetryLater());
             };
         } catch (StatusRuntimeException unreachable) {
             return retryLater("the node at %s no longer responds".formatted(via));
@@ -251,7 +251,7 @@ public final class ClusterBootstrap {
     private static NodeMembership toMembership(Admitted admitted, HostPort own) {
         return new NodeMembership(
                 admitted.getNodeId(),
-                MembershipCodec.from(admitted.getFormation()),
+                MembershipCodec.from(admitted.getInitialMembership()),
                 MembershipCodec.from(admitted.getVotersList()),
                 own);
     }

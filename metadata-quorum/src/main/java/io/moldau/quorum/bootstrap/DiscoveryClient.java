@@ -5,7 +5,7 @@ import io.grpc.stub.StreamObserver;
 import io.moldau.env.HostPort;
 import io.moldau.peer.PeerChannels;
 import io.moldau.peer.PeerSecret;
-import io.moldau.proto.membership.GreetRequest;
+import io.moldau.proto.membership.DiscoveryRequest;
 import io.moldau.proto.membership.MembershipGrpc;
 import io.netty.channel.ConnectTimeoutException;
 import java.net.ConnectException;
@@ -33,14 +33,16 @@ final class DiscoveryClient {
     /// Sends a request. The future never fails; a failure is a [Reply.Failed].
     CompletableFuture<Reply> discover(HostPort address, long timeoutMs) {
         var reply = new CompletableFuture<Reply>();
-        var request = GreetRequest.newBuilder().setDialled(MembershipCodec.of(address)).build();
+        var request =
+                DiscoveryRequest.newBuilder().setTargetAddress(MembershipCodec.of(address)).build();
         MembershipGrpc.newStub(channels.to(address))
                 .withDeadlineAfter(timeoutMs, TimeUnit.MILLISECONDS)
                 .greet(
                         request,
                         new StreamObserver<>() {
                             @Override
-                            public void onNext(io.moldau.proto.membership.Greeting response) {
+                            public void onNext(
+                                    io.moldau.proto.membership.DiscoveryResponse response) {
                                 reply.complete(new Reply.Received(MembershipCodec.from(response)));
                             }
 

@@ -75,7 +75,7 @@ public final class JoinAttempt implements AutoCloseable {
         var request =
                 JoinRequest.newBuilder()
                         .setClusterId(cluster.clusterId())
-                        .setFormation(MembershipCodec.of(cluster))
+                        .setInitialMembership(MembershipCodec.of(cluster))
                         .setDirectoryId(MembershipCodec.of(self.directoryId()))
                         .setNodeId(self.nodeId())
                         .setAddress(MembershipCodec.of(self.address()))
@@ -108,13 +108,13 @@ public final class JoinAttempt implements AutoCloseable {
                             .joinCluster(request);
             return switch (response.getResultCase()) {
                 case ADMITTED -> true;
-                case REFUSED -> {
-                    onRejected.accept(response.getRefused());
+                case REJECTED -> {
+                    onRejected.accept(response.getRejected());
                     yield true;
                 }
-                case NOT_NOW, RESULT_NOT_SET -> {
+                case RETRY_LATER, RESULT_NOT_SET -> {
                     LOGGER.atDebug()
-                            .addKeyValue("reason", response.getNotNow())
+                            .addKeyValue("reason", response.getRetryLater())
                             .log("not admitted to the cluster yet");
                     yield false;
                 }

@@ -57,8 +57,8 @@ final class MembershipCodec {
         return peers.stream().map(MembershipCodec::of).toList();
     }
 
-    static io.moldau.proto.membership.Formation of(InitialMembership initialMembership) {
-        return io.moldau.proto.membership.Formation.newBuilder()
+    static io.moldau.proto.membership.InitialMembership of(InitialMembership initialMembership) {
+        return io.moldau.proto.membership.InitialMembership.newBuilder()
                 .setClusterId(initialMembership.clusterId())
                 .addAllVoters(of(initialMembership.voters()))
                 .addAllFormerMembers(
@@ -68,7 +68,7 @@ final class MembershipCodec {
                 .build();
     }
 
-    static InitialMembership from(io.moldau.proto.membership.Formation initialMembership) {
+    static InitialMembership from(io.moldau.proto.membership.InitialMembership initialMembership) {
         return new InitialMembership(
                 initialMembership.getClusterId(),
                 from(initialMembership.getVotersList()),
@@ -77,9 +77,9 @@ final class MembershipCodec {
                         .toList());
     }
 
-    static io.moldau.proto.membership.Greeting of(DiscoveryResponse response) {
+    static io.moldau.proto.membership.DiscoveryResponse of(DiscoveryResponse response) {
         var wire =
-                io.moldau.proto.membership.Greeting.newBuilder()
+                io.moldau.proto.membership.DiscoveryResponse.newBuilder()
                         .setDirectoryId(of(response.directoryId()));
         response.nodeId().ifPresent(wire::setNodeId);
         response.clusterId().ifPresent(wire::setClusterId);
@@ -97,19 +97,19 @@ final class MembershipCodec {
                             Waiting.newBuilder()
                                     .setBrokerOnly(brokerOnly)
                                     .addAllSeen(seen.stream().map(MembershipCodec::of).toList())
-                                    .addAllNamed(
+                                    .addAllAddresses(
                                             addresses.stream().map(MembershipCodec::of).toList()));
             case DiscoveryResponse.Formed(var initialMembership, var members, var isLeader) ->
                     wire.setFormed(
                             Formed.newBuilder()
-                                    .setFormation(of(initialMembership))
+                                    .setInitialMembership(of(initialMembership))
                                     .addAllMembers(of(members))
-                                    .setLeads(isLeader));
+                                    .setIsLeader(isLeader));
         }
         return wire.build();
     }
 
-    static DiscoveryResponse from(io.moldau.proto.membership.Greeting wire) {
+    static DiscoveryResponse from(io.moldau.proto.membership.DiscoveryResponse wire) {
         return new DiscoveryResponse(
                 from(wire.getDirectoryId()),
                 wire.hasNodeId() ? OptionalInt.of(wire.getNodeId()) : OptionalInt.empty(),
@@ -125,18 +125,21 @@ final class MembershipCodec {
                         .toList());
     }
 
-    private static DiscoveryResponse.State state(io.moldau.proto.membership.Greeting wire) {
+    private static DiscoveryResponse.State state(
+            io.moldau.proto.membership.DiscoveryResponse wire) {
         if (wire.hasFormed()) {
             var formed = wire.getFormed();
             return new DiscoveryResponse.Formed(
-                    from(formed.getFormation()), from(formed.getMembersList()), formed.getLeads());
+                    from(formed.getInitialMembership()),
+                    from(formed.getMembersList()),
+                    formed.getIsLeader());
         }
         var waiting = wire.getWaiting();
         return new DiscoveryResponse.Waiting(
                 waiting.getSeenList().stream()
                         .map(MembershipCodec::from)
                         .collect(Collectors.toSet()),
-                waiting.getNamedList().stream().map(MembershipCodec::from).toList(),
+                waiting.getAddressesList().stream().map(MembershipCodec::from).toList(),
                 waiting.getBrokerOnly());
     }
 }

@@ -9,7 +9,7 @@ import io.moldau.peer.PeerChannels;
 import io.moldau.proto.membership.Admitted;
 import io.moldau.proto.membership.ChangeMemberRequest;
 import io.moldau.proto.membership.ChangeMemberResponse;
-import io.moldau.proto.membership.GreetRequest;
+import io.moldau.proto.membership.DiscoveryRequest;
 import io.moldau.proto.membership.JoinRequest;
 import io.moldau.proto.membership.JoinResponse;
 import io.moldau.proto.membership.MembershipGrpc;
@@ -71,11 +71,11 @@ public final class MembershipService extends MembershipGrpc.MembershipImplBase {
 
     @Override
     public void greet(
-            GreetRequest request,
-            StreamObserver<io.moldau.proto.membership.Greeting> responseObserver) {
+            DiscoveryRequest request,
+            StreamObserver<io.moldau.proto.membership.DiscoveryResponse> responseObserver) {
         var contactedAs =
-                request.hasDialled()
-                        ? Optional.of(MembershipCodec.from(request.getDialled()))
+                request.hasTargetAddress()
+                        ? Optional.of(MembershipCodec.from(request.getTargetAddress()))
                         : Optional.<HostPort>empty();
         responseObserver.onNext(MembershipCodec.of(discoveryResponder.apply(contactedAs)));
         responseObserver.onCompleted();
@@ -96,13 +96,13 @@ public final class MembershipService extends MembershipGrpc.MembershipImplBase {
 
     private JoinResponse forwardToLeader(JoinRequest request, ClusterMembers members) {
         var leader = members.leader();
-        if (request.getPassedOn() || leader.isEmpty()) {
+        if (request.getForwarded() || leader.isEmpty()) {
             return retryLater("a quorum leader election is in progress");
         }
         try {
             return MembershipGrpc.newBlockingStub(channels.to(leader.get()))
                     .withDeadlineAfter(CHANGE_TIMEOUT_MS, TimeUnit.MILLISECONDS)
-                    .joinCluster(request.toBuilder().setPassedOn(true).build());
+                    .joinCluster(request.toBuilder().setForwarded(true).build());
         } catch (StatusRuntimeException unreachable) {
             LOGGER.atDebug().setCause(unreachable).log("quorum leader did not respond");
             return retryLater("the quorum leader at %s did not respond".formatted(leader.get()));
@@ -126,7 +126,7 @@ public final class MembershipService extends MembershipGrpc.MembershipImplBase {
                             .formatted(request.getClusterId(), clusterId));
         }
         var own = cluster.initialMembership();
-        var stored = MembershipCodec.from(request.getFormation());
+        var stored = MembershipCodec.from(request.getInitialMembership());
         if (own.supersedes(stored)
                 || own.formerMembers().contains(MembershipCodec.from(request.getDirectoryId()))) {
             return rejected(own.formerMemberRejection());
@@ -230,7 +230,8 @@ public final class MembershipService extends MembershipGrpc.MembershipImplBase {
                 .setAdmitted(
                         Admitted.newBuilder()
                                 .setNodeId(peer.nodeId())
-                                .setFormation(MembershipCodec.of(cluster.initialMembership()))
+                                .setInitialMembership(
+                                        MembershipCodec.of(cluster.initialMembership()))
                                 .addAllVoters(
                                         cluster.members().voters().stream()
                                                 .map(MembershipCodec::of)
@@ -239,11 +240,11 @@ public final class MembershipService extends MembershipGrpc.MembershipImplBase {
     }
 
     private static JoinResponse rejected(String message) {
-        return JoinResponse.newBuilder().setRefused(message).build();
+        return JoinResponse.newBuilder().setRejected(message).build();
     }
 
     private static JoinResponse retryLater(String message) {
-        return JoinResponse.newBuilder().setNotNow(message).build();
+        return JoinResponse.newBuilder().setRetryLater(message).build();
     }
 
     @Override
@@ -318,7 +319,7 @@ public final class MembershipService extends MembershipGrpc.MembershipImplBase {
     private ChangeMemberResponse forwardToLeader(
             ChangeMemberRequest request, ClusterMembers members) {
         var leader = members.leader();
-        if (request.getPassedOn() || leader.isEmpty()) {
+        if (request.getForwarded() || leader.isEmpty()) {
             return failed(
                     Errors.NOT_CONTROLLER,
                     "A quorum leader election is in progress; retry the request.");
@@ -326,7 +327,7 @@ public final class MembershipService extends MembershipGrpc.MembershipImplBase {
         try {
             return MembershipGrpc.newBlockingStub(channels.to(leader.get()))
                     .withDeadlineAfter(CHANGE_TIMEOUT_MS, TimeUnit.MILLISECONDS)
-                    .changeMember(request.toBuilder().setPassedOn(true).build());
+                    .changeMember(request.toBuilder().setForwarded(true).build());
         } catch (StatusRuntimeException unreachable) {
             return failed(
                     Errors.NOT_CONTROLLER,

@@ -5,8 +5,7 @@ import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
 import io.moldau.proto.cluster.AwaitVisibleRequest;
 import io.moldau.proto.cluster.AwaitVisibleResponse;
-import io.moldau.proto.cluster.FromController;
-import io.moldau.proto.cluster.FromNode;
+import io.moldau.proto.cluster.SessionRequest;
 import io.moldau.proto.cluster.SessionsGrpc;
 import io.moldau.proto.metadata.Uuid;
 import java.util.concurrent.CompletableFuture;
@@ -28,7 +27,7 @@ final class RemoteSessionHost implements SessionHost {
     public Handle open(Hello hello, SessionClient client) {
         var requests = SessionsGrpc.newStub(channel).session(new ResponseObserver(client));
         requests.onNext(
-                FromNode.newBuilder()
+                SessionRequest.newBuilder()
                         .setHello(
                                 io.moldau.proto.cluster.Hello.newBuilder()
                                         .setClusterId(clusterId)
@@ -46,10 +45,13 @@ final class RemoteSessionHost implements SessionHost {
         return new RequestStream(requests);
     }
 
-    private record RequestStream(StreamObserver<FromNode> requests) implements Handle {
+    private record RequestStream(StreamObserver<SessionRequest> requests) implements Handle {
         @Override
         public void heartbeat(Heartbeat heartbeat) {
-            requests.onNext(FromNode.newBuilder().setBeat(SessionCodec.encode(heartbeat)).build());
+            requests.onNext(
+                    SessionRequest.newBuilder()
+                            .setHeartbeat(SessionCodec.encode(heartbeat))
+                            .build());
         }
 
         @Override
@@ -59,9 +61,9 @@ final class RemoteSessionHost implements SessionHost {
     }
 
     private record ResponseObserver(SessionClient client)
-            implements StreamObserver<FromController> {
+            implements StreamObserver<io.moldau.proto.cluster.HeartbeatResponse> {
         @Override
-        public void onNext(FromController message) {
+        public void onNext(io.moldau.proto.cluster.HeartbeatResponse message) {
             client.onResponse(SessionCodec.decode(message));
         }
 

@@ -1,9 +1,7 @@
 package io.moldau.quorum.session;
 
 import io.moldau.metadata.codec.ImpairmentCodec;
-import io.moldau.proto.cluster.Beat;
 import io.moldau.proto.cluster.DirectoryProgress;
-import io.moldau.proto.cluster.FromController;
 import io.moldau.proto.cluster.Progress;
 import io.moldau.quorum.controller.ProgressReport;
 import io.moldau.quorum.controller.ProgressReport.Directory;
@@ -14,7 +12,7 @@ import io.moldau.quorum.session.SessionHost.HeartbeatResponse;
 final class SessionCodec {
     private SessionCodec() {}
 
-    static Beat encode(Heartbeat heartbeat) {
+    static io.moldau.proto.cluster.Heartbeat encode(Heartbeat heartbeat) {
         var report = heartbeat.progress();
         var progress =
                 Progress.newBuilder()
@@ -30,7 +28,7 @@ final class SessionCodec {
                 proto.setPartitions(ImpairmentCodec.encode(directory.partitions()));
             }
         }
-        return Beat.newBuilder()
+        return io.moldau.proto.cluster.Heartbeat.newBuilder()
                 .setAppliedIndex(heartbeat.appliedIndex())
                 .setVisibleIndex(heartbeat.visibleIndex())
                 .setWantsShutdown(heartbeat.wantsShutdown())
@@ -38,7 +36,7 @@ final class SessionCodec {
                 .build();
     }
 
-    static Heartbeat decode(Beat proto) {
+    static Heartbeat decode(io.moldau.proto.cluster.Heartbeat proto) {
         return new Heartbeat(
                 proto.getAppliedIndex(),
                 proto.getVisibleIndex(),
@@ -61,9 +59,9 @@ final class SessionCodec {
                 proto.hasPartitions() ? ImpairmentCodec.decode(proto.getPartitions()) : null);
     }
 
-    static FromController encode(HeartbeatResponse response) {
+    static io.moldau.proto.cluster.HeartbeatResponse encode(HeartbeatResponse response) {
         var proto =
-                FromController.newBuilder()
+                io.moldau.proto.cluster.HeartbeatResponse.newBuilder()
                         .setCommittedIndex(response.committedIndex())
                         .setShutdownWaiting(response.shutdownWaiting());
         if (response.remainingLeaderships() != null) {
@@ -72,7 +70,7 @@ final class SessionCodec {
         return proto.build();
     }
 
-    static HeartbeatResponse decode(FromController proto) {
+    static HeartbeatResponse decode(io.moldau.proto.cluster.HeartbeatResponse proto) {
         return new HeartbeatResponse(
                 proto.getCommittedIndex(),
                 proto.getShutdownWaiting(),

@@ -5,8 +5,7 @@ import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.moldau.proto.cluster.AwaitVisibleRequest;
 import io.moldau.proto.cluster.AwaitVisibleResponse;
-import io.moldau.proto.cluster.FromController;
-import io.moldau.proto.cluster.FromNode;
+import io.moldau.proto.cluster.SessionRequest;
 import io.moldau.proto.cluster.SessionsGrpc.SessionsImplBase;
 import io.moldau.quorum.session.SessionHost.Handle;
 import io.moldau.quorum.session.SessionHost.HeartbeatResponse;
@@ -28,29 +27,30 @@ public final class SessionService extends SessionsImplBase {
     }
 
     @Override
-    public StreamObserver<FromNode> session(StreamObserver<FromController> responses) {
+    public StreamObserver<SessionRequest> session(
+            StreamObserver<io.moldau.proto.cluster.HeartbeatResponse> responses) {
         var stream = new SessionStream(responses);
         // Without a cancel handler, responding to a node that has just disconnected would throw.
-        ((ServerCallStreamObserver<FromController>) responses)
+        ((ServerCallStreamObserver<io.moldau.proto.cluster.HeartbeatResponse>) responses)
                 .setOnCancelHandler(stream::disconnect);
         return stream;
     }
 
     /// The stream of one session.
-    private final class SessionStream implements StreamObserver<FromNode>, SessionClient {
-        private final StreamObserver<FromController> responses;
+    private final class SessionStream implements StreamObserver<SessionRequest>, SessionClient {
+        private final StreamObserver<io.moldau.proto.cluster.HeartbeatResponse> responses;
         private @Nullable Handle handle;
         private boolean ended;
 
-        private SessionStream(StreamObserver<FromController> responses) {
+        private SessionStream(StreamObserver<io.moldau.proto.cluster.HeartbeatResponse> responses) {
             this.responses = responses;
         }
 
         @Override
-        public void onNext(FromNode message) {
+        public void onNext(SessionRequest message) {
             switch (message.getKindCase()) {
                 case HELLO -> onHello(message.getHello());
-                case BEAT -> onHeartbeat(message.getBeat());
+                case HEARTBEAT -> onHeartbeat(message.getHeartbeat());
                 case KIND_NOT_SET ->
                         closeWithError(Status.INVALID_ARGUMENT.withDescription("empty"));
             }
@@ -74,7 +74,7 @@ public final class SessionService extends SessionsImplBase {
                             new Hello(hello.getNodeId(), incarnation, hello.getNodeEpoch()), this);
         }
 
-        private void onHeartbeat(io.moldau.proto.cluster.Beat heartbeat) {
+        private void onHeartbeat(io.moldau.proto.cluster.Heartbeat heartbeat) {
             if (handle == null) {
                 closeWithError(
                         Status.INVALID_ARGUMENT.withDescription("heartbeat received before hello"));

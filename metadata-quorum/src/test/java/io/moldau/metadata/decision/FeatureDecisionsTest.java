@@ -87,7 +87,7 @@ class FeatureDecisionsTest {
     /// A node of the first release reads only the cluster ID of this command.
     @Test
     void theFirstReleaseDecodesARaiseAsSettingTheSameClusterId() throws IOException {
-        var written = CommandCodec.encode(RAISE).getNameCluster();
+        var written = CommandCodec.encode(RAISE).getSetClusterId();
 
         var read = written.toBuilder().clearFeatureLevel().build();
 

@@ -124,7 +124,7 @@ final class FollowerRole implements ReplicaRole, FollowerPartition {
             return;
         }
         long session = from.session();
-        switch (update.getAnswerCase()) {
+        switch (update.getResultCase()) {
             case ACCEPTED -> {
                 expectedOffset = update.getAccepted().getFromOffset();
                 run(new FollowerEvent.Accepted(session, expectedOffset));
@@ -136,11 +136,11 @@ final class FollowerRole implements ReplicaRole, FollowerPartition {
                                 session, diverged.getEpoch(), diverged.getEndOffset()));
                 return;
             }
-            case REFUSED -> {
-                onRejected(update.getRefused().getError(), update.getRefused().getLeaderEpoch());
+            case REJECTED -> {
+                onRejected(update.getRejected().getError(), update.getRejected().getLeaderEpoch());
                 return;
             }
-            case ANSWER_NOT_SET -> {
+            case RESULT_NOT_SET -> {
                 // The update carries records or only a new high watermark.
             }
         }

@@ -19,7 +19,7 @@ import io.moldau.env.HostPort;
 import io.moldau.peer.PeerChannels;
 import io.moldau.peer.PeerProtection;
 import io.moldau.peer.PeerServer;
-import io.moldau.proto.quorum.AppendReply;
+import io.moldau.proto.quorum.AppendResponse;
 import io.moldau.proto.replication.ReplicationGrpc;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -136,8 +136,8 @@ public class ListenerProtectionTest {
         return PeerProtection.of(Optional.empty(), Optional.empty());
     }
 
-    private static MethodDescriptor<AppendReply, AppendReply> echo(String service) {
-        var marshaller = ProtoUtils.marshaller(AppendReply.getDefaultInstance());
+    private static MethodDescriptor<AppendResponse, AppendResponse> echo(String service) {
+        var marshaller = ProtoUtils.marshaller(AppendResponse.getDefaultInstance());
         return MethodDescriptor.newBuilder(marshaller, marshaller)
                 .setType(MethodDescriptor.MethodType.UNARY)
                 .setFullMethodName(service + "/Echo")
@@ -168,7 +168,7 @@ public class ListenerProtectionTest {
                     channels.to(to),
                     echo(service),
                     CallOptions.DEFAULT.withDeadlineAfter(20, TimeUnit.SECONDS),
-                    AppendReply.getDefaultInstance());
+                    AppendResponse.getDefaultInstance());
             return Status.Code.OK;
         } catch (StatusRuntimeException failed) {
             return failed.getStatus().getCode();

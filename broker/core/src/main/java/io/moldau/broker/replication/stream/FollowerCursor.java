@@ -2,7 +2,7 @@ package io.moldau.broker.replication.stream;
 
 import io.moldau.proto.replication.Accepted;
 import io.moldau.proto.replication.Diverged;
-import io.moldau.proto.replication.Refused;
+import io.moldau.proto.replication.Rejected;
 import io.moldau.proto.replication.Update;
 import java.util.function.Consumer;
 import org.apache.kafka.common.protocol.Errors;
@@ -94,8 +94,8 @@ public final class FollowerCursor {
         nextOffset = NONE;
         pendingResponse =
                 update ->
-                        update.setRefused(
-                                Refused.newBuilder()
+                        update.setRejected(
+                                Rejected.newBuilder()
                                         .setError(error.code())
                                         .setLeaderEpoch(leaderEpoch)
                                         .build());

@@ -2,12 +2,12 @@ package io.moldau.broker.replication.stream;
 
 import io.moldau.broker.shard.Shard;
 import io.moldau.proto.replication.Ack;
-import io.moldau.proto.replication.Doubt;
 import io.moldau.proto.replication.FollowerFrame;
 import io.moldau.proto.replication.Hello;
+import io.moldau.proto.replication.InvalidRecordsReport;
 import io.moldau.proto.replication.LeaderHeader;
 import io.moldau.proto.replication.Open;
-import io.moldau.proto.replication.Refused;
+import io.moldau.proto.replication.Rejected;
 import io.moldau.proto.replication.Update;
 import java.util.ArrayList;
 import java.util.IdentityHashMap;
@@ -91,7 +91,7 @@ final class FollowerStream implements StreamListener<FollowerFrame> {
             return;
         }
         // Before the handles are closed.
-        frame.getDoubtsList().forEach(this::onInvalidRecordsReport);
+        frame.getInvalidRecordsReportsList().forEach(this::onInvalidRecordsReport);
         frame.getClosedList().forEach(this::close);
         frame.getOpensList().forEach(this::open);
         acknowledge(frame.getAcksList());
@@ -141,8 +141,9 @@ final class FollowerStream implements StreamListener<FollowerFrame> {
     }
 
     private static OutgoingFrame rejectionFrame(int handle, Errors error) {
-        var rejection = Refused.newBuilder().setError(error.code()).setLeaderEpoch(-1);
-        var update = Update.newBuilder().setHandle(handle).setLeaderEpoch(-1).setRefused(rejection);
+        var rejection = Rejected.newBuilder().setError(error.code()).setLeaderEpoch(-1);
+        var update =
+                Update.newBuilder().setHandle(handle).setLeaderEpoch(-1).setRejected(rejection);
         return OutgoingFrame.withoutRecords(LeaderHeader.newBuilder().addUpdates(update).build());
     }
 
@@ -181,7 +182,7 @@ final class FollowerStream implements StreamListener<FollowerFrame> {
         }
     }
 
-    private void onInvalidRecordsReport(Doubt report) {
+    private void onInvalidRecordsReport(InvalidRecordsReport report) {
         var cursor = cursors.get(report.getHandle());
         if (cursor != null) {
             var partition = cursor.partition();

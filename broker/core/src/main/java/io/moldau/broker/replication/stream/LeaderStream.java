@@ -5,9 +5,9 @@ import io.moldau.env.HostPort;
 import io.moldau.env.Tasks;
 import io.moldau.proto.metadata.Uuid;
 import io.moldau.proto.replication.Ack;
-import io.moldau.proto.replication.Doubt;
 import io.moldau.proto.replication.FollowerFrame;
 import io.moldau.proto.replication.Hello;
+import io.moldau.proto.replication.InvalidRecordsReport;
 import io.moldau.proto.replication.Open;
 import io.moldau.proto.replication.Update;
 import java.nio.ByteBuffer;
@@ -90,7 +90,8 @@ public final class LeaderStream {
     /// Reports to the leader that the records received under this handle at `offset` are invalid.
     public void reportInvalidRecords(Shard shard, int handle, long offset) {
         synchronized (sendLock) {
-            pending.addDoubts(Doubt.newBuilder().setHandle(handle).setOffset(offset));
+            pending.addInvalidRecordsReports(
+                    InvalidRecordsReport.newBuilder().setHandle(handle).setOffset(offset));
         }
         flushSoon(shard);
     }
