@@ -11,16 +11,13 @@ import io.moldau.metadata.ImportCommand.OfferImport;
 import io.moldau.metadata.ImportEntry;
 import io.moldau.metadata.ImportImage;
 import io.moldau.metadata.ImportOffer;
-import io.moldau.metadata.MetadataCommand.TopicPartitions;
 import io.moldau.metadata.OffsetAndMetadata;
-import io.moldau.metadata.ProducerEpoch;
 import io.moldau.proto.kafkaimport.Chunk;
 import io.moldau.proto.kafkaimport.Entry;
 import io.moldau.proto.kafkaimport.ImportState;
 import io.moldau.proto.kafkaimport.ImportStep;
 import io.moldau.proto.kafkaimport.Offer;
 import io.moldau.proto.metadata.GroupOffsets;
-import io.moldau.proto.metadata.Producer;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -153,10 +150,7 @@ final class ImportCodec {
             case ImportEntry.NextProducerId(var id) -> proto.setNextProducerId(id);
             case ImportEntry.Topic(var topic) -> proto.setTopic(toProto(topic));
             case ImportEntry.Configs(var resource, var overrides) ->
-                    proto.getConfigsBuilder()
-                            .setResourceType(resource.type().id())
-                            .setResourceName(resource.name())
-                            .addAllEntries(ProtoValues.toKeyValues(overrides));
+                    proto.setConfigs(toProto(resource, overrides));
             case ImportEntry.User(var user) -> proto.setUser(UserCodec.encode(user));
             case ImportEntry.Token(var token) -> proto.setToken(TokenCodec.encode(token));
             case ImportEntry.Acl(var acl) -> proto.setAcl(AclCodec.encode(acl));
@@ -213,7 +207,7 @@ final class ImportCodec {
         var proto =
                 Entry.Markers.newBuilder()
                         .setTransactionalId(markers.transactionalId())
-                        .setProducer(encodeProducer(markers.producer()))
+                        .setProducer(toProto(markers.producer()))
                         .setMarkerEpoch(markers.markerEpoch())
                         .setCommit(markers.isCommit());
         for (var topic : markers.topics()) {
@@ -225,19 +219,10 @@ final class ImportCodec {
     private static ImportEntry.Markers decodeMarkers(Entry.Markers proto) {
         return new ImportEntry.Markers(
                 proto.getTransactionalId(),
-                decodeProducer(proto.getProducer()),
+                fromProto(proto.getProducer()),
                 (short) proto.getMarkerEpoch(),
                 proto.getCommit(),
-                decodeTopics(proto.getTopicsList()));
-    }
-
-    private static List<TopicPartitions> decodeTopics(
-            List<io.moldau.proto.metadata.TopicPartitions> topics) {
-        return topics.stream()
-                .map(topic ->
-                        new TopicPartitions(
-                                topic.getTopic(), List.copyOf(topic.getPartitionsList())))
-                .toList();
+                ProtoValues.topicPartitions(proto.getTopicsList()));
     }
 
     private static Entry.ProducerHistory encodeHistory(ImportEntry.ProducerHistory history) {
@@ -262,24 +247,20 @@ final class ImportCodec {
                         (short) proto.getCommitEpoch(),
                         proto.getCommitOpenAtMs(),
                         (short) proto.getLaterEpoch()),
-                decodeTopics(proto.getTopicsList()));
+                ProtoValues.topicPartitions(proto.getTopicsList()));
     }
 
     /// All offsets of the entry must have the same topic ID.
     private static Entry.Offsets encodeOffsets(ImportEntry.Offsets entry) {
         var rows = GroupOffsets.newBuilder().setGroup(entry.group()).setTopic(entry.topic());
         new TreeMap<>(entry.offsets())
-                .forEach((partition, offset) ->
-                        rows.setTopicId(toProto(offset.topicId()))
-                                .addPartitions(partition)
-                                .addOffsets(offset.offset())
-                                .addLeaderEpochs(offset.leaderEpoch())
-                                .addMetadata(offset.metadata())
-                                .addCommitTimestampsMs(offset.commitTimestampMs())
-                                .addExpireTimestampsMs(offset.expireTimestampMs()));
+                .forEach((partition, offset) -> {
+                    rows.setTopicId(toProto(offset.topicId()));
+                    ProtoValues.addOffset(rows, partition, offset);
+                });
         var proto = Entry.Offsets.newBuilder().setOffsets(rows);
         if (entry.producer() != null) {
-            proto.setProducer(encodeProducer(entry.producer()));
+            proto.setProducer(toProto(entry.producer()));
         }
         return proto.build();
     }
@@ -289,28 +270,9 @@ final class ImportCodec {
         var topicId = fromProto(rows.getTopicId());
         var offsets = new TreeMap<Integer, OffsetAndMetadata>();
         for (int i = 0; i < rows.getPartitionsCount(); i++) {
-            offsets.put(
-                    rows.getPartitions(i),
-                    new OffsetAndMetadata(
-                            rows.getOffsets(i),
-                            rows.getLeaderEpochs(i),
-                            rows.getMetadata(i),
-                            rows.getCommitTimestampsMs(i),
-                            rows.getExpireTimestampsMs(i),
-                            topicId));
+            offsets.put(rows.getPartitions(i), ProtoValues.offset(rows, i, topicId));
         }
-        var producer = proto.hasProducer() ? decodeProducer(proto.getProducer()) : null;
+        var producer = proto.hasProducer() ? fromProto(proto.getProducer()) : null;
         return new ImportEntry.Offsets(rows.getGroup(), rows.getTopic(), offsets, producer);
-    }
-
-    static Producer encodeProducer(ProducerEpoch producer) {
-        return Producer.newBuilder()
-                .setId(producer.producerId())
-                .setEpoch(producer.epoch())
-                .build();
-    }
-
-    static ProducerEpoch decodeProducer(Producer proto) {
-        return new ProducerEpoch(proto.getId(), (short) proto.getEpoch());
     }
 }

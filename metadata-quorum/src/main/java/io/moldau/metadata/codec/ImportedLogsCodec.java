@@ -1,5 +1,8 @@
 package io.moldau.metadata.codec;
 
+import static io.moldau.metadata.codec.ProtoValues.fromProto;
+import static io.moldau.metadata.codec.ProtoValues.toProto;
+
 import io.moldau.metadata.ImportOffer.Position;
 import io.moldau.metadata.ImportedLogs;
 import io.moldau.metadata.ImportedLogs.Unended;
@@ -34,7 +37,7 @@ final class ImportedLogsCodec {
                             .setEndOffset(log.end().endOffset());
             for (var transaction : log.transactions()) {
                 encoded.addTransactionsBuilder()
-                        .setProducer(ImportCodec.encodeProducer(transaction.producer()))
+                        .setProducer(toProto(transaction.producer()))
                         .setPreviousMarkerMs(transaction.previousMarkerMs());
             }
         }
@@ -56,7 +59,7 @@ final class ImportedLogsCodec {
             for (var transaction : log.getTransactionsList()) {
                 transactions.add(
                         new Unended(
-                                ImportCodec.decodeProducer(transaction.getProducer()),
+                                fromProto(transaction.getProducer()),
                                 transaction.getPreviousMarkerMs()));
             }
             replicas.put(

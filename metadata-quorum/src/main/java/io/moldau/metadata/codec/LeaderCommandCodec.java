@@ -11,7 +11,6 @@ import io.moldau.metadata.MetadataCommand.ElectionType;
 import io.moldau.metadata.MetadataCommand.IsrMember;
 import io.moldau.metadata.MetadataCommand.LeaveIsr;
 import io.moldau.metadata.MetadataCommand.Reassignment;
-import io.moldau.metadata.MetadataCommand.TopicPartitions;
 import io.moldau.proto.metadata.Replicas;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -144,11 +143,7 @@ final class LeaderCommandCodec {
     }
 
     static ElectLeaders decode(io.moldau.proto.metadata.ElectLeaders proto) {
-        var topics = new ArrayList<TopicPartitions>(proto.getTopicsCount());
-        for (var topic : proto.getTopicsList()) {
-            topics.add(
-                    new TopicPartitions(topic.getTopic(), List.copyOf(topic.getPartitionsList())));
-        }
+        var topics = ProtoValues.topicPartitions(proto.getTopicsList());
         return new ElectLeaders(
                 switch (proto.getType()) {
                     case PREFERRED -> ElectionType.PREFERRED;
@@ -158,7 +153,7 @@ final class LeaderCommandCodec {
                                     "unknown election type: it was written by a newer version of"
                                             + " Moldau");
                 },
-                proto.getAll() ? null : List.copyOf(topics));
+                proto.getAll() ? null : topics);
     }
 
     static io.moldau.proto.metadata.AlterReassignments encode(AlterReassignments alter) {

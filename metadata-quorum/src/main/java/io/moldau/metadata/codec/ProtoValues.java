@@ -2,15 +2,21 @@ package io.moldau.metadata.codec;
 
 import io.moldau.env.HostPort;
 import io.moldau.metadata.GroupImage;
+import io.moldau.metadata.MetadataCommand.TopicPartitions;
 import io.moldau.metadata.NodeEndpoint;
+import io.moldau.metadata.OffsetAndMetadata;
 import io.moldau.metadata.PartitionId;
 import io.moldau.metadata.PartitionImage;
+import io.moldau.metadata.ProducerEpoch;
 import io.moldau.metadata.TopicImage;
 import io.moldau.proto.metadata.Address;
+import io.moldau.proto.metadata.Configs;
 import io.moldau.proto.metadata.Endpoint;
 import io.moldau.proto.metadata.Group;
+import io.moldau.proto.metadata.GroupOffsets;
 import io.moldau.proto.metadata.KeyValue;
 import io.moldau.proto.metadata.Partition;
+import io.moldau.proto.metadata.Producer;
 import io.moldau.proto.metadata.Replicas;
 import io.moldau.proto.metadata.Topic;
 import io.moldau.proto.metadata.TopicIdPartitions;
@@ -28,17 +34,17 @@ import org.apache.kafka.common.security.auth.SecurityProtocol;
 
 /// Converts the values that both commands and snapshots contain to and from their protobuf
 /// messages.
-final class ProtoValues {
+public final class ProtoValues {
     private ProtoValues() {}
 
-    static io.moldau.proto.metadata.Uuid toProto(Uuid id) {
+    public static io.moldau.proto.metadata.Uuid toProto(Uuid id) {
         return io.moldau.proto.metadata.Uuid.newBuilder()
                 .setHigh(id.getMostSignificantBits())
                 .setLow(id.getLeastSignificantBits())
                 .build();
     }
 
-    static Uuid fromProto(io.moldau.proto.metadata.Uuid id) {
+    public static Uuid fromProto(io.moldau.proto.metadata.Uuid id) {
         return new Uuid(id.getHigh(), id.getLow());
     }
 
@@ -236,5 +242,52 @@ final class ProtoValues {
             topic.getPartitionsList().forEach(index -> partitions.add(new PartitionId(id, index)));
         }
         return List.copyOf(partitions);
+    }
+
+    static Producer toProto(ProducerEpoch producer) {
+        return Producer.newBuilder()
+                .setId(producer.producerId())
+                .setEpoch(producer.epoch())
+                .build();
+    }
+
+    static ProducerEpoch fromProto(Producer proto) {
+        return new ProducerEpoch(proto.getId(), (short) proto.getEpoch());
+    }
+
+    static List<TopicPartitions> topicPartitions(
+            List<io.moldau.proto.metadata.TopicPartitions> topics) {
+        return topics.stream()
+                .map(topic ->
+                        new TopicPartitions(
+                                topic.getTopic(), List.copyOf(topic.getPartitionsList())))
+                .toList();
+    }
+
+    static Configs toProto(ConfigResource resource, Map<String, String> overrides) {
+        return Configs.newBuilder()
+                .setResourceType(resource.type().id())
+                .setResourceName(resource.name())
+                .addAllEntries(toKeyValues(overrides))
+                .build();
+    }
+
+    static void addOffset(GroupOffsets.Builder rows, int partition, OffsetAndMetadata offset) {
+        rows.addPartitions(partition)
+                .addOffsets(offset.offset())
+                .addLeaderEpochs(offset.leaderEpoch())
+                .addMetadata(offset.metadata())
+                .addCommitTimestampsMs(offset.commitTimestampMs())
+                .addExpireTimestampsMs(offset.expireTimestampMs());
+    }
+
+    static OffsetAndMetadata offset(GroupOffsets rows, int row, Uuid topicId) {
+        return new OffsetAndMetadata(
+                rows.getOffsets(row),
+                rows.getLeaderEpochs(row),
+                rows.getMetadata(row),
+                rows.getCommitTimestampsMs(row),
+                rows.getExpireTimestampsMs(row),
+                topicId);
     }
 }

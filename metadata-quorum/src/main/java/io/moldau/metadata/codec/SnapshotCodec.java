@@ -17,7 +17,6 @@ import io.moldau.metadata.TopicImage;
 import io.moldau.metadata.TransactionImage;
 import io.moldau.metadata.TransactionsImage;
 import io.moldau.metadata.decision.MetadataState;
-import io.moldau.proto.metadata.Configs;
 import io.moldau.proto.metadata.GroupOffsets;
 import io.moldau.proto.metadata.Node;
 import io.moldau.proto.metadata.OffsetHistory;
@@ -90,7 +89,9 @@ public final class SnapshotCodec {
             write(SnapshotRecord.newBuilder().setTrashEntry(entry));
         }
         for (var resource : sortedResources(image)) {
-            write(SnapshotRecord.newBuilder().setConfigs(encode(resource, image)));
+            write(
+                    SnapshotRecord.newBuilder()
+                            .setConfigs(toProto(resource, image.configs(resource))));
         }
         for (var id : new TreeSet<>(image.groupIds())) {
             var group = Objects.requireNonNull(image.group(id));
@@ -220,14 +221,6 @@ public final class SnapshotCodec {
         return resources;
     }
 
-    private static Configs encode(ConfigResource resource, ClusterImage image) {
-        return Configs.newBuilder()
-                .setResourceType(resource.type().id())
-                .setResourceName(resource.name())
-                .addAllEntries(ProtoValues.toKeyValues(image.configs(resource)))
-                .build();
-    }
-
     /// Uses the old format until the cluster has left feature level 1, so that nodes at that level
     /// can read the snapshot.
     private static SnapshotRecord.Builder encode(TopicOffsets offsets, int featureLevel) {
@@ -246,12 +239,7 @@ public final class SnapshotCodec {
         block.read((_, rows) -> {
             for (int row = 0; row < rows.count(); row++) {
                 var committed = rows.get(rows.partition(row));
-                proto.addPartitions(rows.partition(row))
-                        .addOffsets(committed.offset())
-                        .addLeaderEpochs(committed.leaderEpoch())
-                        .addMetadata(committed.metadata())
-                        .addCommitTimestampsMs(committed.commitTimestampMs())
-                        .addExpireTimestampsMs(committed.expireTimestampMs());
+                ProtoValues.addOffset(proto, rows.partition(row), committed);
             }
         });
         return proto.build();

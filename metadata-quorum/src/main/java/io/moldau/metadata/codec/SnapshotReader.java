@@ -8,7 +8,6 @@ import io.moldau.metadata.FeatureLevel;
 import io.moldau.metadata.ImageEdit;
 import io.moldau.metadata.Links;
 import io.moldau.metadata.NodeImage;
-import io.moldau.metadata.OffsetAndMetadata;
 import io.moldau.metadata.OffsetBlock;
 import io.moldau.metadata.OffsetTable;
 import io.moldau.metadata.decision.FeatureLevelException;
@@ -169,14 +168,7 @@ final class SnapshotReader {
                     proto.getTopic(),
                     topicId,
                     CommittedOffsetRows.of(
-                            proto.getPartitions(i),
-                            new OffsetAndMetadata(
-                                    proto.getOffsets(i),
-                                    proto.getLeaderEpochs(i),
-                                    proto.getMetadata(i),
-                                    proto.getCommitTimestampsMs(i),
-                                    proto.getExpireTimestampsMs(i),
-                                    topicId)));
+                            proto.getPartitions(i), ProtoValues.offset(proto, i, topicId)));
         }
     }
 }

@@ -1,5 +1,8 @@
 package io.moldau.metadata.codec;
 
+import static io.moldau.metadata.codec.ProtoValues.fromProto;
+import static io.moldau.metadata.codec.ProtoValues.toProto;
+
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import io.moldau.metadata.DecidedTransaction;
@@ -18,7 +21,6 @@ import io.moldau.metadata.ProducerEpoch;
 import io.moldau.metadata.TransactionImage;
 import io.moldau.metadata.TransactionImage.LastOperation;
 import io.moldau.metadata.TransactionImage.OperationType;
-import io.moldau.proto.metadata.Producer;
 import io.moldau.proto.metadata.Transaction;
 import io.moldau.proto.metadata.Transaction.Open.CommitOrder;
 import io.moldau.proto.metadata.Transaction.Open.GroupCommits;
@@ -47,7 +49,7 @@ final class TransactionCodec {
                         .setTimeoutMs(init.timeoutMs())
                         .setNowMs(init.nowMs());
         if (init.currentProducer() != null) {
-            proto.setCurrentProducer(encode(init.currentProducer()));
+            proto.setCurrentProducer(toProto(init.currentProducer()));
         }
         return proto.build();
     }
@@ -56,14 +58,14 @@ final class TransactionCodec {
         return new InitProducerId(
                 proto.getTransactionalId(),
                 proto.getTimeoutMs(),
-                proto.hasCurrentProducer() ? decode(proto.getCurrentProducer()) : null,
+                proto.hasCurrentProducer() ? fromProto(proto.getCurrentProducer()) : null,
                 proto.getNowMs());
     }
 
     static io.moldau.proto.metadata.AddPartitionsToTxn encode(AddPartitionsToTxn add) {
         return io.moldau.proto.metadata.AddPartitionsToTxn.newBuilder()
                 .setTransactionalId(add.transactionalId())
-                .setProducer(encode(add.producer()))
+                .setProducer(toProto(add.producer()))
                 .addAllPartitions(ProtoValues.byTopic(add.partitions()))
                 .addAllGroups(add.groups())
                 .setNowMs(add.nowMs())
@@ -73,7 +75,7 @@ final class TransactionCodec {
     static AddPartitionsToTxn decode(io.moldau.proto.metadata.AddPartitionsToTxn proto) {
         return new AddPartitionsToTxn(
                 proto.getTransactionalId(),
-                decode(proto.getProducer()),
+                fromProto(proto.getProducer()),
                 ProtoValues.partitions(proto.getPartitionsList()),
                 List.copyOf(proto.getGroupsList()),
                 proto.getNowMs());
@@ -82,7 +84,7 @@ final class TransactionCodec {
     static io.moldau.proto.metadata.TxnOffsetCommit encode(TxnOffsetCommit commit) {
         return io.moldau.proto.metadata.TxnOffsetCommit.newBuilder()
                 .setTransactionalId(commit.transactionalId())
-                .setProducer(encode(commit.producer()))
+                .setProducer(toProto(commit.producer()))
                 .setAddsGroup(commit.addsGroup())
                 .setOffsets(encode(commit.offsets()))
                 .setNowMs(commit.nowMs())
@@ -92,7 +94,7 @@ final class TransactionCodec {
     static TxnOffsetCommit decode(io.moldau.proto.metadata.TxnOffsetCommit proto) {
         return new TxnOffsetCommit(
                 proto.getTransactionalId(),
-                decode(proto.getProducer()),
+                fromProto(proto.getProducer()),
                 proto.getAddsGroup(),
                 decode(proto.getOffsets()),
                 proto.getNowMs());
@@ -101,7 +103,7 @@ final class TransactionCodec {
     static io.moldau.proto.metadata.EndTransaction encode(EndTransaction end) {
         return io.moldau.proto.metadata.EndTransaction.newBuilder()
                 .setTransactionalId(end.transactionalId())
-                .setProducer(encode(end.producer()))
+                .setProducer(toProto(end.producer()))
                 .setCommit(end.isCommit())
                 .setBumpEpoch(end.bumpEpoch())
                 .setNowMs(end.nowMs())
@@ -111,7 +113,7 @@ final class TransactionCodec {
     static EndTransaction decode(io.moldau.proto.metadata.EndTransaction proto) {
         return new EndTransaction(
                 proto.getTransactionalId(),
-                decode(proto.getProducer()),
+                fromProto(proto.getProducer()),
                 proto.getCommit(),
                 proto.getBumpEpoch(),
                 proto.getNowMs());
@@ -127,7 +129,7 @@ final class TransactionCodec {
         var proto = io.moldau.proto.metadata.ConfirmTxnMarkers.newBuilder();
         byProducer.forEach((producer, partitions) ->
                 proto.addMarkersBuilder()
-                        .setProducer(encode(producer))
+                        .setProducer(toProto(producer))
                         .addAllPartitions(ProtoValues.byTopic(partitions)));
         return proto.build();
     }
@@ -135,7 +137,7 @@ final class TransactionCodec {
     static ConfirmTxnMarkers decode(io.moldau.proto.metadata.ConfirmTxnMarkers proto) {
         var markers = new ArrayList<TxnMarker>();
         for (var marked : proto.getMarkersList()) {
-            var producer = decode(marked.getProducer());
+            var producer = fromProto(marked.getProducer());
             ProtoValues.partitions(marked.getPartitionsList())
                     .forEach(partition -> markers.add(new TxnMarker(producer, partition)));
         }
@@ -160,7 +162,7 @@ final class TransactionCodec {
         var proto =
                 Transaction.newBuilder()
                         .setTransactionalId(transaction.transactionalId())
-                        .setProducer(encode(transaction.producer()))
+                        .setProducer(toProto(transaction.producer()))
                         .setTimeoutMs(transaction.timeoutMs())
                         .setChangedAtMs(transaction.changedAtMs());
         var open = transaction.open();
@@ -170,7 +172,7 @@ final class TransactionCodec {
         proto.addAllExpected(ProtoValues.byTopic(transaction.expected()));
         var lastOperation = transaction.past();
         if (lastOperation != null) {
-            proto.setLastOperationProducer(encode(lastOperation.producer()))
+            proto.setLastOperationProducer(toProto(lastOperation.producer()))
                     .setLastOperationType(encode(lastOperation.type()));
         }
         return proto.build();
@@ -218,7 +220,7 @@ final class TransactionCodec {
     static TransactionImage decode(Transaction proto) {
         return new TransactionImage(
                 proto.getTransactionalId(),
-                decode(proto.getProducer()),
+                fromProto(proto.getProducer()),
                 proto.getTimeoutMs(),
                 proto.getChangedAtMs(),
                 proto.hasOpen() ? decode(proto.getOpen()) : null,
@@ -246,17 +248,12 @@ final class TransactionCodec {
     }
 
     private static @Nullable LastOperation decodeLastOperation(Transaction proto) {
+        var producer = fromProto(proto.getLastOperationProducer());
         return switch (proto.getLastOperationType()) {
             case NONE -> null;
-            case REPLACED ->
-                    new LastOperation(
-                            decode(proto.getLastOperationProducer()), OperationType.REPLACED);
-            case COMMITTED ->
-                    new LastOperation(
-                            decode(proto.getLastOperationProducer()), OperationType.COMMITTED);
-            case ABORTED ->
-                    new LastOperation(
-                            decode(proto.getLastOperationProducer()), OperationType.ABORTED);
+            case REPLACED -> new LastOperation(producer, OperationType.REPLACED);
+            case COMMITTED -> new LastOperation(producer, OperationType.COMMITTED);
+            case ABORTED -> new LastOperation(producer, OperationType.ABORTED);
             case UNRECOGNIZED ->
                     throw new IllegalArgumentException(
                             "unknown transaction operation: it was written by a newer version of"
@@ -267,7 +264,7 @@ final class TransactionCodec {
     static io.moldau.proto.metadata.DecidedTransaction encode(DecidedTransaction decided) {
         return io.moldau.proto.metadata.DecidedTransaction.newBuilder()
                 .setTransactionalId(decided.transactionalId())
-                .setProducer(encode(decided.producer()))
+                .setProducer(toProto(decided.producer()))
                 .setMarkerEpoch(decided.markerEpoch())
                 .setCommit(decided.isCommit())
                 .addAllPendingMarkers(ProtoValues.byTopic(decided.pendingMarkers()))
@@ -277,24 +274,13 @@ final class TransactionCodec {
     static DecidedTransaction decode(io.moldau.proto.metadata.DecidedTransaction proto) {
         return new DecidedTransaction(
                 proto.getTransactionalId(),
-                decode(proto.getProducer()),
+                fromProto(proto.getProducer()),
                 (short) proto.getMarkerEpoch(),
                 proto.getCommit(),
                 HashTreePSet.from(ProtoValues.partitions(proto.getPendingMarkersList())));
     }
 
     // ---- shared values ----
-
-    private static Producer encode(ProducerEpoch producer) {
-        return Producer.newBuilder()
-                .setId(producer.producerId())
-                .setEpoch(producer.epoch())
-                .build();
-    }
-
-    private static ProducerEpoch decode(Producer proto) {
-        return new ProducerEpoch(proto.getId(), (short) proto.getEpoch());
-    }
 
     private static ByteString encode(OffsetBlock block) {
         return UnsafeByteOperations.unsafeWrap(block.bytes());

@@ -17,7 +17,6 @@ import io.moldau.metadata.MetadataCommand.ChangeBalancer;
 import io.moldau.metadata.NodeImage;
 import io.moldau.metadata.TopicImage;
 import java.util.List;
-import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 
 /// Applies what operators request of the balancer. [MoveDecisions] applies its moves.
@@ -121,7 +120,7 @@ final class BalancerDecisions {
     private static Decision setPinned(SetPinned command, ClusterImage image) {
         var topic = image.topic(command.topicId());
         if (topic == null) {
-            return unknownTopic(command.topicId(), image);
+            return Decision.unknownTopic(command.topicId(), image);
         }
         for (int partition : command.partitions()) {
             if (!topic.hasPartition(partition)) {
@@ -139,7 +138,7 @@ final class BalancerDecisions {
     private static Decision setReplicationFactor(SetReplicationFactor command, ClusterImage image) {
         var topic = image.topic(command.topicId());
         if (topic == null) {
-            return unknownTopic(command.topicId(), image);
+            return Decision.unknownTopic(command.topicId(), image);
         }
         int factor = command.replicationFactor();
         int brokers = remainingBrokers(image).size();
@@ -175,10 +174,5 @@ final class BalancerDecisions {
                 image,
                 Errors.BROKER_ID_NOT_REGISTERED,
                 "No node %s is registered.".formatted(nodeId));
-    }
-
-    private static Decision unknownTopic(Uuid topicId, ClusterImage image) {
-        return rejected(
-                image, Errors.UNKNOWN_TOPIC_ID, "No topic has the id %s.".formatted(topicId));
     }
 }

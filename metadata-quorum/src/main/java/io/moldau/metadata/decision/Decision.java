@@ -2,6 +2,7 @@ package io.moldau.metadata.decision;
 
 import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.Outcome;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 
 /// The result of applying a command: the resulting image and the outcome. If the command was
@@ -19,5 +20,10 @@ public record Decision(ClusterImage image, Outcome outcome) {
 
     static Decision rejected(ClusterImage image, Errors error, String message) {
         return new Decision(image, new Outcome.Rejected(error, message));
+    }
+
+    static Decision unknownTopic(Uuid topicId, ClusterImage image) {
+        return rejected(
+                image, Errors.UNKNOWN_TOPIC_ID, "No topic has the id %s.".formatted(topicId));
     }
 }

@@ -76,10 +76,7 @@ public final class FeatureDecisions {
             MetadataCommand command, ClusterImage image) {
         if (command instanceof MetadataCommand.ShareCommand
                 && !image.supports(FeatureLevel.SHARE_GROUPS)) {
-            return new Outcome.Rejected(
-                    Errors.UNSUPPORTED_VERSION,
-                    "Share groups require a higher feature level: upgrade every node to this"
-                            + " version, then run 'moldau cluster upgrade finalize'.");
+            return levelTooLow("Share groups require");
         }
         if (command instanceof MetadataCommand.TrashCommand
                 && !image.supports(FeatureLevel.TOPIC_TRASH)) {
@@ -89,44 +86,35 @@ public final class FeatureDecisions {
                             + " every node to this version and run 'moldau cluster upgrade finalize'.");
         }
         if (command instanceof ChangeStreamsGroup && !image.supports(FeatureLevel.STREAMS_GROUPS)) {
-            return new Outcome.Rejected(
-                    Errors.UNSUPPORTED_VERSION,
-                    "Streams groups require a higher feature level: upgrade every node to this"
-                            + " version, then run 'moldau cluster upgrade finalize'.");
+            return levelTooLow("Streams groups require");
         }
         if (command instanceof MetadataCommand.ChangeBalancer
                 && !image.supports(FeatureLevel.BALANCER)) {
-            return new Outcome.Rejected(
-                    Errors.UNSUPPORTED_VERSION,
-                    "The balancer requires a higher feature level: upgrade every node to this"
-                            + " version, then run 'moldau cluster upgrade finalize'.");
+            return levelTooLow("The balancer requires");
         }
         if (command instanceof MetadataCommand.SetImpairments
                 && !image.supports(FeatureLevel.IMPAIRMENTS)) {
-            return new Outcome.Rejected(
-                    Errors.UNSUPPORTED_VERSION,
-                    "Impairments require a higher feature level: upgrade every node to this"
-                            + " version, then run 'moldau cluster upgrade finalize'.");
+            return levelTooLow("Impairments require");
         }
         if (command instanceof ChangeLink && !image.supports(FeatureLevel.CLUSTER_LINKS)) {
-            return new Outcome.Rejected(
-                    Errors.UNSUPPORTED_VERSION,
-                    "Cluster links require a higher feature level: upgrade every node to this"
-                            + " version, then run 'moldau cluster upgrade finalize'.");
+            return levelTooLow("Cluster links require");
         }
         if (command instanceof ChangeLink(var change)
                 && LinkDecisions.usesComparisons(change)
                 && !image.supports(FeatureLevel.LINK_COMPARISONS)) {
-            return new Outcome.Rejected(
-                    Errors.UNSUPPORTED_VERSION,
-                    "Recording or accepting the differences of a link requires a higher feature level: upgrade every node to this version, then run 'moldau cluster upgrade finalize'.");
+            return levelTooLow("Recording or accepting the differences of a link requires");
         }
         return command instanceof SecurityCommand && !image.supports(FeatureLevel.SECURITY)
-                ? new Outcome.Rejected(
-                        Errors.UNSUPPORTED_VERSION,
-                        "Users, ACLs and quotas require a higher feature level: upgrade every node"
-                                + " to this version, then run 'moldau cluster upgrade finalize'.")
+                ? levelTooLow("Users, ACLs and quotas require")
                 : null;
+    }
+
+    private static Outcome.Rejected levelTooLow(String subjectAndVerb) {
+        return new Outcome.Rejected(
+                Errors.UNSUPPORTED_VERSION,
+                subjectAndVerb
+                        + " a higher feature level: upgrade every node to this version, then run"
+                        + " 'moldau cluster upgrade finalize'.");
     }
 
     private static String upgradeRequiredMessage(NodeImage oldest, int level) {

@@ -1,7 +1,6 @@
 package io.moldau.metadata.decision;
 
 import static io.moldau.metadata.decision.Decision.done;
-import static io.moldau.metadata.decision.Decision.rejected;
 
 import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.ConsumerGroupImage;
@@ -62,20 +61,14 @@ final class GroupDecisions {
 
     static Decision save(SaveGroup command, ClusterImage image) {
         var group = command.group();
-        if (group.groupId().isEmpty()) {
-            return rejected(image, Errors.INVALID_GROUP_ID, "The group id is empty.");
-        }
-        var rejection = checkCoordinatorEpoch(group.groupId(), command.coordinatorEpoch(), image);
+        var rejection = checkGroupChange(group.groupId(), command.coordinatorEpoch(), image);
         return rejection == null
                 ? done(new ImageEdit(image).put(group).build())
                 : new Decision(image, rejection);
     }
 
     static Decision change(ChangeConsumerGroup command, ClusterImage image) {
-        if (command.group().isEmpty()) {
-            return rejected(image, Errors.INVALID_GROUP_ID, "The group id is empty.");
-        }
-        var rejection = checkCoordinatorEpoch(command.group(), command.coordinatorEpoch(), image);
+        var rejection = checkGroupChange(command.group(), command.coordinatorEpoch(), image);
         if (rejection != null) {
             return new Decision(image, rejection);
         }
@@ -86,10 +79,7 @@ final class GroupDecisions {
 
     static Decision change(ChangeStreamsGroup command, ClusterImage image) {
         var groupId = command.change().groupId();
-        if (groupId.isEmpty()) {
-            return rejected(image, Errors.INVALID_GROUP_ID, "The group id is empty.");
-        }
-        var rejection = checkCoordinatorEpoch(groupId, command.coordinatorEpoch(), image);
+        var rejection = checkGroupChange(groupId, command.coordinatorEpoch(), image);
         if (rejection != null) {
             return new Decision(image, rejection);
         }
@@ -110,6 +100,14 @@ final class GroupDecisions {
                 image.hasGroup(command.group())
                         ? new ImageEdit(after).removeGroup(command.group()).build()
                         : after);
+    }
+
+    /// Checks a command that may create the group.
+    static @Nullable Rejected checkGroupChange(
+            String group, int coordinatorEpoch, ClusterImage image) {
+        return group.isEmpty()
+                ? new Rejected(Errors.INVALID_GROUP_ID, "The group id is empty.")
+                : checkCoordinatorEpoch(group, coordinatorEpoch, image);
     }
 
     static @Nullable Rejected checkCoordinatorEpoch(

@@ -68,10 +68,7 @@ final class LeaderDecisions {
             Uuid topicId, int partition, ClusterImage image) {
         var topic = image.topic(topicId);
         return topic == null
-                ? rejected(
-                        image,
-                        Errors.UNKNOWN_TOPIC_ID,
-                        "No topic has the id %s.".formatted(topicId))
+                ? Decision.unknownTopic(topicId, image)
                 : rejected(
                         image,
                         Errors.UNKNOWN_TOPIC_OR_PARTITION,

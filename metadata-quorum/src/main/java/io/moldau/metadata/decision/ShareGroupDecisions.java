@@ -37,11 +37,8 @@ final class ShareGroupDecisions {
 
     private static Decision change(ChangeShareGroup command, ClusterImage image) {
         var change = command.change();
-        if (change.groupId().isEmpty()) {
-            return Decision.rejected(image, Errors.INVALID_GROUP_ID, "The group id is empty.");
-        }
         var rejection =
-                GroupDecisions.checkCoordinatorEpoch(
+                GroupDecisions.checkGroupChange(
                         change.groupId(), command.coordinatorEpoch(), image);
         if (rejection != null) {
             return new Decision(image, rejection);

@@ -181,10 +181,7 @@ final class TopicDecisions {
     static Decision delete(DeleteTopic command, ClusterImage image) {
         var topic = image.topic(command.topicId());
         if (topic == null) {
-            return rejected(
-                    image,
-                    Errors.UNKNOWN_TOPIC_ID,
-                    "No topic has the id %s.".formatted(command.topicId()));
+            return Decision.unknownTopic(command.topicId(), image);
         }
         return done(new ImageEdit(image).remove(topic).build());
     }

@@ -66,10 +66,7 @@ final class TrashDecisions {
     private static Decision trash(TrashTopic command, ClusterImage image) {
         var topic = image.topic(command.topicId());
         if (topic == null) {
-            return rejected(
-                    image,
-                    Errors.UNKNOWN_TOPIC_ID,
-                    "No topic has the id %s.".formatted(command.topicId()));
+            return Decision.unknownTopic(command.topicId(), image);
         }
         var trash = image.trash();
         if (trash.all().size() >= TopicTrash.TOPICS_MAX) {

@@ -3,6 +3,7 @@ package io.moldau.quorum.bootstrap;
 import io.grpc.StatusRuntimeException;
 import io.moldau.env.HostPort;
 import io.moldau.metadata.FeatureLevel;
+import io.moldau.metadata.codec.ProtoValues;
 import io.moldau.peer.PeerChannels;
 import io.moldau.proto.membership.Admitted;
 import io.moldau.proto.membership.JoinRequest;
@@ -228,7 +229,7 @@ public final class ClusterBootstrap {
         var request =
                 JoinRequest.newBuilder()
                         .setClusterId(clusterId)
-                        .setDirectoryId(MembershipCodec.of(stored.directoryId()))
+                        .setDirectoryId(ProtoValues.toProto(stored.directoryId()))
                         .setAddress(MembershipCodec.of(own))
                         .setBrokerOnly(config.rules().brokerOnly())
                         .setFeatureLevel(FeatureLevel.NEWEST);

@@ -3,6 +3,7 @@ package io.moldau.quorum.bootstrap;
 import io.grpc.StatusRuntimeException;
 import io.moldau.env.HostPort;
 import io.moldau.metadata.FeatureLevel;
+import io.moldau.metadata.codec.ProtoValues;
 import io.moldau.peer.PeerChannels;
 import io.moldau.proto.membership.JoinRequest;
 import io.moldau.proto.membership.MembershipGrpc;
@@ -76,7 +77,7 @@ public final class JoinAttempt implements AutoCloseable {
                 JoinRequest.newBuilder()
                         .setClusterId(cluster.clusterId())
                         .setInitialMembership(MembershipCodec.of(cluster))
-                        .setDirectoryId(MembershipCodec.of(self.directoryId()))
+                        .setDirectoryId(ProtoValues.toProto(self.directoryId()))
                         .setNodeId(self.nodeId())
                         .setAddress(MembershipCodec.of(self.address()))
                         .setReady(true)

@@ -2,6 +2,7 @@ package io.moldau.quorum.bootstrap;
 
 import static io.moldau.quorum.bootstrap.MembershipService.failed;
 
+import io.moldau.metadata.codec.ProtoValues;
 import io.moldau.proto.membership.ChangeMemberRequest;
 import io.moldau.proto.membership.ChangeMemberResponse;
 import io.moldau.quorum.NotLeaderException;
@@ -86,7 +87,7 @@ final class MemberChange {
                 .filter(peer ->
                         !request.hasDirectoryId()
                                 || peer.directoryId()
-                                        .equals(MembershipCodec.from(request.getDirectoryId())))
+                                        .equals(ProtoValues.fromProto(request.getDirectoryId())))
                 .findFirst();
     }
 

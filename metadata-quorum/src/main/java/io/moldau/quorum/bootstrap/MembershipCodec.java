@@ -1,6 +1,7 @@
 package io.moldau.quorum.bootstrap;
 
 import io.moldau.env.HostPort;
+import io.moldau.metadata.codec.ProtoValues;
 import io.moldau.proto.membership.Address;
 import io.moldau.proto.membership.Formed;
 import io.moldau.proto.membership.Member;
@@ -10,22 +11,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.stream.Collectors;
-import org.apache.kafka.common.Uuid;
 
 /// Converts discovery and membership types to and from their Protobuf messages.
 final class MembershipCodec {
     private MembershipCodec() {}
-
-    static io.moldau.proto.metadata.Uuid of(Uuid id) {
-        return io.moldau.proto.metadata.Uuid.newBuilder()
-                .setHigh(id.getMostSignificantBits())
-                .setLow(id.getLeastSignificantBits())
-                .build();
-    }
-
-    static Uuid from(io.moldau.proto.metadata.Uuid id) {
-        return new Uuid(id.getHigh(), id.getLow());
-    }
 
     static Address of(HostPort address) {
         return Address.newBuilder().setHost(address.host()).setPort(address.port()).build();
@@ -38,7 +27,7 @@ final class MembershipCodec {
     static Member of(ClusterPeer peer) {
         return Member.newBuilder()
                 .setNodeId(peer.nodeId())
-                .setDirectoryId(of(peer.directoryId()))
+                .setDirectoryId(ProtoValues.toProto(peer.directoryId()))
                 .setAddress(of(peer.address()))
                 .build();
     }
@@ -48,7 +37,7 @@ final class MembershipCodec {
                 .map(member ->
                         new ClusterPeer(
                                 member.getNodeId(),
-                                from(member.getDirectoryId()),
+                                ProtoValues.fromProto(member.getDirectoryId()),
                                 from(member.getAddress())))
                 .toList();
     }
@@ -63,7 +52,7 @@ final class MembershipCodec {
                 .addAllVoters(of(initialMembership.voters()))
                 .addAllFormerMembers(
                         initialMembership.formerMembers().stream()
-                                .map(MembershipCodec::of)
+                                .map(ProtoValues::toProto)
                                 .toList())
                 .build();
     }
@@ -73,22 +62,22 @@ final class MembershipCodec {
                 initialMembership.getClusterId(),
                 from(initialMembership.getVotersList()),
                 initialMembership.getFormerMembersList().stream()
-                        .map(MembershipCodec::from)
+                        .map(ProtoValues::fromProto)
                         .toList());
     }
 
     static io.moldau.proto.membership.DiscoveryResponse of(DiscoveryResponse response) {
         var wire =
                 io.moldau.proto.membership.DiscoveryResponse.newBuilder()
-                        .setDirectoryId(of(response.directoryId()));
+                        .setDirectoryId(ProtoValues.toProto(response.directoryId()));
         response.nodeId().ifPresent(wire::setNodeId);
         response.clusterId().ifPresent(wire::setClusterId);
         response.address().ifPresent(address -> wire.setAddress(of(address)));
         for (var member : response.progress()) {
             wire.addProgress(
                     MemberProgress.newBuilder()
-                            .setDirectoryId(of(member.directoryId()))
-                            .setIncarnation(of(member.incarnation()))
+                            .setDirectoryId(ProtoValues.toProto(member.directoryId()))
+                            .setIncarnation(ProtoValues.toProto(member.incarnation()))
                             .setCommitIndex(member.commitIndex()));
         }
         switch (response.state()) {
@@ -96,7 +85,7 @@ final class MembershipCodec {
                     wire.setWaiting(
                             Waiting.newBuilder()
                                     .setBrokerOnly(brokerOnly)
-                                    .addAllSeen(seen.stream().map(MembershipCodec::of).toList())
+                                    .addAllSeen(seen.stream().map(ProtoValues::toProto).toList())
                                     .addAllAddresses(
                                             addresses.stream().map(MembershipCodec::of).toList()));
             case DiscoveryResponse.Formed(var initialMembership, var members, var isLeader) ->
@@ -111,7 +100,7 @@ final class MembershipCodec {
 
     static DiscoveryResponse from(io.moldau.proto.membership.DiscoveryResponse wire) {
         return new DiscoveryResponse(
-                from(wire.getDirectoryId()),
+                ProtoValues.fromProto(wire.getDirectoryId()),
                 wire.hasNodeId() ? OptionalInt.of(wire.getNodeId()) : OptionalInt.empty(),
                 wire.hasClusterId() ? Optional.of(wire.getClusterId()) : Optional.empty(),
                 wire.hasAddress() ? Optional.of(from(wire.getAddress())) : Optional.empty(),
@@ -119,8 +108,8 @@ final class MembershipCodec {
                 wire.getProgressList().stream()
                         .map(member ->
                                 new DiscoveryResponse.MemberProgress(
-                                        from(member.getDirectoryId()),
-                                        from(member.getIncarnation()),
+                                        ProtoValues.fromProto(member.getDirectoryId()),
+                                        ProtoValues.fromProto(member.getIncarnation()),
                                         member.getCommitIndex()))
                         .toList());
     }
@@ -137,7 +126,7 @@ final class MembershipCodec {
         var waiting = wire.getWaiting();
         return new DiscoveryResponse.Waiting(
                 waiting.getSeenList().stream()
-                        .map(MembershipCodec::from)
+                        .map(ProtoValues::fromProto)
                         .collect(Collectors.toSet()),
                 waiting.getAddressesList().stream().map(MembershipCodec::from).toList(),
                 waiting.getBrokerOnly());

@@ -4,6 +4,7 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.StreamObserver;
 import io.moldau.env.HostPort;
+import io.moldau.metadata.codec.ProtoValues;
 import io.moldau.metadata.decision.FeatureDecisions;
 import io.moldau.peer.PeerChannels;
 import io.moldau.proto.membership.Admitted;
@@ -128,7 +129,7 @@ public final class MembershipService extends MembershipGrpc.MembershipImplBase {
         var own = cluster.initialMembership();
         var stored = MembershipCodec.from(request.getInitialMembership());
         if (own.supersedes(stored)
-                || own.formerMembers().contains(MembershipCodec.from(request.getDirectoryId()))) {
+                || own.formerMembers().contains(ProtoValues.fromProto(request.getDirectoryId()))) {
             return rejected(own.formerMemberRejection());
         }
         if (stored.supersedes(own)) {
@@ -143,7 +144,7 @@ public final class MembershipService extends MembershipGrpc.MembershipImplBase {
         }
         var joiningNode =
                 new NodeAdmission.JoiningNode(
-                        MembershipCodec.from(request.getDirectoryId()),
+                        ProtoValues.fromProto(request.getDirectoryId()),
                         request.hasNodeId()
                                 ? OptionalInt.of(request.getNodeId())
                                 : OptionalInt.empty(),
@@ -290,7 +291,7 @@ public final class MembershipService extends MembershipGrpc.MembershipImplBase {
                                     case DEMOTE -> ChangeMemberRequest.Change.DEMOTE;
                                     case REMOVE -> ChangeMemberRequest.Change.REMOVE;
                                 });
-        directoryId.ifPresent(id -> request.setDirectoryId(MembershipCodec.of(id)));
+        directoryId.ifPresent(id -> request.setDirectoryId(ProtoValues.toProto(id)));
         return change(request.build(), cluster);
     }
 
