@@ -1,5 +1,6 @@
 package io.moldau.broker.logging;
 
+import io.moldau.broker.logging.compat.LegacyLogKeys;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;

@@ -11,6 +11,7 @@ import io.moldau.broker.disk.FaultyDisk;
 import io.moldau.broker.replica.ReplicationQuotas;
 import io.moldau.broker.replication.ReplicationSettings;
 import io.moldau.broker.replication.stream.ReplicationTransport;
+import io.moldau.broker.replication.stream.compat.MixedVersionTransport;
 import io.moldau.broker.shard.Shards;
 import io.moldau.broker.storage.LogManager;
 import io.moldau.broker.storage.ScrubScheduler;
@@ -181,7 +182,7 @@ final class ReplicationTestCluster implements AutoCloseable {
 
         @Override
         public ReplicationTransport transport() {
-            return ReplicationTransport.of(server, channels, shards);
+            return new MixedVersionTransport(server, channels, shards);
         }
 
         @Override

@@ -12,6 +12,7 @@ import io.moldau.broker.partition.ReplicaManager;
 import io.moldau.broker.partition.ReplicationService;
 import io.moldau.broker.replication.ReplicationSettings;
 import io.moldau.broker.replication.stream.ReplicationTransport;
+import io.moldau.broker.replication.stream.compat.MixedVersionTransport;
 import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.NodeImage;
 import io.moldau.metadata.decision.LeadershipCounts;
@@ -136,7 +137,7 @@ final class ClusterServices implements Subsystem, AutoCloseable {
 
         PeerClusterAccess(ClusterMembership.PeerLink peers) {
             this.transport =
-                    ReplicationTransport.of(
+                    new MixedVersionTransport(
                             peers.server(), peers.channels(), replicaManager.shards());
         }
 

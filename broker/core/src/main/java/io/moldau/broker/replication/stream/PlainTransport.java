@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 /// The connection runs on that shard's thread, and at the leader on the socket shard with the same
 /// index. If both nodes have one data directory and the same number of shards, those two own the
 /// stream's partitions.
-record PlainTransport(PeerServer server, PeerChannels channels, Shards shards)
+public record PlainTransport(PeerServer server, PeerChannels channels, Shards shards)
         implements ReplicationTransport {
     @Override
     public void serve(ReplicationSender sender) {

@@ -1,9 +1,6 @@
 package io.moldau.broker.replication.stream;
 
-import io.moldau.broker.shard.Shards;
 import io.moldau.env.HostPort;
-import io.moldau.peer.PeerChannels;
-import io.moldau.peer.PeerServer;
 import io.moldau.proto.replication.FollowerFrame;
 import io.moldau.proto.replication.Hello;
 
@@ -16,26 +13,4 @@ public interface ReplicationTransport {
     /// it has received one.
     StreamConnection<FollowerFrame> connect(
             HostPort leader, Hello hello, StreamListener<IncomingFrame> listener);
-
-    /// Returns the transport on the inter-node port. The stream of one shard uses plain frames. A
-    /// stream for all shards uses gRPC, which nodes of every version serve.
-    static ReplicationTransport of(PeerServer server, PeerChannels channels, Shards shards) {
-        var plain = new PlainTransport(server, channels, shards);
-        var grpc = new GrpcTransport(server, channels);
-        return new ReplicationTransport() {
-            @Override
-            public void serve(ReplicationSender sender) {
-                plain.serve(sender);
-                grpc.serve(sender);
-            }
-
-            @Override
-            public StreamConnection<FollowerFrame> connect(
-                    HostPort leader, Hello hello, StreamListener<IncomingFrame> listener) {
-                return hello.hasShard()
-                        ? plain.connect(leader, hello, listener)
-                        : grpc.connect(leader, hello, listener);
-            }
-        };
-    }
 }

@@ -3,6 +3,7 @@ package io.moldau.broker.replication.stream;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.moldau.broker.replication.stream.compat.MixedVersionTransport;
 import io.moldau.broker.shard.Shard;
 import io.moldau.broker.shard.Shards;
 import io.moldau.env.Clock;
@@ -73,14 +74,14 @@ class StreamsTest {
                 directory.openLog(
                         new TopicPartition("t", 0), Uuid.randomUuid(), LogConfig.defaults());
         sender = new ReplicationSender(LEADER, "cluster", (_, _) -> leaderPartition, WINDOW_BYTES);
-        ReplicationTransport.of(server, channels, leaders).serve(sender);
+        new MixedVersionTransport(server, channels, leaders).serve(sender);
         receiver =
                 new ReplicationReceiver(
                         FOLLOWER,
                         "cluster",
                         () -> 7,
                         _ -> new HostPort("127.0.0.1", server.address().getPort()),
-                        ReplicationTransport.of(server, channels, followers),
+                        new MixedVersionTransport(server, channels, followers),
                         followers);
         if (shardStreams) {
             receiver.useShardStreams();

@@ -1,4 +1,4 @@
-package io.moldau.broker.logging;
+package io.moldau.broker.logging.compat;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,4 +1,4 @@
-package io.moldau.broker.replication.stream;
+package io.moldau.broker.replication.stream.compat;
 
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
@@ -11,6 +11,12 @@ import io.grpc.protobuf.ProtoUtils;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.ServerCalls;
 import io.grpc.stub.StreamObserver;
+import io.moldau.broker.replication.stream.IncomingFrame;
+import io.moldau.broker.replication.stream.OutgoingFrame;
+import io.moldau.broker.replication.stream.ReplicationSender;
+import io.moldau.broker.replication.stream.ReplicationTransport;
+import io.moldau.broker.replication.stream.StreamConnection;
+import io.moldau.broker.replication.stream.StreamListener;
 import io.moldau.env.HostPort;
 import io.moldau.peer.PeerChannels;
 import io.moldau.peer.PeerServer;

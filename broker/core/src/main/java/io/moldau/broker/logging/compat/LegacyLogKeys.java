@@ -1,4 +1,4 @@
-package io.moldau.broker.logging;
+package io.moldau.broker.logging.compat;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -6,7 +6,7 @@ import org.slf4j.event.KeyValuePair;
 
 /// Repeats a value under the key that earlier releases used for the same event, so that existing
 /// log queries keep working. New events need no entry here.
-final class LegacyLogKeys {
+public final class LegacyLogKeys {
     /// Matches every logger or every message.
     static final String ANY = "";
 
@@ -52,7 +52,8 @@ final class LegacyLogKeys {
     private LegacyLogKeys() {}
 
     /// Returns the pairs of an event, each followed by its legacy pair if it has one.
-    static List<KeyValuePair> addTo(String logger, String message, List<KeyValuePair> pairs) {
+    public static List<KeyValuePair> addTo(
+            String logger, String message, List<KeyValuePair> pairs) {
         var all = new ArrayList<KeyValuePair>();
         for (var pair : pairs) {
             all.add(pair);
