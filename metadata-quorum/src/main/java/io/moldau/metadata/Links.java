@@ -123,7 +123,7 @@ public record Links(
     }
 
     /// Handles the deletion of a topic. The link copies it again unless it was promoted.
-    Links withoutTopic(String name) {
+    public Links withoutTopic(String name) {
         var topic = topic(name);
         if (topic == null) {
             return this;

@@ -73,7 +73,7 @@ public final class BalancerCodec {
         };
     }
 
-    static BalancerSnapshot encode(BalancerImage state) {
+    public static BalancerSnapshot encode(BalancerImage state) {
         var proto =
                 BalancerSnapshot.newBuilder()
                         .setEnabledByDefault(state.enabledByDefault())
@@ -93,7 +93,7 @@ public final class BalancerCodec {
         return proto.build();
     }
 
-    static BalancerImage decode(BalancerSnapshot proto) {
+    public static BalancerImage decode(BalancerSnapshot proto) {
         var state = BalancerImage.EMPTY.withPaused(proto.getPaused());
         for (var drain : proto.getDrainsList()) {
             state = state.withDrains(state.drains().plus(drain.getNodeId(), decode(drain)));

@@ -27,10 +27,10 @@ import java.util.TreeMap;
 import org.apache.kafka.common.Uuid;
 
 /// Converts share groups and their commands to and from their protobuf messages.
-final class ShareGroupCodec {
+public final class ShareGroupCodec {
     private ShareGroupCodec() {}
 
-    static void encode(ShareCommand command, Command.Builder proto) {
+    public static void encode(ShareCommand command, Command.Builder proto) {
         switch (command) {
             case ChangeShareGroup(var change, var coordinatorEpoch) ->
                     proto.getChangeShareGroupBuilder()
@@ -47,7 +47,7 @@ final class ShareGroupCodec {
         }
     }
 
-    static ChangeShareGroup decode(ChangeGroup proto) {
+    public static ChangeShareGroup decode(ChangeGroup proto) {
         var change =
                 new ShareGroupChange(
                         proto.getGroup(),
@@ -73,7 +73,7 @@ final class ShareGroupCodec {
         return proto.build();
     }
 
-    static AlterShareOffsets decode(AlterOffsets proto) {
+    public static AlterShareOffsets decode(AlterOffsets proto) {
         var offsets = new ArrayList<ShareStartOffset>(proto.getOffsetsCount());
         for (var start : proto.getOffsetsList()) {
             offsets.add(
@@ -99,7 +99,7 @@ final class ShareGroupCodec {
         return proto.build();
     }
 
-    static SaveSharePartitions decode(SavePartitions proto) {
+    public static SaveSharePartitions decode(SavePartitions proto) {
         var updates = new ArrayList<SharePartitionUpdate>(proto.getUpdatesCount());
         for (var update : proto.getUpdatesList()) {
             var state = update.getState();
@@ -112,7 +112,7 @@ final class ShareGroupCodec {
     }
 
     /// Sorts the members and partitions, so that equal groups are encoded as equal bytes.
-    static Group encode(ShareGroupImage group) {
+    public static Group encode(ShareGroupImage group) {
         var proto = Group.newBuilder().setGroup(group.groupId()).setEpoch(group.epoch());
         new TreeMap<>(group.members()).values().forEach(member -> proto.addMembers(encode(member)));
         for (var topic : new TreeMap<>(group.topics()).entrySet()) {
@@ -123,7 +123,7 @@ final class ShareGroupCodec {
         return proto.build();
     }
 
-    static ShareGroupImage decode(Group proto) {
+    public static ShareGroupImage decode(Group proto) {
         var members = proto.getMembersList().stream().map(ShareGroupCodec::decode).toList();
         var group =
                 ShareGroupImage.empty(proto.getGroup())

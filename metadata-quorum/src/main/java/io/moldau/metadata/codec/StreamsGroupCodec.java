@@ -24,17 +24,17 @@ import java.util.Map;
 import java.util.Set;
 
 /// Converts streams groups (KIP-1071) to and from their protobuf messages.
-final class StreamsGroupCodec {
+public final class StreamsGroupCodec {
     private StreamsGroupCodec() {}
 
-    static io.moldau.proto.metadata.ChangeStreamsGroup encode(ChangeStreamsGroup command) {
+    public static io.moldau.proto.metadata.ChangeStreamsGroup encode(ChangeStreamsGroup command) {
         return io.moldau.proto.metadata.ChangeStreamsGroup.newBuilder()
                 .setChange(encode(command.change()))
                 .setCoordinatorEpoch(command.coordinatorEpoch())
                 .build();
     }
 
-    static StreamsGroup encode(StreamsGroupImage group) {
+    public static StreamsGroup encode(StreamsGroupImage group) {
         return encode(group.asChange());
     }
 
@@ -60,11 +60,11 @@ final class StreamsGroupCodec {
         return proto.build();
     }
 
-    static ChangeStreamsGroup decode(io.moldau.proto.metadata.ChangeStreamsGroup proto) {
+    public static ChangeStreamsGroup decode(io.moldau.proto.metadata.ChangeStreamsGroup proto) {
         return new ChangeStreamsGroup(decodeChange(proto.getChange()), proto.getCoordinatorEpoch());
     }
 
-    static StreamsGroupImage decode(StreamsGroup proto) {
+    public static StreamsGroupImage decode(StreamsGroup proto) {
         return StreamsGroupImage.empty(proto.getGroupId()).with(decodeChange(proto));
     }
 

@@ -20,12 +20,12 @@ import java.util.List;
 import org.apache.kafka.common.protocol.Errors;
 
 /// Applies what operators request of the balancer. [MoveDecisions] applies its moves.
-final class BalancerDecisions {
+public final class BalancerDecisions {
     private static final int LISTED_TOPICS_MAX = 5;
 
     private BalancerDecisions() {}
 
-    static Decision decide(ChangeBalancer command, ClusterImage image) {
+    public static Decision decide(ChangeBalancer command, ClusterImage image) {
         var unsupported = FeatureDecisions.checkSupported(command, image);
         if (unsupported != null) {
             return new Decision(image, unsupported);

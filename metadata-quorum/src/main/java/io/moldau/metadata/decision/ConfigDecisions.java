@@ -23,12 +23,12 @@ import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
 /// Applies configuration changes. The broker validates the values before it submits the command.
-final class ConfigDecisions {
+public final class ConfigDecisions {
     private static final Pattern COMMA = Pattern.compile("\\s*,\\s*");
 
     private ConfigDecisions() {}
 
-    static Decision alter(AlterConfigs command, ClusterImage image) {
+    public static Decision alter(AlterConfigs command, ClusterImage image) {
         var rejection = checkResource(command.resource(), image);
         if (rejection != null) {
             return new Decision(image, rejection);

@@ -10,19 +10,19 @@ import org.apache.kafka.common.protocol.Errors;
 public record Decision(ClusterImage image, Outcome outcome) {
     private static final Outcome DONE = new Outcome.Done();
 
-    static Decision done(ClusterImage after) {
+    public static Decision done(ClusterImage after) {
         return new Decision(after, DONE);
     }
 
-    static Decision accepted(ClusterImage after, Outcome.Accepted outcome) {
+    public static Decision accepted(ClusterImage after, Outcome.Accepted outcome) {
         return new Decision(after, outcome);
     }
 
-    static Decision rejected(ClusterImage image, Errors error, String message) {
+    public static Decision rejected(ClusterImage image, Errors error, String message) {
         return new Decision(image, new Outcome.Rejected(error, message));
     }
 
-    static Decision unknownTopic(Uuid topicId, ClusterImage image) {
+    public static Decision unknownTopic(Uuid topicId, ClusterImage image) {
         return rejected(
                 image, Errors.UNKNOWN_TOPIC_ID, "No topic has the id %s.".formatted(topicId));
     }

@@ -14,6 +14,7 @@ import io.moldau.metadata.MetadataCommand.SecurityCommand;
 import io.moldau.metadata.NodeImage;
 import io.moldau.metadata.Outcome;
 import io.moldau.metadata.PartitionImage;
+import io.moldau.proto.link.LinkChange;
 import java.util.Comparator;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
@@ -22,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 public final class FeatureDecisions {
     private FeatureDecisions() {}
 
-    static Decision raise(RaiseFeatureLevel command, ClusterImage image) {
+    public static Decision raise(RaiseFeatureLevel command, ClusterImage image) {
         int level = command.level();
         if (!command.clusterId().equals(image.clusterId())) {
             return rejected(
@@ -100,13 +101,20 @@ public final class FeatureDecisions {
             return levelTooLow("Cluster links require");
         }
         if (command instanceof ChangeLink(var change)
-                && LinkDecisions.usesComparisons(change)
+                && usesComparisons(change)
                 && !image.supports(FeatureLevel.LINK_COMPARISONS)) {
             return levelTooLow("Recording or accepting the differences of a link requires");
         }
         return command instanceof SecurityCommand && !image.supports(FeatureLevel.SECURITY)
                 ? levelTooLow("Users, ACLs and quotas require")
                 : null;
+    }
+
+    private static boolean usesComparisons(LinkChange change) {
+        return change.hasSaveComparison()
+                || change.hasReportUnwritten()
+                || change.getBeginCutover().getAcceptedCount() > 0
+                || change.getEndCutover().getResult().hasComparison();
     }
 
     private static Outcome.Rejected levelTooLow(String subjectAndVerb) {

@@ -7,14 +7,12 @@ import io.moldau.metadata.ConsumerGroupImage;
 import io.moldau.metadata.ImageEdit;
 import io.moldau.metadata.MetadataCommand;
 import io.moldau.metadata.MetadataCommand.ChangeConsumerGroup;
-import io.moldau.metadata.MetadataCommand.ChangeStreamsGroup;
 import io.moldau.metadata.MetadataCommand.DeleteGroup;
 import io.moldau.metadata.MetadataCommand.DeleteOffsets;
 import io.moldau.metadata.MetadataCommand.SaveGroup;
 import io.moldau.metadata.OffsetBlock;
 import io.moldau.metadata.Outcome;
 import io.moldau.metadata.Outcome.Rejected;
-import io.moldau.metadata.streams.StreamsGroupImage;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.kafka.common.Uuid;
@@ -25,12 +23,12 @@ import org.jspecify.annotations.Nullable;
 
 /// Applies the commands of group coordinators. A command from a former coordinator is rejected,
 /// because it carries a stale leader epoch of the group's `__consumer_offsets` partition.
-final class GroupDecisions {
+public final class GroupDecisions {
     private static final Outcome ALL_COMMITTED = new Outcome.OffsetsCommitted(List.of());
 
     private GroupDecisions() {}
 
-    static Decision commit(OffsetBlock block, ClusterImage image) {
+    public static Decision commit(OffsetBlock block, ClusterImage image) {
         var rejection = checkCoordinatorEpoch(block.group(), block.coordinatorEpoch(), image);
         return rejection == null
                 ? new Decision(
@@ -52,14 +50,14 @@ final class GroupDecisions {
         return unknown == null ? ALL_COMMITTED : new Outcome.OffsetsCommitted(List.copyOf(unknown));
     }
 
-    static Decision delete(DeleteOffsets command, ClusterImage image) {
+    public static Decision delete(DeleteOffsets command, ClusterImage image) {
         var rejection = checkCoordinatorEpoch(command.group(), command.coordinatorEpoch(), image);
         return rejection == null
                 ? done(PendingOffsets.afterOffsetDeletion(command, image))
                 : new Decision(image, rejection);
     }
 
-    static Decision save(SaveGroup command, ClusterImage image) {
+    public static Decision save(SaveGroup command, ClusterImage image) {
         var group = command.group();
         var rejection = checkGroupChange(group.groupId(), command.coordinatorEpoch(), image);
         return rejection == null
@@ -67,7 +65,7 @@ final class GroupDecisions {
                 : new Decision(image, rejection);
     }
 
-    static Decision change(ChangeConsumerGroup command, ClusterImage image) {
+    public static Decision change(ChangeConsumerGroup command, ClusterImage image) {
         var rejection = checkGroupChange(command.group(), command.coordinatorEpoch(), image);
         if (rejection != null) {
             return new Decision(image, rejection);
@@ -77,20 +75,9 @@ final class GroupDecisions {
         return done(new ImageEdit(image).put(before.with(command)).build());
     }
 
-    static Decision change(ChangeStreamsGroup command, ClusterImage image) {
-        var groupId = command.change().groupId();
-        var rejection = checkGroupChange(groupId, command.coordinatorEpoch(), image);
-        if (rejection != null) {
-            return new Decision(image, rejection);
-        }
-        var existing = image.streamsGroup(groupId);
-        var before = existing == null ? StreamsGroupImage.empty(groupId) : existing;
-        return done(new ImageEdit(image).put(before.with(command.change())).build());
-    }
-
     /// Accepts a group that is not in the image, because it may have committed offsets without ever
     /// having had members.
-    static Decision delete(DeleteGroup command, ClusterImage image) {
+    public static Decision delete(DeleteGroup command, ClusterImage image) {
         var rejection = checkCoordinatorEpoch(command.group(), command.coordinatorEpoch(), image);
         if (rejection != null) {
             return new Decision(image, rejection);
@@ -103,14 +90,14 @@ final class GroupDecisions {
     }
 
     /// Checks a command that may create the group.
-    static @Nullable Rejected checkGroupChange(
+    public static @Nullable Rejected checkGroupChange(
             String group, int coordinatorEpoch, ClusterImage image) {
         return group.isEmpty()
                 ? new Rejected(Errors.INVALID_GROUP_ID, "The group id is empty.")
                 : checkCoordinatorEpoch(group, coordinatorEpoch, image);
     }
 
-    static @Nullable Rejected checkCoordinatorEpoch(
+    public static @Nullable Rejected checkCoordinatorEpoch(
             String group, int coordinatorEpoch, ClusterImage image) {
         if (coordinatorEpoch == MetadataCommand.ANY_COORDINATOR) {
             return null;

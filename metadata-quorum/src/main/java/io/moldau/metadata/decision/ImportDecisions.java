@@ -29,10 +29,10 @@ import org.pcollections.HashTreePMap;
 import org.pcollections.HashTreePSet;
 
 /// Applies the steps of an import from Kafka; see [ImportImage].
-final class ImportDecisions {
+public final class ImportDecisions {
     private ImportDecisions() {}
 
-    static Decision decide(ImportCommand command, ClusterImage image) {
+    public static Decision decide(ImportCommand command, ClusterImage image) {
         return switch (command) {
             case OfferImport(var offer) -> offer(offer, image);
             case LoadImportChunk chunk -> load(chunk, image);

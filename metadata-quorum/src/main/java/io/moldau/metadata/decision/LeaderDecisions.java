@@ -26,17 +26,17 @@ import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
 /// Applies ISR changes and requested leader elections.
-final class LeaderDecisions {
+public final class LeaderDecisions {
     private LeaderDecisions() {}
 
-    static Decision alterPartition(AlterPartition command, ClusterImage image) {
+    public static Decision alterPartition(AlterPartition command, ClusterImage image) {
         var edit = new PartitionsEdit(image);
         var outcome = alterPartition(command, image, edit);
         return new Decision(edit.build(), outcome);
     }
 
     /// Applies the changes in order, copying the partition list of each affected topic only once.
-    static Decision alterPartitions(AlterPartitionBatch batch, ClusterImage image) {
+    public static Decision alterPartitions(AlterPartitionBatch batch, ClusterImage image) {
         var edit = new PartitionsEdit(image);
         var outcomes = new ArrayList<Outcome>(batch.changes().size());
         for (var command : batch.changes()) {
@@ -75,7 +75,7 @@ final class LeaderDecisions {
                         "The topic %s has no partition %s.".formatted(topic.name(), partition));
     }
 
-    static Decision leaveIsr(LeaveIsr command, ClusterImage image) {
+    public static Decision leaveIsr(LeaveIsr command, ClusterImage image) {
         var rejection = NodeDecisions.checkNodeEpoch(command.nodeId(), command.nodeEpoch(), image);
         if (rejection != null) {
             return new Decision(image, rejection);
@@ -180,7 +180,7 @@ final class LeaderDecisions {
                 : null;
     }
 
-    static Decision elect(ElectLeaders command, ClusterImage image) {
+    public static Decision elect(ElectLeaders command, ClusterImage image) {
         var results = new ArrayList<PartitionOutcome>();
         var edit = new ImageEdit(image);
         if (command.topics() == null) {

@@ -23,7 +23,7 @@ import java.util.TreeSet;
 import org.apache.kafka.common.protocol.Errors;
 
 /// Applies the commands that change a cluster link as a whole, and dispatches those for its topics.
-final class LinkDecisions {
+public final class LinkDecisions {
     private static final int LINKS_MAX = 16;
 
     /// Each cluster takes one of these ranges of producer IDs at random, so that two clusters with
@@ -34,7 +34,7 @@ final class LinkDecisions {
 
     private LinkDecisions() {}
 
-    static Decision decide(ChangeLink command, ClusterImage image) {
+    public static Decision decide(ChangeLink command, ClusterImage image) {
         var unsupported = FeatureDecisions.checkSupported(command, image);
         if (unsupported != null) {
             return new Decision(image, unsupported);
@@ -47,14 +47,6 @@ final class LinkDecisions {
         return link == null
                 ? invalid(image, "There is no link %s.".formatted(change.getLink()))
                 : change(link, change, image);
-    }
-
-    /// Returns true if the command needs [io.moldau.metadata.FeatureLevel#LINK_COMPARISONS].
-    static boolean usesComparisons(LinkChange change) {
-        return change.hasSaveComparison()
-                || change.hasReportUnwritten()
-                || change.getBeginCutover().getAcceptedCount() > 0
-                || change.getEndCutover().getResult().hasComparison();
     }
 
     private static Decision change(Link link, LinkChange change, ClusterImage image) {

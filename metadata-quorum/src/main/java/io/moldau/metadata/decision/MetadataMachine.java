@@ -83,7 +83,7 @@ public final class MetadataMachine {
             case SaveGroup save -> GroupDecisions.save(save, image);
             case DeleteGroup delete -> GroupDecisions.delete(delete, image);
             case ChangeConsumerGroup change -> GroupDecisions.change(change, image);
-            case ChangeStreamsGroup change -> GroupDecisions.change(change, image);
+            case ChangeStreamsGroup change -> StreamsGroupDecisions.decide(change, image);
             case InitProducerId begin -> TransactionDecisions.initProducerId(begin, image);
             case AddPartitionsToTxn add -> TransactionDecisions.addPartitions(add, image);
             case TxnOffsetCommit commit -> TransactionDecisions.commitOffsets(commit, image);

@@ -24,10 +24,10 @@ import org.jspecify.annotations.Nullable;
 
 /// Applies node lifecycle commands (registration, fencing, controlled shutdown) and their effects
 /// on the node's partitions.
-final class NodeDecisions {
+public final class NodeDecisions {
     private NodeDecisions() {}
 
-    static Decision register(RegisterNode command, ClusterImage image) {
+    public static Decision register(RegisterNode command, ClusterImage image) {
         var existing = image.node(command.nodeId());
         if (existing != null && existing.incarnation().equals(command.incarnation())) {
             return accepted(image, new Outcome.NodeRegistered(existing.nodeEpoch()));
@@ -119,7 +119,7 @@ final class NodeDecisions {
                 : null;
     }
 
-    static Decision unfence(UnfenceNode command, ClusterImage image) {
+    public static Decision unfence(UnfenceNode command, ClusterImage image) {
         var rejection = checkNodeEpoch(command.nodeId(), command.nodeEpoch(), image);
         if (rejection != null) {
             return new Decision(image, rejection);
@@ -138,7 +138,7 @@ final class NodeDecisions {
                         _ -> {}));
     }
 
-    static Decision fence(FenceNode command, ClusterImage image) {
+    public static Decision fence(FenceNode command, ClusterImage image) {
         var rejection = checkNodeEpoch(command.nodeId(), command.nodeEpoch(), image);
         if (rejection != null) {
             return new Decision(image, rejection);
@@ -159,7 +159,8 @@ final class NodeDecisions {
                 change -> change.without(nodeId));
     }
 
-    static Decision beginControlledShutdown(BeginControlledShutdown command, ClusterImage image) {
+    public static Decision beginControlledShutdown(
+            BeginControlledShutdown command, ClusterImage image) {
         var rejection = checkNodeEpoch(command.nodeId(), command.nodeEpoch(), image);
         if (rejection != null) {
             return new Decision(image, rejection);
@@ -178,7 +179,7 @@ final class NodeDecisions {
                         LeadershipCounts.pendingTransfers(node.id(), after)));
     }
 
-    static Decision unregister(UnregisterNode command, ClusterImage image) {
+    public static Decision unregister(UnregisterNode command, ClusterImage image) {
         var node = image.node(command.nodeId());
         if (node == null) {
             return new Decision(image, notRegistered(command.nodeId()));
@@ -192,7 +193,7 @@ final class NodeDecisions {
                         TrashDecisions.withoutNode(edit.build(), node.id(), true), node.id()));
     }
 
-    static Decision setObserverOnly(SetObserverOnly command, ClusterImage image) {
+    public static Decision setObserverOnly(SetObserverOnly command, ClusterImage image) {
         var node = image.node(command.nodeId());
         if (node == null) {
             return new Decision(image, notRegistered(command.nodeId()));
@@ -205,7 +206,7 @@ final class NodeDecisions {
                                 .build());
     }
 
-    static Decision setImpairments(SetImpairments command, ClusterImage image) {
+    public static Decision setImpairments(SetImpairments command, ClusterImage image) {
         var rejection = FeatureDecisions.checkSupported(command, image);
         if (rejection == null) {
             rejection = checkNodeEpoch(command.nodeId(), command.nodeEpoch(), image);
@@ -223,7 +224,7 @@ final class NodeDecisions {
                         changed, partition -> partition.isr().contains(node.id()), _ -> {}));
     }
 
-    static Decision allocateProducerIds(AllocateProducerIds command, ClusterImage image) {
+    public static Decision allocateProducerIds(AllocateProducerIds command, ClusterImage image) {
         var rejection = checkNodeEpoch(command.nodeId(), command.nodeEpoch(), image);
         if (rejection != null) {
             return new Decision(image, rejection);

@@ -24,7 +24,7 @@ import org.apache.kafka.common.internals.Topic;
 /// disjoint.
 ///
 /// See KIP-966 (eligible leader replicas) and KIP-455 (reassignment).
-final class PartitionChange {
+public final class PartitionChange {
     private final PartitionImage before;
     private final PartitionRules rules;
     private final ReplicaHealth health;
@@ -43,7 +43,8 @@ final class PartitionChange {
     private boolean bumpLeaderEpoch;
     private boolean bumpPartitionEpoch;
 
-    PartitionChange(TopicImage topic, int index, PartitionImage before, PartitionRules rules) {
+    public PartitionChange(
+            TopicImage topic, int index, PartitionImage before, PartitionRules rules) {
         this.before = before;
         this.rules = rules;
         health = new ReplicaHealth(rules.nodes(), new PartitionId(topic.id(), index));
@@ -112,18 +113,18 @@ final class PartitionChange {
     }
 
     /// Elects `nodeId` if it is in the ISR and no other member is less impaired.
-    PartitionChange withPreferredLeader(int nodeId) {
+    public PartitionChange withPreferredLeader(int nodeId) {
         preferred = nodeId;
         return this;
     }
 
     /// Allows any live replica to be elected if there is no clean candidate.
-    PartitionChange allowUncleanElection() {
+    public PartitionChange allowUncleanElection() {
         isUncleanRequested = true;
         return this;
     }
 
-    PartitionChange reassign(
+    public PartitionChange reassign(
             List<Integer> allReplicas, List<Integer> newAdding, List<Integer> newRemoving) {
         replicas = allReplicas;
         adding = newAdding;
@@ -133,7 +134,7 @@ final class PartitionChange {
     }
 
     /// Returns the next state, or the original instance if nothing changes.
-    PartitionImage build() {
+    public PartitionImage build() {
         removeIneligibleFromIsr();
         maybeCompleteReassignment();
         updateElr();

@@ -9,13 +9,13 @@ import java.util.Map;
 import org.apache.kafka.common.Uuid;
 
 /// Accumulates changes to partitions of several topics and builds one new image from them.
-final class PartitionsEdit {
+public final class PartitionsEdit {
     private record EditedTopic(TopicEdit topic, PartitionRules rules) {}
 
     private final ClusterImage image;
     private final Map<Uuid, EditedTopic> editedTopics = new LinkedHashMap<>();
 
-    PartitionsEdit(ClusterImage image) {
+    public PartitionsEdit(ClusterImage image) {
         this.image = image;
     }
 
@@ -28,20 +28,20 @@ final class PartitionsEdit {
     /// Returns the partition including the edits so far.
     ///
     /// @param topic a topic of the base image
-    PartitionImage get(TopicImage topic, int partition) {
+    public PartitionImage get(TopicImage topic, int partition) {
         return editOf(topic).topic().get(partition);
     }
 
-    PartitionRules rules(TopicImage topic) {
+    public PartitionRules rules(TopicImage topic) {
         return editOf(topic).rules();
     }
 
-    void set(TopicImage topic, int partition, PartitionImage changed) {
+    public void set(TopicImage topic, int partition, PartitionImage changed) {
         editOf(topic).topic().set(partition, changed);
     }
 
     /// Returns the new image, or the original instance if nothing changed.
-    ClusterImage build() {
+    public ClusterImage build() {
         ImageEdit edit = null;
         for (var edited : editedTopics.values()) {
             if (edited.topic().isChanged()) {

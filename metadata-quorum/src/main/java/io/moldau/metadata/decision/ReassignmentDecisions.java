@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Unlike in Kafka, neither operation immediately removes in-sync replicas if fewer than
 /// `min.insync.replicas` would remain, because acknowledged records may exist on no other replica.
-final class ReassignmentDecisions {
+public final class ReassignmentDecisions {
     private final ClusterImage image;
     private final Map<String, TopicEdit> topics = new HashMap<>();
 
@@ -40,7 +40,7 @@ final class ReassignmentDecisions {
         this.balancer = image.balancer();
     }
 
-    static Decision alter(AlterReassignments command, ClusterImage image) {
+    public static Decision alter(AlterReassignments command, ClusterImage image) {
         var decisions = new ReassignmentDecisions(image, command.manual());
         var results = new ArrayList<PartitionOutcome>(command.reassignments().size());
         for (var reassignment : command.reassignments()) {
@@ -93,7 +93,7 @@ final class ReassignmentDecisions {
         return edit.build();
     }
 
-    static Outcome.@Nullable Rejected cancel(
+    public static Outcome.@Nullable Rejected cancel(
             PartitionImage before, int minIsr, PartitionChange change) {
         if (!before.reassigning()) {
             return new Outcome.Rejected(
@@ -129,7 +129,7 @@ final class ReassignmentDecisions {
         return null;
     }
 
-    static void start(
+    public static void start(
             PartitionImage before, List<Integer> target, int minIsr, PartitionChange change) {
         var original = before.originalReplicas();
         // Replicas that an earlier reassignment added and that are not in the new target are

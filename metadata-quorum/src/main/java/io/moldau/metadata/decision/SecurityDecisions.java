@@ -13,10 +13,10 @@ import io.moldau.metadata.MetadataCommand.SetTokenExpiry;
 
 /// Checks the feature level and dispatches the commands for users, delegation tokens, ACLs and
 /// quotas.
-final class SecurityDecisions {
+public final class SecurityDecisions {
     private SecurityDecisions() {}
 
-    static Decision decide(SecurityCommand command, ClusterImage image) {
+    public static Decision decide(SecurityCommand command, ClusterImage image) {
         var rejection = FeatureDecisions.checkSupported(command, image);
         if (rejection != null) {
             return new Decision(image, rejection);

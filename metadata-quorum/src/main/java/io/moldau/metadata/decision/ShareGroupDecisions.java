@@ -18,12 +18,12 @@ import org.jspecify.annotations.Nullable;
 
 /// Applies the commands of share groups. The coordinator epoch fences a former coordinator, the
 /// leader epoch a former partition leader, and the state epoch a leader that has missed a reset.
-final class ShareGroupDecisions {
+public final class ShareGroupDecisions {
     private static final Outcome SAVED = new Outcome.Done();
 
     private ShareGroupDecisions() {}
 
-    static Decision decide(ShareCommand command, ClusterImage image) {
+    public static Decision decide(ShareCommand command, ClusterImage image) {
         var unsupported = FeatureDecisions.checkSupported(command, image);
         if (unsupported != null) {
             return new Decision(image, unsupported);

@@ -25,10 +25,10 @@ import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
 /// Applies the commands that create and delete topics and add partitions.
-final class TopicDecisions {
+public final class TopicDecisions {
     private TopicDecisions() {}
 
-    static Decision create(CreateTopic submitted, ClusterImage image) {
+    public static Decision create(CreateTopic submitted, ClusterImage image) {
         var command = withoutStaleAssignment(submitted, image);
         var nodes = ExcludedNodes.removeFrom(image);
         var existing = image.topic(command.name());
@@ -178,7 +178,7 @@ final class TopicDecisions {
                 : ReplicaAssignments.toPartitions(command.assignment(), image);
     }
 
-    static Decision delete(DeleteTopic command, ClusterImage image) {
+    public static Decision delete(DeleteTopic command, ClusterImage image) {
         var topic = image.topic(command.topicId());
         if (topic == null) {
             return Decision.unknownTopic(command.topicId(), image);
@@ -186,7 +186,7 @@ final class TopicDecisions {
         return done(new ImageEdit(image).remove(topic).build());
     }
 
-    static Decision createPartitions(CreatePartitions submitted, ClusterImage image) {
+    public static Decision createPartitions(CreatePartitions submitted, ClusterImage image) {
         var command = withoutStaleAssignment(submitted, image);
         var nodes = ExcludedNodes.removeFrom(image);
         var topic = image.topic(command.topic());

@@ -8,20 +8,20 @@ import org.jspecify.annotations.Nullable;
 
 /// Accumulates changes to the partitions of one topic, copying the partition list on the first
 /// change.
-final class TopicEdit {
+public final class TopicEdit {
     private final TopicImage before;
     private @Nullable List<PartitionImage> partitions;
 
-    TopicEdit(TopicImage before) {
+    public TopicEdit(TopicImage before) {
         this.before = before;
     }
 
-    PartitionImage get(int partition) {
+    public PartitionImage get(int partition) {
         return (partitions == null ? before.partitions() : partitions).get(partition);
     }
 
     @SuppressWarnings("ReferenceEquality") // An unchanged partition is the same instance.
-    TopicEdit set(int partition, PartitionImage image) {
+    public TopicEdit set(int partition, PartitionImage image) {
         if (get(partition) != image) {
             partitions = partitions == null ? new ArrayList<>(before.partitions()) : partitions;
             partitions.set(partition, image);
@@ -33,7 +33,7 @@ final class TopicEdit {
         return partitions != null;
     }
 
-    TopicImage build() {
+    public TopicImage build() {
         return partitions == null
                 ? before
                 : new TopicImage(before.id(), before.name(), List.copyOf(partitions));

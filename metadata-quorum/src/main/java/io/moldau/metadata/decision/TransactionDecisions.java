@@ -32,7 +32,7 @@ import org.pcollections.PSet;
 ///
 /// See KIP-98, KIP-360 (a producer may request an epoch bump) and KIP-890 (each transaction has its
 /// own epoch).
-final class TransactionDecisions {
+public final class TransactionDecisions {
     /// The number of ended transactions with pending markers at which a producer cannot start
     /// another one.
     private static final int AWAITING_MARKERS_MAX = 100;
@@ -50,7 +50,7 @@ final class TransactionDecisions {
 
     private TransactionDecisions() {}
 
-    static Decision initProducerId(InitProducerId command, ClusterImage image) {
+    public static Decision initProducerId(InitProducerId command, ClusterImage image) {
         var id = command.transactionalId();
         var transactions = image.transactions();
         var existing = transactions.get(id);
@@ -125,7 +125,7 @@ final class TransactionDecisions {
                 : producer.next();
     }
 
-    static Decision addPartitions(AddPartitionsToTxn command, ClusterImage image) {
+    public static Decision addPartitions(AddPartitionsToTxn command, ClusterImage image) {
         var existing = image.transactions().get(command.transactionalId());
         var rejection =
                 checkProducer(existing, command.transactionalId(), command.producer(), image);
@@ -207,7 +207,7 @@ final class TransactionDecisions {
                                 requested.epoch()));
     }
 
-    static Decision commitOffsets(TxnOffsetCommit command, ClusterImage image) {
+    public static Decision commitOffsets(TxnOffsetCommit command, ClusterImage image) {
         var existing = image.transactions().get(command.transactionalId());
         var block = command.offsets();
         var rejection =
@@ -232,7 +232,7 @@ final class TransactionDecisions {
         return new Decision(after.build(), GroupDecisions.commitOutcome(block, image));
     }
 
-    static Decision end(EndTransaction command, ClusterImage image) {
+    public static Decision end(EndTransaction command, ClusterImage image) {
         var existing = image.transactions().get(command.transactionalId());
         if (existing == null) {
             return new Decision(image, unknownTransactionalId(command.transactionalId()));
@@ -314,7 +314,7 @@ final class TransactionDecisions {
         return new ImageEdit(image).put(decided).trash(image.trash().withOutcome(decided)).build();
     }
 
-    static Decision confirmMarkers(ConfirmTxnMarkers command, ClusterImage image) {
+    public static Decision confirmMarkers(ConfirmTxnMarkers command, ClusterImage image) {
         var byTransaction = new HashMap<ProducerEpoch, DecidedTransaction>();
         for (var marker : command.markers()) {
             var decided =
@@ -329,7 +329,8 @@ final class TransactionDecisions {
         return done(byTransaction.isEmpty() ? image : after.build());
     }
 
-    static Decision expireTransactionalIds(ExpireTransactionalIds command, ClusterImage image) {
+    public static Decision expireTransactionalIds(
+            ExpireTransactionalIds command, ClusterImage image) {
         var after = new ImageEdit(image);
         boolean anyRemoved = false;
         for (var id : command.transactionalIds()) {

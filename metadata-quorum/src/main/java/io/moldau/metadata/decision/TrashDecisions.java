@@ -39,10 +39,10 @@ import org.pcollections.PSet;
 ///
 /// Nothing is written to a topic in the trash, so its ISR stays valid while nodes stop and start.
 /// Only a node that may have lost records is removed from it.
-final class TrashDecisions {
+public final class TrashDecisions {
     private TrashDecisions() {}
 
-    static Decision decide(TrashCommand command, ClusterImage image) {
+    public static Decision decide(TrashCommand command, ClusterImage image) {
         return switch (command) {
             case TrashTopic trash -> trash(trash, image);
             case RestoreTopic(var topicId) -> restore(topicId, image);
