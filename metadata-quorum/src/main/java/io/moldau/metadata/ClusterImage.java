@@ -1,5 +1,6 @@
 package io.moldau.metadata;
 
+import io.moldau.metadata.link.Links;
 import io.moldau.metadata.share.ShareGroupsImage;
 import io.moldau.metadata.streams.StreamsGroupImage;
 import java.util.ArrayList;

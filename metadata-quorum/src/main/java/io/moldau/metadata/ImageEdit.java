@@ -2,6 +2,7 @@ package io.moldau.metadata;
 
 import static io.moldau.env.Invariant.check;
 
+import io.moldau.metadata.link.Links;
 import io.moldau.metadata.share.ShareGroupsImage;
 import io.moldau.metadata.streams.StreamsGroupImage;
 import java.util.Map;

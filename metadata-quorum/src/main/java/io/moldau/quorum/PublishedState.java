@@ -3,7 +3,7 @@ package io.moldau.quorum;
 import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.CommittedOffsets;
 import io.moldau.metadata.ImageListener;
-import io.moldau.metadata.decision.MetadataState;
+import io.moldau.metadata.machine.MetadataState;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.RejectedExecutionException;

@@ -4,7 +4,7 @@ import static io.moldau.env.Invariant.check;
 
 import io.moldau.metadata.Outcome;
 import io.moldau.metadata.decision.FeatureLevelException;
-import io.moldau.metadata.decision.MetadataState;
+import io.moldau.metadata.machine.MetadataState;
 import io.moldau.quorum.QuorumDirectory.Restored;
 import io.moldau.quorum.QuorumDirectory.SnapshotFile;
 import io.moldau.quorum.SnapshotFiles.CapturedState;

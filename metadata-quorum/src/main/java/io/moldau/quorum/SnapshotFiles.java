@@ -4,7 +4,7 @@ import io.moldau.env.DurableFiles;
 import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.OffsetCapture;
 import io.moldau.metadata.codec.SnapshotCodec;
-import io.moldau.metadata.decision.MetadataState;
+import io.moldau.metadata.machine.MetadataState;
 import io.moldau.quorum.durability.Syncer;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;

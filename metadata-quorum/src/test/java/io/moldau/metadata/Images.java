@@ -11,7 +11,7 @@ import io.moldau.metadata.MetadataCommand.RegisterNode;
 import io.moldau.metadata.MetadataCommand.UnfenceNode;
 import io.moldau.metadata.Outcome.Accepted;
 import io.moldau.metadata.Outcome.Rejected;
-import io.moldau.metadata.decision.MetadataMachine;
+import io.moldau.metadata.machine.MetadataMachine;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

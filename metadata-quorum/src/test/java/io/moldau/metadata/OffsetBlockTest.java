@@ -11,7 +11,7 @@ import io.moldau.metadata.MetadataCommand.CommitOffsets;
 import io.moldau.metadata.MetadataCommand.PartitionCommit;
 import io.moldau.metadata.MetadataCommand.TopicCommits;
 import io.moldau.metadata.codec.CommandCodec;
-import io.moldau.metadata.decision.MetadataState;
+import io.moldau.metadata.machine.MetadataState;
 import io.moldau.proto.metadata.Command;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;

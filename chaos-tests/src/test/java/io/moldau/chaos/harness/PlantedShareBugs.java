@@ -23,7 +23,7 @@ final class PlantedShareBugs {
                             "delivered"),
                     bug(
                             "accepts the save of a former leader",
-                            "metadata-quorum/src/main/java/io/moldau/metadata/decision/ShareGroupDecisions.java",
+                            "metadata-quorum/src/main/java/io/moldau/metadata/share/command/ShareGroupDecisions.java",
                             "return leaderEpoch == update.state().leaderEpoch()",
                             "return leaderEpoch >= update.state().leaderEpoch()",
                             "delivered"),

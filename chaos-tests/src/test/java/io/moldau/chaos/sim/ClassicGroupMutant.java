@@ -13,7 +13,7 @@ import io.moldau.metadata.MetadataCommand.SaveGroup;
 import io.moldau.metadata.MetadataStore;
 import io.moldau.metadata.OffsetAndMetadata;
 import io.moldau.metadata.Outcome;
-import io.moldau.metadata.decision.MetadataMachine;
+import io.moldau.metadata.machine.MetadataMachine;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;

@@ -11,7 +11,7 @@ import io.moldau.metadata.MetadataCommand.ChangeConsumerGroup;
 import io.moldau.metadata.MetadataCommand.DeleteGroup;
 import io.moldau.metadata.MetadataStore;
 import io.moldau.metadata.Outcome;
-import io.moldau.metadata.decision.MetadataMachine;
+import io.moldau.metadata.machine.MetadataMachine;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;

@@ -12,6 +12,7 @@ import io.moldau.metadata.ImportEntry;
 import io.moldau.metadata.ImportImage;
 import io.moldau.metadata.ImportOffer;
 import io.moldau.metadata.OffsetAndMetadata;
+import io.moldau.metadata.share.command.ShareGroupCodec;
 import io.moldau.proto.kafkaimport.Chunk;
 import io.moldau.proto.kafkaimport.Entry;
 import io.moldau.proto.kafkaimport.ImportState;

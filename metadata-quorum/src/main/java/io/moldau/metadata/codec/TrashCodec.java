@@ -12,6 +12,7 @@ import io.moldau.metadata.OffsetBlock;
 import io.moldau.metadata.PartitionId;
 import io.moldau.metadata.ProducerEpoch;
 import io.moldau.metadata.TrashedTopic;
+import io.moldau.metadata.share.command.ShareGroupCodec;
 import io.moldau.proto.metadata.Command;
 import io.moldau.proto.metadata.TrashEntry;
 import java.util.Comparator;

@@ -118,7 +118,7 @@ public final class TransactionDecisions {
 
     /// Returns the next epoch, or a new producer ID if the epochs are exhausted or if batches that
     /// a cluster link copied may have the current ID; see
-    /// [io.moldau.metadata.Links#earlyProducerIdEnd()].
+    /// [io.moldau.metadata.link.Links#earlyProducerIdEnd()].
     private static ProducerEpoch bumpEpoch(ProducerEpoch producer, ClusterImage image) {
         return producer.isExhausted() || producer.producerId() < image.links().earlyProducerIdEnd()
                 ? new ProducerEpoch(image.parts().nextProducerId(), (short) 0)

@@ -1,4 +1,5 @@
-/// The metadata state machine: validates each command and computes the next image and the outcome.
+/// The decisions of the state machine: each validates a command and computes the next image and the
+/// outcome. Links, the balancer, share groups and streams groups have their own `command` packages.
 ///
 /// Every node applies every committed command and must reach the same state, so the classes read no
 /// clock, do no I/O and take random seeds from the command. The broker runs the same code on the

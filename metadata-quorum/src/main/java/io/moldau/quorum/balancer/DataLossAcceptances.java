@@ -6,7 +6,7 @@ import io.moldau.metadata.BalancerImage.Drain;
 import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.MetadataCommand.ChangeBalancer;
 import io.moldau.metadata.Outcome;
-import io.moldau.metadata.decision.MetadataMachine;
+import io.moldau.metadata.machine.MetadataMachine;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

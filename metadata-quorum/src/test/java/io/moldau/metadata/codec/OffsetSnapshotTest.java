@@ -11,7 +11,7 @@ import io.moldau.metadata.MetadataCommand.PartitionCommit;
 import io.moldau.metadata.MetadataCommand.RaiseFeatureLevel;
 import io.moldau.metadata.MetadataCommand.SetClusterId;
 import io.moldau.metadata.MetadataCommand.TopicCommits;
-import io.moldau.metadata.decision.MetadataState;
+import io.moldau.metadata.machine.MetadataState;
 import io.moldau.proto.metadata.SnapshotRecord;
 import io.moldau.proto.metadata.SnapshotRecord.KindCase;
 import java.io.ByteArrayInputStream;

@@ -13,6 +13,7 @@ import io.moldau.metadata.MetadataCommand.DeleteAcl;
 import io.moldau.metadata.MetadataCommand.RaiseFeatureLevel;
 import io.moldau.metadata.codec.CommandCodec;
 import io.moldau.metadata.codec.SnapshotCodec;
+import io.moldau.metadata.machine.MetadataState;
 import io.moldau.proto.metadata.Command;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;

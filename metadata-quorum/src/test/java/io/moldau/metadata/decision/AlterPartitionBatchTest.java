@@ -13,6 +13,7 @@ import io.moldau.metadata.MetadataCommand.AlterPartitionBatch;
 import io.moldau.metadata.MetadataCommand.IsrMember;
 import io.moldau.metadata.Outcome;
 import io.moldau.metadata.codec.CommandCodec;
+import io.moldau.metadata.machine.MetadataMachine;
 import io.moldau.proto.metadata.Command;
 import java.io.IOException;
 import java.util.ArrayList;

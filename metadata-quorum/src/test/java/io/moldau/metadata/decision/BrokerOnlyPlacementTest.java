@@ -14,6 +14,7 @@ import io.moldau.metadata.MetadataCommand.RegisterNode;
 import io.moldau.metadata.NodeEndpoint;
 import io.moldau.metadata.Outcome;
 import io.moldau.metadata.Outcome.PartitionOutcome;
+import io.moldau.metadata.machine.MetadataMachine;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;

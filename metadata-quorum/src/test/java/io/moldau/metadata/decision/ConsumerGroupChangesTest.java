@@ -17,6 +17,7 @@ import io.moldau.metadata.MetadataCommand.SaveGroup;
 import io.moldau.metadata.PartitionId;
 import io.moldau.metadata.codec.CommandCodec;
 import io.moldau.metadata.codec.SnapshotCodec;
+import io.moldau.metadata.machine.MetadataState;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

@@ -12,6 +12,7 @@ import io.moldau.metadata.MetadataCommand.RegisterNode;
 import io.moldau.metadata.MetadataCommand.SetClusterId;
 import io.moldau.metadata.codec.CommandCodec;
 import io.moldau.metadata.codec.SnapshotCodec;
+import io.moldau.metadata.machine.MetadataState;
 import io.moldau.proto.metadata.SnapshotHeader;
 import io.moldau.proto.metadata.SnapshotRecord;
 import java.io.ByteArrayInputStream;

@@ -28,6 +28,7 @@ import io.moldau.metadata.ProducerEpoch;
 import io.moldau.metadata.TopicImage;
 import io.moldau.metadata.codec.CommandCodec;
 import io.moldau.metadata.codec.SnapshotCodec;
+import io.moldau.metadata.machine.MetadataState;
 import io.moldau.metadata.share.ShareGroupImage;
 import io.moldau.metadata.share.SharePartitionImage;
 import java.io.ByteArrayInputStream;

@@ -16,6 +16,7 @@ import io.moldau.metadata.MetadataCommand.CreateTopic;
 import io.moldau.metadata.MetadataCommand.LeaveIsr;
 import io.moldau.metadata.Outcome;
 import io.moldau.metadata.PartitionImage;
+import io.moldau.metadata.machine.MetadataMachine;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;

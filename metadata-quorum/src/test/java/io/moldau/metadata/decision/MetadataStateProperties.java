@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.moldau.metadata.MetadataCommand;
 import io.moldau.metadata.codec.CommandCodec;
 import io.moldau.metadata.codec.SnapshotCodec;
+import io.moldau.metadata.machine.MetadataState;
 import io.moldau.proto.metadata.Command;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;

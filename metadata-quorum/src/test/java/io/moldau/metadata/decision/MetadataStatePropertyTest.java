@@ -43,6 +43,7 @@ import io.moldau.metadata.QuotaEntity;
 import io.moldau.metadata.QuotaEntity.Name;
 import io.moldau.metadata.QuotaKey;
 import io.moldau.metadata.TopicImage;
+import io.moldau.metadata.machine.MetadataState;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;

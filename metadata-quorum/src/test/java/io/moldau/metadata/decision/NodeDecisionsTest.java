@@ -25,6 +25,7 @@ import io.moldau.metadata.MetadataCommand.UnfenceNode;
 import io.moldau.metadata.MetadataCommand.UnregisterNode;
 import io.moldau.metadata.Outcome.ControlledShutdownStarted;
 import io.moldau.metadata.PartitionImage;
+import io.moldau.metadata.machine.MetadataMachine;
 import java.lang.management.ManagementFactory;
 import java.util.List;
 import java.util.Map;

@@ -25,6 +25,7 @@ import io.moldau.metadata.MetadataCommand.UnfenceNode;
 import io.moldau.metadata.MetadataCommand.UnregisterNode;
 import io.moldau.metadata.Outcome.Accepted;
 import io.moldau.metadata.PartitionImage;
+import io.moldau.metadata.machine.MetadataMachine;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;

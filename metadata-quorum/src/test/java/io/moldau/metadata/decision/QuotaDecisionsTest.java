@@ -14,6 +14,7 @@ import io.moldau.metadata.Outcome;
 import io.moldau.metadata.QuotaEntity;
 import io.moldau.metadata.QuotaEntity.Name;
 import io.moldau.metadata.QuotaKey;
+import io.moldau.metadata.machine.MetadataMachine;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.protocol.Errors;

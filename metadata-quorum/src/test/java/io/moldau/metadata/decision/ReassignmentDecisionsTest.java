@@ -21,6 +21,7 @@ import io.moldau.metadata.MetadataCommand.TopicPartitions;
 import io.moldau.metadata.Outcome;
 import io.moldau.metadata.Outcome.PartitionOutcomes;
 import io.moldau.metadata.PartitionImage;
+import io.moldau.metadata.machine.MetadataMachine;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.protocol.Errors;

@@ -12,6 +12,7 @@ import io.moldau.metadata.Outcome;
 import io.moldau.metadata.TokenImage;
 import io.moldau.metadata.codec.CommandCodec;
 import io.moldau.metadata.codec.SnapshotCodec;
+import io.moldau.metadata.machine.MetadataState;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

@@ -13,6 +13,7 @@ import io.moldau.metadata.MetadataCommand.RegisterNode;
 import io.moldau.metadata.MetadataCommand.UnfenceNode;
 import io.moldau.metadata.Outcome;
 import io.moldau.metadata.PartitionImage;
+import io.moldau.metadata.machine.MetadataMachine;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -28,6 +28,7 @@ import io.moldau.metadata.Outcome;
 import io.moldau.metadata.PartitionId;
 import io.moldau.metadata.ProducerEpoch;
 import io.moldau.metadata.TransactionsImage;
+import io.moldau.metadata.machine.MetadataState;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;

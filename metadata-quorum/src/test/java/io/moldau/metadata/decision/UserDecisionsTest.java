@@ -16,6 +16,7 @@ import io.moldau.metadata.SaltedCredential;
 import io.moldau.metadata.UserImage;
 import io.moldau.metadata.codec.CommandCodec;
 import io.moldau.metadata.codec.SnapshotCodec;
+import io.moldau.metadata.machine.MetadataState;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

@@ -19,7 +19,7 @@ import io.moldau.metadata.PartitionImage;
 import io.moldau.metadata.balancer.BalancerStatus.Blocked;
 import io.moldau.metadata.balancer.BalancerStatus.State;
 import io.moldau.metadata.balancer.NodeLoad;
-import io.moldau.metadata.codec.BalancerStatusCodec;
+import io.moldau.metadata.balancer.command.BalancerStatusCodec;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;

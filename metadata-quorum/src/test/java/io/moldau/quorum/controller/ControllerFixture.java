@@ -3,7 +3,7 @@ package io.moldau.quorum.controller;
 import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.Images;
 import io.moldau.metadata.MetadataCommand;
-import io.moldau.metadata.decision.MetadataMachine;
+import io.moldau.metadata.machine.MetadataMachine;
 import io.moldau.quorum.controller.ControllerEffect.Submit;
 import io.moldau.quorum.controller.ControllerEvent.CommandCompleted;
 import io.moldau.quorum.controller.ControllerEvent.Elected;

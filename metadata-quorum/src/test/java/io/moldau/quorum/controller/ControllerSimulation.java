@@ -7,7 +7,7 @@ import io.moldau.metadata.Images;
 import io.moldau.metadata.MetadataCommand;
 import io.moldau.metadata.MetadataCommand.FenceNode;
 import io.moldau.metadata.Outcome;
-import io.moldau.metadata.decision.MetadataMachine;
+import io.moldau.metadata.machine.MetadataMachine;
 import io.moldau.quorum.controller.ControllerEffect.CloseSession;
 import io.moldau.quorum.controller.ControllerEffect.Probe;
 import io.moldau.quorum.controller.ControllerEffect.Submit;

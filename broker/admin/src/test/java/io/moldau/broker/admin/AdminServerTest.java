@@ -46,7 +46,7 @@ import io.moldau.metadata.GroupLag;
 import io.moldau.metadata.MetadataCommand;
 import io.moldau.metadata.NodeEndpoint;
 import io.moldau.metadata.UserImage;
-import io.moldau.metadata.decision.MetadataMachine;
+import io.moldau.metadata.machine.MetadataMachine;
 import io.moldau.quorum.CommitTimes;
 import io.moldau.quorum.QuorumStatus;
 import java.io.IOException;

@@ -11,7 +11,7 @@ import io.moldau.metadata.MetadataCommand.FenceNode;
 import io.moldau.metadata.MetadataCommand.RegisterNode;
 import io.moldau.metadata.MetadataCommand.UnfenceNode;
 import io.moldau.metadata.Outcome;
-import io.moldau.metadata.decision.MetadataMachine;
+import io.moldau.metadata.machine.MetadataMachine;
 import io.moldau.quorum.QuorumStatus;
 import io.moldau.quorum.QuorumStatus.Replica;
 import java.util.List;

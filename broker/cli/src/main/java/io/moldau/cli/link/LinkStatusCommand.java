@@ -6,7 +6,7 @@ import io.moldau.cli.common.CliException;
 import io.moldau.cli.common.ProgressLine;
 import io.moldau.cli.text.Table;
 import io.moldau.log.explain.UnitFormat;
-import io.moldau.metadata.Links;
+import io.moldau.metadata.link.Links;
 import io.moldau.proto.link.LinkedTopic;
 import java.time.Duration;
 import java.util.ArrayList;

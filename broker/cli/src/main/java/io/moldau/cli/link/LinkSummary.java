@@ -1,7 +1,7 @@
 package io.moldau.cli.link;
 
 import io.moldau.broker.text.NameLists;
-import io.moldau.metadata.Links;
+import io.moldau.metadata.link.Links;
 import io.moldau.proto.link.Link;
 import io.moldau.proto.link.LinkedTopic;
 import io.moldau.proto.link.Progress;

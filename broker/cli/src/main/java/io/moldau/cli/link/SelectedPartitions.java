@@ -2,7 +2,7 @@ package io.moldau.cli.link;
 
 import com.google.re2j.Pattern;
 import io.moldau.cli.common.CliException;
-import io.moldau.metadata.Links;
+import io.moldau.metadata.link.Links;
 import io.moldau.proto.link.CompareRequest.LocalLog;
 import io.moldau.proto.link.LinkResponse;
 import java.util.ArrayList;

@@ -8,7 +8,7 @@ import io.moldau.metadata.MetadataCommand.CreateTopic;
 import io.moldau.metadata.MetadataCommand.RestoreTopic;
 import io.moldau.metadata.Outcome;
 import io.moldau.metadata.TrashedTopic;
-import io.moldau.metadata.decision.MetadataMachine;
+import io.moldau.metadata.machine.MetadataMachine;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;

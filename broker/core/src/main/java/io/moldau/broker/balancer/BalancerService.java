@@ -9,7 +9,7 @@ import io.moldau.env.HostPort;
 import io.moldau.metadata.FeatureLevel;
 import io.moldau.metadata.balancer.BalancerStatus;
 import io.moldau.metadata.balancer.NodeLoad;
-import io.moldau.metadata.codec.BalancerStatusCodec;
+import io.moldau.metadata.balancer.command.BalancerStatusCodec;
 import io.moldau.peer.UnaryCalls;
 import io.moldau.proto.balancer.BalancerGrpc;
 import io.moldau.proto.balancer.DescribeRequest;

@@ -8,7 +8,7 @@ import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.MetadataCommand;
 import io.moldau.metadata.MetadataCommand.AlterConfigs;
 import io.moldau.metadata.MetadataCommand.RegisterNode;
-import io.moldau.metadata.decision.MetadataMachine;
+import io.moldau.metadata.machine.MetadataMachine;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

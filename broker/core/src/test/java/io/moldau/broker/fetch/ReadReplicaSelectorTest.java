@@ -8,7 +8,7 @@ import io.moldau.metadata.FeatureLevel;
 import io.moldau.metadata.MetadataCommand;
 import io.moldau.metadata.Outcome;
 import io.moldau.metadata.PartitionImage;
-import io.moldau.metadata.decision.MetadataMachine;
+import io.moldau.metadata.machine.MetadataMachine;
 import java.util.List;
 import org.apache.kafka.common.Uuid;
 import org.junit.jupiter.api.BeforeEach;

@@ -15,7 +15,7 @@ import io.moldau.metadata.MetadataCommand.UnfenceNode;
 import io.moldau.metadata.MetadataStore;
 import io.moldau.metadata.NodeEndpoint;
 import io.moldau.metadata.Outcome;
-import io.moldau.metadata.decision.MetadataState;
+import io.moldau.metadata.machine.MetadataState;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;

@@ -16,7 +16,7 @@ import io.moldau.log.LogDirectory;
 import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.MetadataCommand;
 import io.moldau.metadata.NodeEndpoint;
-import io.moldau.metadata.decision.MetadataMachine;
+import io.moldau.metadata.machine.MetadataMachine;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;

@@ -11,7 +11,7 @@ import io.moldau.broker.link.common.LinkException;
 import io.moldau.broker.link.common.LocalGroups;
 import io.moldau.broker.link.compare.Comparisons;
 import io.moldau.broker.link.source.TopicConfigs;
-import io.moldau.metadata.Links;
+import io.moldau.metadata.link.Links;
 import io.moldau.proto.link.Cutover;
 import io.moldau.proto.link.LinkChange;
 import io.moldau.proto.link.LinkResponse;

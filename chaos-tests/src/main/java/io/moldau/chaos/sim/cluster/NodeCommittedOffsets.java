@@ -3,7 +3,7 @@ package io.moldau.chaos.sim.cluster;
 import io.moldau.chaos.sim.metadata.SimMetadataQuorum;
 import io.moldau.metadata.CommittedOffsets;
 import io.moldau.metadata.MetadataCommand;
-import io.moldau.metadata.decision.MetadataState;
+import io.moldau.metadata.machine.MetadataState;
 import java.util.List;
 
 /// One node's view of the committed offsets. Commands are replayed lazily, when the offsets are

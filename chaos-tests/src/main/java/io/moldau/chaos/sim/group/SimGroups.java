@@ -18,7 +18,7 @@ import io.moldau.metadata.MetadataCommand.CommitOffsets;
 import io.moldau.metadata.MetadataCommand.SaveGroup;
 import io.moldau.metadata.Outcome;
 import io.moldau.metadata.codec.SnapshotCodec;
-import io.moldau.metadata.decision.MetadataState;
+import io.moldau.metadata.machine.MetadataState;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

@@ -9,7 +9,7 @@ import io.moldau.broker.admin.route.ApiException;
 import io.moldau.broker.admin.route.ApiRoutes;
 import io.moldau.broker.api.Futures;
 import io.moldau.metadata.balancer.BalancerStatus;
-import io.moldau.metadata.codec.BalancerStatusCodec;
+import io.moldau.metadata.balancer.command.BalancerStatusCodec;
 import io.moldau.proto.balancer.BalancerChange;
 import io.moldau.proto.balancer.BalancerRequest;
 import io.moldau.proto.balancer.BalancerResponse;

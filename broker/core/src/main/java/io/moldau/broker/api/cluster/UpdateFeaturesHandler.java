@@ -8,7 +8,7 @@ import io.moldau.broker.api.RequestHandler;
 import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.MetadataCommand.RaiseFeatureLevel;
 import io.moldau.metadata.Outcome;
-import io.moldau.metadata.decision.MetadataMachine;
+import io.moldau.metadata.machine.MetadataMachine;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.clients.admin.FeatureUpdate.UpgradeType;

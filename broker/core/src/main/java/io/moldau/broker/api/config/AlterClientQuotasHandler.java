@@ -9,7 +9,7 @@ import io.moldau.metadata.MetadataCommand.QuotaChange;
 import io.moldau.metadata.Outcome;
 import io.moldau.metadata.QuotaEntity;
 import io.moldau.metadata.QuotaKey;
-import io.moldau.metadata.decision.MetadataMachine;
+import io.moldau.metadata.machine.MetadataMachine;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.EnumMap;

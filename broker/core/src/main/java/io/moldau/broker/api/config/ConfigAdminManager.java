@@ -12,7 +12,7 @@ import io.moldau.broker.config.InvalidSettingException;
 import io.moldau.metadata.MetadataCommand;
 import io.moldau.metadata.MetadataCommand.AlterConfigs;
 import io.moldau.metadata.MetadataCommand.ConfigOp;
-import io.moldau.metadata.decision.MetadataMachine;
+import io.moldau.metadata.machine.MetadataMachine;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;

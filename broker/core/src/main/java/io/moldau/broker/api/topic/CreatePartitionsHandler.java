@@ -8,7 +8,7 @@ import io.moldau.broker.quota.MutationQuota;
 import io.moldau.metadata.MetadataCommand.CreatePartitions;
 import io.moldau.metadata.Outcome;
 import io.moldau.metadata.decision.BrokerOnlyPlacement;
-import io.moldau.metadata.decision.MetadataMachine;
+import io.moldau.metadata.machine.MetadataMachine;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;

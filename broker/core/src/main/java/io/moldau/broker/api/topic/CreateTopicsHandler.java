@@ -12,7 +12,7 @@ import io.moldau.metadata.MetadataCommand.RestoreTopic;
 import io.moldau.metadata.Outcome;
 import io.moldau.metadata.TopicImage;
 import io.moldau.metadata.decision.BrokerOnlyPlacement;
-import io.moldau.metadata.decision.MetadataMachine;
+import io.moldau.metadata.machine.MetadataMachine;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;

@@ -1,9 +1,9 @@
 package io.moldau.broker.api.txn;
 
 import io.moldau.broker.api.MetadataAccess;
-import io.moldau.metadata.Links;
 import io.moldau.metadata.MetadataCommand.AllocateProducerIds;
 import io.moldau.metadata.Outcome;
+import io.moldau.metadata.link.Links;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;

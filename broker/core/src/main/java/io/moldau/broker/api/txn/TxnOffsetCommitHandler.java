@@ -13,7 +13,7 @@ import io.moldau.metadata.MetadataStore;
 import io.moldau.metadata.OffsetBlock;
 import io.moldau.metadata.Outcome;
 import io.moldau.metadata.ProducerEpoch;
-import io.moldau.metadata.decision.MetadataMachine;
+import io.moldau.metadata.machine.MetadataMachine;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;

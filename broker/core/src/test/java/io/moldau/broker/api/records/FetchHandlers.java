@@ -13,7 +13,7 @@ import io.moldau.metadata.CommittedOffsets;
 import io.moldau.metadata.MetadataCommand;
 import io.moldau.metadata.MetadataStore;
 import io.moldau.metadata.Outcome;
-import io.moldau.metadata.decision.MetadataState;
+import io.moldau.metadata.machine.MetadataState;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 

@@ -11,7 +11,7 @@ import io.moldau.metadata.MetadataCommand.RaiseFeatureLevel;
 import io.moldau.metadata.MetadataCommand.RegisterNode;
 import io.moldau.metadata.MetadataCommand.SetClusterId;
 import io.moldau.metadata.codec.CommandCodec;
-import io.moldau.metadata.decision.MetadataState;
+import io.moldau.metadata.machine.MetadataState;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;

@@ -5,7 +5,7 @@ import io.moldau.broker.link.common.LinkException;
 import io.moldau.broker.link.common.Signal;
 import io.moldau.broker.link.source.SourceCluster;
 import io.moldau.broker.link.source.SourceGroups;
-import io.moldau.metadata.Links;
+import io.moldau.metadata.link.Links;
 import io.moldau.proto.link.CompareRequest.LocalLog;
 import io.moldau.proto.link.Comparison;
 import io.moldau.proto.link.Cutover;

@@ -7,7 +7,7 @@ import io.moldau.broker.link.common.LocalGroups;
 import io.moldau.broker.link.copy.SourceLogs;
 import io.moldau.broker.link.source.SourceGroups;
 import io.moldau.broker.link.source.TopicConfigs;
-import io.moldau.metadata.Links;
+import io.moldau.metadata.link.Links;
 import io.moldau.proto.link.LinkedTopic;
 import io.moldau.proto.link.LinkedTopic.State;
 import io.moldau.proto.link.Subject;

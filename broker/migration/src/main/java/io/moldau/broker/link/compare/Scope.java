@@ -2,8 +2,8 @@ package io.moldau.broker.link.compare;
 
 import io.moldau.broker.link.common.LinkContext;
 import io.moldau.broker.link.source.SourceCluster;
-import io.moldau.metadata.Links;
 import io.moldau.metadata.TopicImage;
+import io.moldau.metadata.link.Links;
 import io.moldau.proto.link.LinkedTopic;
 import java.util.List;
 import java.util.SortedMap;

@@ -8,7 +8,7 @@ import io.moldau.broker.link.common.LinkException;
 import io.moldau.broker.link.source.SourceCluster;
 import io.moldau.broker.link.source.TopicConfigs;
 import io.moldau.metadata.ClusterImage;
-import io.moldau.metadata.Links;
+import io.moldau.metadata.link.Links;
 import io.moldau.proto.link.LinkedTopic;
 import java.util.ArrayList;
 import java.util.List;

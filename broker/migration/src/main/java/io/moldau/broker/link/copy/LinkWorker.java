@@ -10,7 +10,7 @@ import io.moldau.broker.partition.ReplicaManager;
 import io.moldau.env.HostPort;
 import io.moldau.env.Tasks;
 import io.moldau.metadata.ClusterImage;
-import io.moldau.metadata.Links;
+import io.moldau.metadata.link.Links;
 import io.moldau.proto.link.Link;
 import io.moldau.proto.link.LinkChange;
 import io.moldau.proto.link.ReportProgress;

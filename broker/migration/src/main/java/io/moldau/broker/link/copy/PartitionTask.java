@@ -3,7 +3,7 @@ package io.moldau.broker.link.copy;
 import io.moldau.broker.link.client.RemoteMetadata.Leader;
 import io.moldau.broker.partition.LinkedLog;
 import io.moldau.broker.partition.Partition;
-import io.moldau.metadata.Links;
+import io.moldau.metadata.link.Links;
 import io.moldau.proto.link.LinkedTopic;
 import io.moldau.proto.link.Progress;
 import java.util.concurrent.CompletableFuture;

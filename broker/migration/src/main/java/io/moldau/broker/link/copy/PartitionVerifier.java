@@ -6,7 +6,7 @@ import io.moldau.broker.link.client.SourceConfig;
 import io.moldau.broker.link.common.LinkContext;
 import io.moldau.broker.partition.LinkedLog;
 import io.moldau.broker.partition.Partition;
-import io.moldau.metadata.Links;
+import io.moldau.metadata.link.Links;
 import io.moldau.proto.link.LinkedTopic;
 import io.moldau.proto.link.VerifiedRange;
 import java.io.IOException;

@@ -1,6 +1,6 @@
 package io.moldau.broker.link.copy;
 
-import io.moldau.metadata.Links;
+import io.moldau.metadata.link.Links;
 import io.moldau.proto.link.VerifiedRange;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;

@@ -2,7 +2,7 @@ package io.moldau.broker.link.copy;
 
 import io.moldau.broker.link.client.ClusterClient;
 import io.moldau.env.HostPort;
-import io.moldau.metadata.Links;
+import io.moldau.metadata.link.Links;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Collection;

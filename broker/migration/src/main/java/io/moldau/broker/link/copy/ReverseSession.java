@@ -7,7 +7,7 @@ import io.moldau.broker.link.copy.ReversePlan.Step;
 import io.moldau.broker.partition.LinkedLog;
 import io.moldau.env.HostPort;
 import io.moldau.log.batch.BatchLayout;
-import io.moldau.metadata.Links;
+import io.moldau.metadata.link.Links;
 import io.moldau.proto.link.Link;
 import io.moldau.proto.link.LinkChange;
 import io.moldau.proto.link.ReportUnwritten;

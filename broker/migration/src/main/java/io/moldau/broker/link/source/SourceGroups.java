@@ -5,7 +5,7 @@ import static io.moldau.broker.text.NameLists.summary;
 import io.moldau.broker.link.common.LinkContext;
 import io.moldau.broker.link.common.LinkException;
 import io.moldau.broker.link.common.LocalGroups;
-import io.moldau.metadata.Links;
+import io.moldau.metadata.link.Links;
 import io.moldau.proto.link.LinkedTopic;
 import java.util.ArrayList;
 import java.util.HashMap;

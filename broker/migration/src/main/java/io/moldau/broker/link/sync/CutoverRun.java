@@ -11,7 +11,7 @@ import io.moldau.broker.link.compare.ClusterComparison;
 import io.moldau.broker.link.compare.Comparisons;
 import io.moldau.broker.link.source.SourceCluster;
 import io.moldau.broker.link.source.SourceGroups;
-import io.moldau.metadata.Links;
+import io.moldau.metadata.link.Links;
 import io.moldau.proto.link.Comparison;
 import io.moldau.proto.link.CutoverResult;
 import io.moldau.proto.link.EndCutover;

@@ -7,7 +7,7 @@ import io.moldau.broker.link.common.Signal;
 import io.moldau.broker.link.source.SourceCluster;
 import io.moldau.broker.link.source.SourceGroups;
 import io.moldau.env.Tasks;
-import io.moldau.metadata.Links;
+import io.moldau.metadata.link.Links;
 import io.moldau.proto.link.CutoverResult;
 import io.moldau.proto.link.EndCutover;
 import io.moldau.proto.link.Link;

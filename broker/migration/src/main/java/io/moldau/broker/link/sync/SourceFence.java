@@ -4,7 +4,7 @@ import io.moldau.broker.link.common.LinkContext;
 import io.moldau.broker.link.common.LinkException;
 import io.moldau.broker.link.source.SourceAccess;
 import io.moldau.broker.link.source.SourceCluster;
-import io.moldau.metadata.Links;
+import io.moldau.metadata.link.Links;
 import io.moldau.proto.link.LinkChange;
 import io.moldau.proto.link.LinkedTopic;
 import io.moldau.proto.link.SetFenced;

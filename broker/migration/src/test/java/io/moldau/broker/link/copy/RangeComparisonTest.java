@@ -6,7 +6,7 @@ import static io.moldau.broker.link.copy.TestBatches.local;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.log.batch.TxnEndMarker;
-import io.moldau.metadata.Links;
+import io.moldau.metadata.link.Links;
 import io.moldau.proto.link.VerifiedRange;
 import java.nio.ByteBuffer;
 import java.util.List;

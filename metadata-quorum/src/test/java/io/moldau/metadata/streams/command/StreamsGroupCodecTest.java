@@ -1,4 +1,4 @@
-package io.moldau.metadata.codec;
+package io.moldau.metadata.streams.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -8,8 +8,10 @@ import io.moldau.metadata.MetadataCommand;
 import io.moldau.metadata.MetadataCommand.ChangeStreamsGroup;
 import io.moldau.metadata.MetadataCommand.DeleteGroup;
 import io.moldau.metadata.MetadataCommand.SaveGroup;
+import io.moldau.metadata.codec.CommandCodec;
+import io.moldau.metadata.codec.SnapshotCodec;
 import io.moldau.metadata.decision.FeatureDecisions;
-import io.moldau.metadata.decision.MetadataState;
+import io.moldau.metadata.machine.MetadataState;
 import io.moldau.metadata.streams.MemberMetadata;
 import io.moldau.metadata.streams.MemberTasks;
 import io.moldau.metadata.streams.StreamsGroupChange;

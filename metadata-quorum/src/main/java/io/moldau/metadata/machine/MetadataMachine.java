@@ -1,4 +1,4 @@
-package io.moldau.metadata.decision;
+package io.moldau.metadata.machine;
 
 import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.ImageEdit;
@@ -38,6 +38,22 @@ import io.moldau.metadata.MetadataCommand.TxnOffsetCommit;
 import io.moldau.metadata.MetadataCommand.UnfenceNode;
 import io.moldau.metadata.MetadataCommand.UnregisterNode;
 import io.moldau.metadata.OffsetBlock;
+import io.moldau.metadata.balancer.command.BalancerDecisions;
+import io.moldau.metadata.decision.ConfigDecisions;
+import io.moldau.metadata.decision.Decision;
+import io.moldau.metadata.decision.FeatureDecisions;
+import io.moldau.metadata.decision.GroupDecisions;
+import io.moldau.metadata.decision.ImportDecisions;
+import io.moldau.metadata.decision.LeaderDecisions;
+import io.moldau.metadata.decision.NodeDecisions;
+import io.moldau.metadata.decision.ReassignmentDecisions;
+import io.moldau.metadata.decision.SecurityDecisions;
+import io.moldau.metadata.decision.TopicDecisions;
+import io.moldau.metadata.decision.TransactionDecisions;
+import io.moldau.metadata.decision.TrashDecisions;
+import io.moldau.metadata.link.command.LinkDecisions;
+import io.moldau.metadata.share.command.ShareGroupDecisions;
+import io.moldau.metadata.streams.command.StreamsGroupDecisions;
 import org.apache.kafka.common.protocol.Errors;
 
 /// Applies commands to images. It is a pure function: the result depends only on the command and

@@ -1,4 +1,4 @@
-package io.moldau.metadata.decision;
+package io.moldau.metadata.machine;
 
 import static io.moldau.metadata.Images.after;
 import static io.moldau.metadata.Images.cluster;

@@ -1,16 +1,19 @@
-package io.moldau.metadata.decision;
+package io.moldau.metadata.link.command;
 
 import static io.moldau.metadata.decision.Decision.done;
-import static io.moldau.metadata.decision.LinkDecisions.invalid;
-import static io.moldau.metadata.decision.LinkDecisions.put;
+import static io.moldau.metadata.link.command.LinkDecisions.invalid;
+import static io.moldau.metadata.link.command.LinkDecisions.put;
 
 import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.ImageEdit;
-import io.moldau.metadata.Links;
 import io.moldau.metadata.MetadataCommand.CreateTopic;
 import io.moldau.metadata.Outcome;
 import io.moldau.metadata.PartitionImage;
 import io.moldau.metadata.TopicImage;
+import io.moldau.metadata.decision.Decision;
+import io.moldau.metadata.decision.TopicDecisions;
+import io.moldau.metadata.decision.TopicEdit;
+import io.moldau.metadata.link.Links;
 import io.moldau.proto.link.CreateLinkedTopic;
 import io.moldau.proto.link.FailTopic;
 import io.moldau.proto.link.Link;

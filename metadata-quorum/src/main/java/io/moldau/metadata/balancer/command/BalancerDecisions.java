@@ -1,4 +1,4 @@
-package io.moldau.metadata.decision;
+package io.moldau.metadata.balancer.command;
 
 import static io.moldau.metadata.decision.Decision.done;
 import static io.moldau.metadata.decision.Decision.rejected;
@@ -16,6 +16,9 @@ import io.moldau.metadata.ImageEdit;
 import io.moldau.metadata.MetadataCommand.ChangeBalancer;
 import io.moldau.metadata.NodeImage;
 import io.moldau.metadata.TopicImage;
+import io.moldau.metadata.decision.Decision;
+import io.moldau.metadata.decision.FeatureDecisions;
+import io.moldau.metadata.decision.PartitionRules;
 import java.util.List;
 import org.apache.kafka.common.protocol.Errors;
 

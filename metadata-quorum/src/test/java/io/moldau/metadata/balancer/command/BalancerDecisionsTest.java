@@ -1,4 +1,4 @@
-package io.moldau.metadata.decision;
+package io.moldau.metadata.balancer.command;
 
 import static io.moldau.metadata.Images.after;
 import static io.moldau.metadata.Images.id;
@@ -29,6 +29,8 @@ import io.moldau.metadata.MoveReason;
 import io.moldau.metadata.PartitionId;
 import io.moldau.metadata.codec.CommandCodec;
 import io.moldau.metadata.codec.SnapshotCodec;
+import io.moldau.metadata.decision.TopicPlacement;
+import io.moldau.metadata.machine.MetadataState;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

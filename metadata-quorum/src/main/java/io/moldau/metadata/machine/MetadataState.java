@@ -1,4 +1,4 @@
-package io.moldau.metadata.decision;
+package io.moldau.metadata.machine;
 
 import static io.moldau.env.Invariant.check;
 
@@ -12,6 +12,7 @@ import io.moldau.metadata.OffsetBlock;
 import io.moldau.metadata.OffsetTable;
 import io.moldau.metadata.Outcome;
 import io.moldau.metadata.Outcome.Rejected;
+import io.moldau.metadata.decision.FeatureLevelException;
 
 /// The complete state of the metadata quorum: the image and the committed offsets.
 ///

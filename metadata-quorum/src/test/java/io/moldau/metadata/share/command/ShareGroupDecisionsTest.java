@@ -1,4 +1,4 @@
-package io.moldau.metadata.decision;
+package io.moldau.metadata.share.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -17,6 +17,7 @@ import io.moldau.metadata.MetadataCommand.SetClusterId;
 import io.moldau.metadata.Outcome;
 import io.moldau.metadata.codec.CommandCodec;
 import io.moldau.metadata.codec.SnapshotCodec;
+import io.moldau.metadata.machine.MetadataState;
 import io.moldau.metadata.share.ShareGroupChange;
 import io.moldau.metadata.share.ShareGroupImage;
 import io.moldau.metadata.share.SharePartitionImage;

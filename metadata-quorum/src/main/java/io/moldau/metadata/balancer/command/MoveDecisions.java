@@ -1,4 +1,4 @@
-package io.moldau.metadata.decision;
+package io.moldau.metadata.balancer.command;
 
 import io.moldau.metadata.BalancerCommand.Move;
 import io.moldau.metadata.BalancerImage;
@@ -8,6 +8,10 @@ import io.moldau.metadata.MoveReason;
 import io.moldau.metadata.PartitionId;
 import io.moldau.metadata.PartitionImage;
 import io.moldau.metadata.TopicImage;
+import io.moldau.metadata.decision.Decision;
+import io.moldau.metadata.decision.PartitionChange;
+import io.moldau.metadata.decision.PartitionsEdit;
+import io.moldau.metadata.decision.ReassignmentDecisions;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;

@@ -1,8 +1,10 @@
-package io.moldau.metadata.decision;
+package io.moldau.metadata.streams.command;
 
 import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.ImageEdit;
 import io.moldau.metadata.MetadataCommand.ChangeStreamsGroup;
+import io.moldau.metadata.decision.Decision;
+import io.moldau.metadata.decision.GroupDecisions;
 import io.moldau.metadata.streams.StreamsGroupImage;
 
 /// Applies the changes that the coordinator of a streams group saves.

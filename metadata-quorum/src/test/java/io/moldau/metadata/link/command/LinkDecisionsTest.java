@@ -1,10 +1,9 @@
-package io.moldau.metadata.decision;
+package io.moldau.metadata.link.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.metadata.FeatureLevel;
 import io.moldau.metadata.Images;
-import io.moldau.metadata.Links;
 import io.moldau.metadata.MetadataCommand.ChangeLink;
 import io.moldau.metadata.MetadataCommand.CreatePartitions;
 import io.moldau.metadata.MetadataCommand.DeleteTopic;
@@ -14,6 +13,8 @@ import io.moldau.metadata.Outcome;
 import io.moldau.metadata.PartitionImage;
 import io.moldau.metadata.codec.CommandCodec;
 import io.moldau.metadata.codec.SnapshotCodec;
+import io.moldau.metadata.link.Links;
+import io.moldau.metadata.machine.MetadataState;
 import io.moldau.proto.link.AlterLink;
 import io.moldau.proto.link.Comparison;
 import io.moldau.proto.link.CreateLink;

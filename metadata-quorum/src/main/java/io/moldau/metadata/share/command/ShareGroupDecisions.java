@@ -1,4 +1,4 @@
-package io.moldau.metadata.decision;
+package io.moldau.metadata.share.command;
 
 import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.ImageEdit;
@@ -8,6 +8,9 @@ import io.moldau.metadata.MetadataCommand.SaveSharePartitions;
 import io.moldau.metadata.MetadataCommand.ShareCommand;
 import io.moldau.metadata.Outcome;
 import io.moldau.metadata.TopicImage;
+import io.moldau.metadata.decision.Decision;
+import io.moldau.metadata.decision.FeatureDecisions;
+import io.moldau.metadata.decision.GroupDecisions;
 import io.moldau.metadata.share.ShareGroupImage;
 import io.moldau.metadata.share.SharePartitionImage;
 import io.moldau.metadata.share.SharePartitionUpdate;

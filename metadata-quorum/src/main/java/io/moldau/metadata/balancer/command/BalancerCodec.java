@@ -1,4 +1,4 @@
-package io.moldau.metadata.codec;
+package io.moldau.metadata.balancer.command;
 
 import io.moldau.metadata.BalancerCommand;
 import io.moldau.metadata.BalancerCommand.CancelDrain;

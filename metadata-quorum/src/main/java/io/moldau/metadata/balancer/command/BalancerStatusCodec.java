@@ -1,4 +1,4 @@
-package io.moldau.metadata.codec;
+package io.moldau.metadata.balancer.command;
 
 import io.moldau.metadata.PartitionId;
 import io.moldau.metadata.balancer.BalancerStatus;

@@ -1,4 +1,4 @@
-package io.moldau.metadata.codec;
+package io.moldau.metadata.streams.command;
 
 import io.moldau.metadata.MetadataCommand.ChangeStreamsGroup;
 import io.moldau.metadata.streams.MemberMetadata;

@@ -1,4 +1,4 @@
-package io.moldau.metadata;
+package io.moldau.metadata.link;
 
 import io.moldau.proto.link.Link;
 import io.moldau.proto.link.LinkedTopic;

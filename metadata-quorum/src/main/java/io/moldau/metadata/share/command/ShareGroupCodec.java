@@ -1,4 +1,4 @@
-package io.moldau.metadata.codec;
+package io.moldau.metadata.share.command;
 
 import io.moldau.metadata.MetadataCommand.AlterShareOffsets;
 import io.moldau.metadata.MetadataCommand.ChangeShareGroup;

@@ -1,11 +1,13 @@
-package io.moldau.metadata.decision;
+package io.moldau.metadata.link.command;
 
 import static io.moldau.metadata.decision.Decision.done;
 
 import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.ImageEdit;
-import io.moldau.metadata.Links;
 import io.moldau.metadata.MetadataCommand.ChangeLink;
+import io.moldau.metadata.decision.Decision;
+import io.moldau.metadata.decision.FeatureDecisions;
+import io.moldau.metadata.link.Links;
 import io.moldau.proto.link.AlterLink;
 import io.moldau.proto.link.CreateLink;
 import io.moldau.proto.link.Cutover;
