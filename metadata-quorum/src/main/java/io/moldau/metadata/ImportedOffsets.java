@@ -56,6 +56,7 @@ final class ImportedOffsets {
         }
         var current = transactions.byProducerId(producer.producerId());
         return current != null
-                && new LastOperation(producer, OperationType.COMMITTED).equals(current.past());
+                && new LastOperation(producer, OperationType.COMMITTED)
+                        .equals(current.lastOperation());
     }
 }

@@ -16,7 +16,8 @@ import org.pcollections.PSet;
 /// @param expected partitions in which a node of feature level 4 may have started the producer's
 ///   next transaction without a command. Set only at that level, and cleared when that transaction
 ///   ends
-/// @param past the operation that led to the current state; null for a newly initialized producer
+/// @param lastOperation the operation that led to the current state; null for a newly initialized
+///   producer
 public record TransactionImage(
         String transactionalId,
         ProducerEpoch producer,
@@ -24,7 +25,7 @@ public record TransactionImage(
         long changedAtMs,
         @Nullable OpenTransaction open,
         PSet<PartitionId> expected,
-        @Nullable LastOperation past) {
+        @Nullable LastOperation lastOperation) {
 
     public static final PSet<PartitionId> NONE_EXPECTED = HashTreePSet.empty();
 
@@ -77,7 +78,7 @@ public record TransactionImage(
 
     public TransactionImage with(@Nullable OpenTransaction newOpen, long nowMs) {
         return new TransactionImage(
-                transactionalId, producer, timeoutMs, nowMs, newOpen, expected, past);
+                transactionalId, producer, timeoutMs, nowMs, newOpen, expected, lastOperation);
     }
 
     /// Returns a copy without the given partitions of a deleted topic.
@@ -89,6 +90,6 @@ public record TransactionImage(
                 changedAtMs,
                 open == null ? null : open.without(deleted),
                 expected.minusAll(deleted),
-                past);
+                lastOperation);
     }
 }

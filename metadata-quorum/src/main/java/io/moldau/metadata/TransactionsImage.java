@@ -90,7 +90,7 @@ public final class TransactionsImage {
         if (transaction.open() != null) {
             return "Ongoing";
         }
-        var lastOperation = transaction.past();
+        var lastOperation = transaction.lastOperation();
         if (lastOperation == null
                 || lastOperation.type() == TransactionImage.OperationType.REPLACED) {
             return "Empty";

@@ -170,7 +170,7 @@ final class TransactionCodec {
             proto.setOpen(encode(open));
         }
         proto.addAllExpected(ProtoValues.byTopic(transaction.expected()));
-        var lastOperation = transaction.past();
+        var lastOperation = transaction.lastOperation();
         if (lastOperation != null) {
             proto.setLastOperationProducer(toProto(lastOperation.producer()))
                     .setLastOperationType(encode(lastOperation.type()));

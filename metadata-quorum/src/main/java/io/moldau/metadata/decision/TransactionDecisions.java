@@ -90,8 +90,8 @@ public final class TransactionDecisions {
     /// initialized since, the last operation would differ.
     private static boolean isRetry(TransactionImage existing, ProducerEpoch requested) {
         return existing.open() == null
-                && existing.past() != null
-                && existing.past().producer().equals(requested);
+                && existing.lastOperation() != null
+                && existing.lastOperation().producer().equals(requested);
     }
 
     private static Decision assignProducer(
@@ -241,7 +241,7 @@ public final class TransactionDecisions {
                 new LastOperation(
                         command.producer(),
                         command.isCommit() ? OperationType.COMMITTED : OperationType.ABORTED);
-        if (existing.open() == null && operation.equals(existing.past())) {
+        if (existing.open() == null && operation.equals(existing.lastOperation())) {
             return accepted(image, new Outcome.ProducerEpochAssigned(existing.producer()));
         }
         if (!existing.producer().equals(command.producer())) {

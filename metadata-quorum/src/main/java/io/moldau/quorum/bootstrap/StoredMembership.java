@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 public record StoredMembership(Uuid directoryId, Optional<NodeMembership> membership) {
     private static final String FILE = "membership.properties";
     private static final int PEER_PARTS = 3;
-    private static final int PEER_PORT = 9094;
+    private static final int INTER_NODE_PORT = 9094;
 
     /// The node's membership in its cluster.
     ///
@@ -167,7 +167,7 @@ public record StoredMembership(Uuid directoryId, Optional<NodeMembership> member
                         Integer.parseInt(required(properties, "node.id")),
                         initialMembership,
                         peers(required(properties, "voters")),
-                        HostPort.parse(required(properties, "address"), PEER_PORT)
+                        HostPort.parse(required(properties, "address"), INTER_NODE_PORT)
                                 .requireConnectable());
         return new StoredMembership(directoryId, Optional.of(membership));
     }
@@ -184,7 +184,7 @@ public record StoredMembership(Uuid directoryId, Optional<NodeMembership> member
         return new ClusterPeer(
                 Integer.parseInt(parts[0]),
                 Uuid.fromString(parts[1]),
-                HostPort.parse(parts[2], PEER_PORT).requireConnectable());
+                HostPort.parse(parts[2], INTER_NODE_PORT).requireConnectable());
     }
 
     private static String required(Properties properties, String key) {

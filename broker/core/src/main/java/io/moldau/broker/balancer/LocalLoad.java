@@ -28,7 +28,7 @@ import java.util.function.Supplier;
 
 /// Measures this node's replicas and log directories. Thread-safe.
 public final class LocalLoad {
-    private final ReplicaManager replicas;
+    private final ReplicaManager replicaManager;
     private final LocalReplicaSizes sizes;
     private final LogDirMover mover;
     private final Map<DataDir, Space> lastSpaces = new ConcurrentHashMap<>();
@@ -40,10 +40,10 @@ public final class LocalLoad {
     record Space(DataDir directory, Object fileSystem, long capacityBytes, long freeBytes) {}
 
     /// @param executor may block on the disk
-    public LocalLoad(ReplicaManager replicas, LogDirMover mover, Executor executor) {
+    public LocalLoad(ReplicaManager replicaManager, LogDirMover mover, Executor executor) {
         this.mover = mover;
-        this.replicas = replicas;
-        this.sizes = new LocalReplicaSizes(replicas, executor);
+        this.replicaManager = replicaManager;
+        this.sizes = new LocalReplicaSizes(replicaManager, executor);
     }
 
     CompletableFuture<NodeLoad> measure() {
@@ -85,14 +85,14 @@ public final class LocalLoad {
 
     /// Returns the replicas in the directories that a reassignment is adding.
     private Set<PartitionId> incoming(List<DataDir> directories) {
-        var image = replicas.image();
+        var image = replicaManager.image();
         var incoming = new HashSet<PartitionId>();
-        for (var replica : replicas.all()) {
+        for (var replica : replicaManager.all()) {
             var name = replica.name();
             var state = image.partition(name.topic(), name.partition());
-            var directory = replicas.logManager().directoryOf(name);
+            var directory = replicaManager.logManager().directoryOf(name);
             if (state != null
-                    && state.addingReplicas().contains(replicas.nodeId())
+                    && state.addingReplicas().contains(replicaManager.nodeId())
                     && directory != null
                     && directories.contains(directory)) {
                 incoming.add(new PartitionId(replica.topicId(), name.partition()));
@@ -103,7 +103,7 @@ public final class LocalLoad {
 
     private LogDirMove describe(LogDirMover.Move move) {
         return new LogDirMove(
-                replicas.nodeId(),
+                replicaManager.nodeId(),
                 move.partition().topic(),
                 move.partition().partition(),
                 move.source().root().toString(),
@@ -115,7 +115,7 @@ public final class LocalLoad {
     /// May block on the disk.
     List<Space> spaces() {
         var spaces = new ArrayList<Space>();
-        for (var directory : replicas.logManager().directories()) {
+        for (var directory : replicaManager.logManager().directories()) {
             var logs = directory.logs();
             if (logs == null || !directory.isOnline() || directory.isCordoned()) {
                 continue;
@@ -160,7 +160,7 @@ public final class LocalLoad {
     /// @param image the quorum's image, because the replicas' image is published after they exist
     /// @param limitPercent `balancer.disk.limit.percent`
     public DirectoryRanking ranking(Supplier<ClusterImage> image, IntSupplier limitPercent) {
-        if (replicas.logManager().directories().size() < 2) {
+        if (replicaManager.logManager().directories().size() < 2) {
             return DirectoryRanking.NONE;
         }
         var _ = spaces();

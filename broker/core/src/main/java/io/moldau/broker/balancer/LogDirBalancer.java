@@ -34,7 +34,7 @@ public final class LogDirBalancer implements AutoCloseable {
     private static final long STALLED_MS = 1_000;
     private static final long TIMEOUT_S = 30;
 
-    private final ReplicaManager replicas;
+    private final ReplicaManager replicaManager;
     private final LocalLoad load;
     private final LogDirMover mover;
     private final Supplier<BrokerConfig> config;
@@ -51,18 +51,18 @@ public final class LogDirBalancer implements AutoCloseable {
     private record Request(TopicPartition partition, DataDir target) {}
 
     public LogDirBalancer(
-            ReplicaManager replicas,
+            ReplicaManager replicaManager,
             LocalLoad load,
             LogDirMover mover,
             Supplier<BrokerConfig> config) {
-        this.replicas = replicas;
+        this.replicaManager = replicaManager;
         this.load = load;
         this.mover = mover;
         this.config = config;
     }
 
     public void start() {
-        if (replicas.logManager().directories().size() > 1) {
+        if (replicaManager.logManager().directories().size() > 1) {
             var _ =
                     thread.scheduleWithFixedDelay(
                             () ->
@@ -90,7 +90,7 @@ public final class LogDirBalancer implements AutoCloseable {
         long lastIdleAtMs = idleAtMs;
         idleAtMs = nowMs;
         movedAtMs.values().removeIf(atMs -> nowMs - atMs > settings.cooldownMs());
-        if (isActive(replicas.image(), settings) && startMove(settings)) {
+        if (isActive(replicaManager.image(), settings) && startMove(settings)) {
             idleAtMs = lastIdleAtMs; // Check again as soon as the move has ended.
         }
     }
@@ -116,7 +116,7 @@ public final class LogDirBalancer implements AutoCloseable {
         return image.supports(FeatureLevel.BALANCER)
                 && settings.isEnabled(image)
                 && !image.balancer().paused()
-                && !image.balancer().isDraining(replicas.nodeId());
+                && !image.balancer().isDraining(replicaManager.nodeId());
     }
 
     private boolean startMove(BalancerSettings settings) {
@@ -150,20 +150,20 @@ public final class LogDirBalancer implements AutoCloseable {
 
     /// Returns false during an upgrade, and while a partition of this node lacks a replica.
     private boolean isHealthy() {
-        var nodes = replicas.image().nodes().values();
+        var nodes = replicaManager.image().nodes().values();
         return nodes.stream().mapToInt(NodeImage::featureLevel).distinct().count() == 1
-                && replicas.all().stream()
+                && replicaManager.all().stream()
                         .noneMatch(partition -> partition.leadership().isUnderReplicated());
     }
 
     private LogDirPlanner.Directory describe(
             int index, LocalLoad.Space space, Map<PartitionId, Long> sizes) {
-        var state = replicas.image().balancer();
+        var state = replicaManager.image().balancer();
         var movable = new HashMap<TopicPartition, Long>();
         long bytes = 0;
-        for (var partition : replicas.all()) {
+        for (var partition : replicaManager.all()) {
             var name = partition.name();
-            if (space.directory().equals(replicas.logManager().directoryOf(name))) {
+            if (space.directory().equals(replicaManager.logManager().directoryOf(name))) {
                 long size =
                         sizes.getOrDefault(
                                 new PartitionId(partition.topicId(), name.partition()), 0L);
@@ -188,13 +188,13 @@ public final class LogDirBalancer implements AutoCloseable {
     /// Returns true if the directory has a replica that is still copying from its leader, so that
     /// its free space says too little.
     private boolean isFilling(DataDir directory) {
-        var image = replicas.image();
-        return replicas.logManager().partitionsIn(directory).stream()
+        var image = replicaManager.image();
+        return replicaManager.logManager().partitionsIn(directory).stream()
                 .map(name -> image.partition(name.topic(), name.partition()))
                 .anyMatch(state ->
                         state != null
                                 && state.leader() != PartitionImage.NO_LEADER
-                                && !state.isr().contains(replicas.nodeId()));
+                                && !state.isr().contains(replicaManager.nodeId()));
     }
 
     private static long nowMs() {

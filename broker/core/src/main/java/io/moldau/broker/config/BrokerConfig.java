@@ -238,7 +238,7 @@ public final class BrokerConfig {
                                         .formatted(setting, protocol)));
     }
 
-    /// Returns the listener whose host is the default for the port between nodes. It ignores
+    /// Returns the listener whose host is the default for the inter-node port. It ignores
     /// `security.inter.broker.protocol`, so that an upgrade keeps the node's address.
     ListenerSpec addressListener() {
         if (listeners.isEmpty()) {

@@ -13,9 +13,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
-/// The settings for this node's cluster membership, the port between nodes and the admin endpoint.
+/// The settings for this node's cluster membership, the inter-node port and the admin endpoint.
 ///
-/// @param listen the bind address of the port between nodes; an empty host means all interfaces
+/// @param listen the bind address of the inter-node port; an empty host means all interfaces
 /// @param listenRequired whether the settings require that port, so that a failure to bind it is
 ///   fatal
 /// @param join the addresses of the other nodes, possibly including this one; empty for a
@@ -36,7 +36,7 @@ public record ClusterConfig(
         Optional<ClusterSecret> secret,
         Optional<HostPort> admin,
         boolean adminRequired) {
-    /// The port between nodes if neither `cluster.listen` nor Kafka's KRaft settings give one.
+    /// The inter-node port if neither `cluster.listen` nor Kafka's KRaft settings give one.
     public static final int DEFAULT_PORT = ClusterSettingParser.CLUSTER_PORT;
 
     private static final String JOIN = "cluster.join";

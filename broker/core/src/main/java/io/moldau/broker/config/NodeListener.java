@@ -51,9 +51,8 @@ public record NodeListener(
                 SaslSettings.SASL_MECHANISM_INTER_BROKER_PROTOCOL);
     }
 
-    /// Returns the listener whose credentials protect the port between nodes. The controller
-    /// listener takes precedence, because it is the only one that every kind of node has settings
-    /// for.
+    /// Returns the listener whose credentials protect the inter-node port. The controller listener
+    /// takes precedence, because it is the only one that every kind of node has settings for.
     public static Optional<NodeListener> protecting(BrokerConfig config) {
         return controller(config)
                 .filter(NodeListener::isSecured)

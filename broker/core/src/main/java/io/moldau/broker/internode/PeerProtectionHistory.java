@@ -13,7 +13,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// The protection of the port between nodes at this node's last start. It is stored in the file
+/// The protection of the inter-node port at this node's last start. It is stored in the file
 /// `port-protection` of the quorum directory, which released versions ignore.
 public enum PeerProtectionHistory {
     /// The node belongs to no cluster yet.

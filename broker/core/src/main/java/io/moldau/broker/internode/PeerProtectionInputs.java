@@ -10,7 +10,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 
-/// The inputs that determine how the port between nodes is protected.
+/// The inputs that determine how the inter-node port is protected.
 ///
 /// @param listener the Kafka listener whose credentials apply, unless all are plaintext
 /// @param loopback whether the port is bound to a loopback address

@@ -8,7 +8,7 @@ import java.util.ArrayList;
 import java.util.Optional;
 import java.util.function.Function;
 
-/// The decision on how the port between nodes is protected. Computing it has no side effects.
+/// The decision on how the inter-node port is protected. Computing it has no side effects.
 ///
 /// @param description states which peers can use the port, and how to change that
 /// @param severity the level at which the description is logged

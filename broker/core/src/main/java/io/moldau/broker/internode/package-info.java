@@ -1,5 +1,5 @@
-/// Protection of the port between nodes: the policy ([PeerProtectionPolicy]), and the certificates
-/// and password that Kafka's controller or inter-broker listener provides for it.
+/// Protection of the inter-node port: the policy ([PeerProtectionPolicy]), and the certificates and
+/// password that Kafka's controller or inter-broker listener provides for it.
 ///
 /// The handshakes themselves are in `io.moldau.peer`.
 @NullMarked

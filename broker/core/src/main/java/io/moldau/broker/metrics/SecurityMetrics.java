@@ -5,16 +5,16 @@ import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
-/// Metrics of the certificates and of the protection of the port between nodes.
+/// Metrics of the certificates and of the protection of the inter-node port.
 public final class SecurityMetrics extends MetricSource {
     private final Supplier<List<CertificateValidity>> certificates;
-    private final BooleanSupplier isPeerPortUnprotected;
+    private final BooleanSupplier isInterNodePortUnprotected;
 
     public SecurityMetrics(
             Supplier<List<CertificateValidity>> certificates,
-            BooleanSupplier isPeerPortUnprotected) {
+            BooleanSupplier isInterNodePortUnprotected) {
         this.certificates = certificates;
-        this.isPeerPortUnprotected = isPeerPortUnprotected;
+        this.isInterNodePortUnprotected = isInterNodePortUnprotected;
     }
 
     @Override
@@ -26,8 +26,8 @@ public final class SecurityMetrics extends MetricSource {
                 CertificateValidity::daysLeft);
         sink.gauge(
                 "moldau_cluster_port_unprotected",
-                "1 if the port between nodes accepts unauthenticated connections although the"
+                "1 if the inter-node port accepts unauthenticated connections although the"
                         + " settings require authentication",
-                isPeerPortUnprotected.getAsBoolean() ? 1 : 0);
+                isInterNodePortUnprotected.getAsBoolean() ? 1 : 0);
     }
 }

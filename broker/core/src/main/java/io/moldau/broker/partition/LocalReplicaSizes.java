@@ -15,7 +15,7 @@ import java.util.concurrent.Executor;
 public final class LocalReplicaSizes {
     private static final long CLOSED = -1;
 
-    private final ReplicaManager replicas;
+    private final ReplicaManager replicaManager;
     private final Executor executor;
 
     /// A log does not change while it is closed, so its files are listed once.
@@ -24,14 +24,14 @@ public final class LocalReplicaSizes {
     private record Size(Partition partition, long bytes) {}
 
     /// @param executor may block on the disk
-    public LocalReplicaSizes(ReplicaManager replicas, Executor executor) {
-        this.replicas = replicas;
+    public LocalReplicaSizes(ReplicaManager replicaManager, Executor executor) {
+        this.replicaManager = replicaManager;
         this.executor = executor;
     }
 
     public CompletableFuture<Map<PartitionId, Long>> measure() {
         var byShard = new ItemsByShard<Partition>();
-        replicas.all().forEach(partition -> byShard.add(partition.shard(), partition));
+        replicaManager.all().forEach(partition -> byShard.add(partition.shard(), partition));
         return byShard.query(LocalReplicaSizes::sizeOf)
                 .thenApplyAsync(this::withClosedLogs, executor);
     }
@@ -50,7 +50,7 @@ public final class LocalReplicaSizes {
             long bytes = size.bytes();
             if (bytes == CLOSED) {
                 var known = closedSizes.get(id);
-                bytes = known != null ? known : sizeOnDisk(partition, replicas.logManager());
+                bytes = known != null ? known : sizeOnDisk(partition, replicaManager.logManager());
                 closed.put(id, bytes);
             }
             if (bytes > 0) {

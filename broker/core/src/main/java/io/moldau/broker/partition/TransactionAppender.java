@@ -162,7 +162,7 @@ final class TransactionAppender {
         boolean isCommit =
                 current != null
                         && new LastOperation(previous, OperationType.COMMITTED)
-                                .equals(current.past());
+                                .equals(current.lastOperation());
         var _ = replica.appendMarker(marker(previous, previous.epoch(), isCommit));
     }
 

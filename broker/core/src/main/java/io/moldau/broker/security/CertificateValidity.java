@@ -5,6 +5,6 @@ package io.moldau.broker.security;
 /// @param port the listener that presents the certificate, or [#INTER_NODE_PORT]
 /// @param daysLeft whole days until the certificate expires; negative once it has expired
 public record CertificateValidity(String port, long daysLeft) {
-    /// Identifies the port between nodes by the name of its setting.
+    /// Identifies the inter-node port by the name of its setting.
     public static final String INTER_NODE_PORT = "cluster.listen";
 }

@@ -34,7 +34,7 @@ public final class CertificateWatcher implements AutoCloseable {
         this.interNodeCertificate = interNodeCertificate;
     }
 
-    /// @param interNodeCertificateFile the PEM file of the port between nodes, if it has one
+    /// @param interNodeCertificateFile the PEM file of the inter-node port, if it has one
     public static CertificateWatcher start(
             Collection<DynamicListenerSecurity> listeners,
             Optional<Path> interNodeCertificateFile,

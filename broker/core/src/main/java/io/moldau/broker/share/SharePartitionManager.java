@@ -34,7 +34,7 @@ public final class SharePartitionManager implements AutoCloseable {
     /// The share partitions that one task describes. The shard serves clients between these tasks.
     private static final int STATUSES_PER_TASK = 64;
 
-    private final ReplicaManager partitions;
+    private final ReplicaManager replicaManager;
     private final Shards shards;
     private final ShareContext context;
     private final List<ShareShard> shareShards;
@@ -45,14 +45,14 @@ public final class SharePartitionManager implements AutoCloseable {
     /// @param defaults the settings of a group without overrides
     /// @param background runs the decompression of dead letters
     public SharePartitionManager(
-            ReplicaManager partitions,
+            ReplicaManager replicaManager,
             MetadataStore store,
             SharePartitionSettings defaults,
             DeadLetterSink deadLetters,
             Executor background,
             Clock clock) {
-        this.partitions = partitions;
-        this.shards = partitions.shards();
+        this.replicaManager = replicaManager;
+        this.shards = replicaManager.shards();
         this.context =
                 new ShareContext(store, defaults, deadLetters, background, clock, new ShareStats());
         this.shareShards =
@@ -152,7 +152,7 @@ public final class SharePartitionManager implements AutoCloseable {
                 .forEach((topicId, states) ->
                         states.forEach((index, saved) -> {
                             if (condition.test(saved)
-                                    && partitions.findLeader(topicId, index, -1)
+                                    && replicaManager.findLeader(topicId, index, -1)
                                             instanceof PartitionLookup.Found(var partition)) {
                                 led.add(new Led(group.groupId(), partition));
                             }

@@ -40,11 +40,11 @@ public final class SharePeers {
     private static final int APPEND_TIMEOUT_MS = 10_000;
     private static final long DESCRIBE_TIMEOUT_MS = 3_000;
 
-    private final ReplicaManager partitions;
+    private final ReplicaManager replicaManager;
     private volatile @Nullable Function<HostPort, Channel> channels;
 
-    public SharePeers(ReplicaManager partitions) {
-        this.partitions = partitions;
+    public SharePeers(ReplicaManager replicaManager) {
+        this.replicaManager = replicaManager;
     }
 
     /// Enables calls to other nodes, and returns the service that serves their calls.
@@ -58,12 +58,12 @@ public final class SharePeers {
     /// committed.
     CompletableFuture<Optional<String>> append(TopicImage topic, int partition, ByteBuffer batch) {
         int leader = topic.partitions().get(partition).leader();
-        if (leader == partitions.nodeId()) {
+        if (leader == replicaManager.nodeId()) {
             return appendLocally(topic.id(), partition, batch);
         }
         var request =
                 AppendRequest.newBuilder()
-                        .setClusterId(partitions.image().clusterId())
+                        .setClusterId(replicaManager.image().clusterId())
                         .setTopicId(
                                 TopicId.newBuilder()
                                         .setHigh(topic.id().getMostSignificantBits())
@@ -85,7 +85,7 @@ public final class SharePeers {
 
     private CompletableFuture<Optional<String>> appendLocally(
             Uuid topicId, int partition, ByteBuffer batch) {
-        var lookup = partitions.findLeader(topicId, partition, -1);
+        var lookup = replicaManager.findLeader(topicId, partition, -1);
         if (lookup instanceof PartitionLookup.Unavailable(var error, _, _)) {
             return CompletableFuture.completedFuture(Optional.of(error.message()));
         }
@@ -103,7 +103,7 @@ public final class SharePeers {
     /// that does not respond are left out.
     public CompletableFuture<List<SharePartitionStatus>> describe(
             ShareGroupImage group, SharePartitionManager local) {
-        var image = partitions.image();
+        var image = replicaManager.image();
         var leaders =
                 group.topics().keySet().stream()
                         .map(image::topic)
@@ -120,7 +120,7 @@ public final class SharePeers {
         var all = CompletableFuture.completedFuture(List.<SharePartitionStatus>of());
         for (int leader : leaders) {
             var part =
-                    leader == partitions.nodeId()
+                    leader == replicaManager.nodeId()
                             ? local.describe(group.groupId())
                             : this.<DescribeResponse>call(
                                             leader,
@@ -139,7 +139,7 @@ public final class SharePeers {
             int nodeId,
             long timeoutMs,
             BiConsumer<SharePartitionsGrpc.SharePartitionsStub, StreamObserver<T>> method) {
-        var node = partitions.image().node(nodeId);
+        var node = replicaManager.image().node(nodeId);
         var connected = channels;
         if (node == null || node.clusterAddress() == null || connected == null) {
             return CompletableFuture.failedFuture(Status.UNAVAILABLE.asException());
@@ -168,7 +168,7 @@ public final class SharePeers {
                                 new Uuid(
                                         request.getTopicId().getHigh(),
                                         request.getTopicId().getLow());
-                        var image = partitions.image();
+                        var image = replicaManager.image();
                         var name = image.topicName(topicId);
                         var appended =
                                 name != null && DeadLetterTopics.isEnabled(name, image)
@@ -201,7 +201,7 @@ public final class SharePeers {
                 String clusterId,
                 StreamObserver<T> observer,
                 Supplier<CompletableFuture<T>> handler) {
-            UnaryCalls.serve(clusterId, partitions.image().clusterId(), observer, handler);
+            UnaryCalls.serve(clusterId, replicaManager.image().clusterId(), observer, handler);
         }
     }
 }

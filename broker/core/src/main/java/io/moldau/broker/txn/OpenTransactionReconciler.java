@@ -21,12 +21,12 @@ import java.util.Map;
 /// command that is lost is sent again by the next run.
 final class OpenTransactionReconciler {
 
-    private final ReplicaManager partitions;
+    private final ReplicaManager replicaManager;
     private final MetadataStore metadata;
     private final Clock clock;
 
-    OpenTransactionReconciler(ReplicaManager partitions, MetadataStore metadata, Clock clock) {
-        this.partitions = partitions;
+    OpenTransactionReconciler(ReplicaManager replicaManager, MetadataStore metadata, Clock clock) {
+        this.replicaManager = replicaManager;
         this.metadata = metadata;
         this.clock = clock;
     }
@@ -34,15 +34,15 @@ final class OpenTransactionReconciler {
     /// Starts one run, which continues on the partitions' shards.
     void run() {
         var tasks = new LinkedHashMap<Shard, List<Runnable>>();
-        for (var partition : partitions.all()) {
-            if (partition.leadership().leader() == partitions.nodeId()) {
+        for (var partition : replicaManager.all()) {
+            if (partition.leadership().leader() == replicaManager.nodeId()) {
                 tasksOf(partition, tasks).add(partition::endOrphanedTransactions);
             }
         }
-        for (var transaction : partitions.image().transactions().active()) {
+        for (var transaction : replicaManager.image().transactions().active()) {
             if (transaction.open() == null) {
                 for (var id : transaction.expected()) {
-                    if (partitions.findLeader(id.topicId(), id.partition(), -1)
+                    if (replicaManager.findLeader(id.topicId(), id.partition(), -1)
                             instanceof PartitionLookup.Found(var partition)) {
                         tasksOf(partition, tasks).add(() -> register(transaction, id, partition));
                     }

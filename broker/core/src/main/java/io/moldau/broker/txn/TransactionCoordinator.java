@@ -52,7 +52,7 @@ public final class TransactionCoordinator implements ImageListener {
     private static final long RECONCILE_INTERVAL_MS = 1_000;
 
     private final MetadataStore metadata;
-    private final ReplicaManager partitions;
+    private final ReplicaManager replicaManager;
     private final TxnMarkerWriter markerWriter;
     private final Supplier<TransactionLimits> limits;
     private final SerialExecutor executor;
@@ -65,14 +65,14 @@ public final class TransactionCoordinator implements ImageListener {
     /// @param shard runs the timers; this class does not close it
     public TransactionCoordinator(
             MetadataStore metadata,
-            ReplicaManager partitions,
+            ReplicaManager replicaManager,
             Supplier<TransactionLimits> limits,
             Shard shard,
             Clock clock) {
         this.metadata = metadata;
-        this.partitions = partitions;
+        this.replicaManager = replicaManager;
         this.executor = new SerialExecutor(shard);
-        this.markerWriter = new TxnMarkerWriter(partitions, metadata, executor);
+        this.markerWriter = new TxnMarkerWriter(replicaManager, metadata, executor);
         this.limits = limits;
         this.clock = clock;
     }
@@ -84,7 +84,7 @@ public final class TransactionCoordinator implements ImageListener {
                 () -> MARKER_RETRY_INTERVAL_MS, () -> markerWriter.writeMissing(metadata.image()));
         executor.repeat(
                 () -> RECONCILE_INTERVAL_MS,
-                new OpenTransactionReconciler(partitions, metadata, clock)::run);
+                new OpenTransactionReconciler(replicaManager, metadata, clock)::run);
         executor.repeat(
                 () -> Math.min(limits.get().timeoutCheckIntervalMs(), TIMEOUT_CHECK_MS_MAX),
                 () -> abortTimedOut(clock.wallMs()));
@@ -186,13 +186,13 @@ public final class TransactionCoordinator implements ImageListener {
     /// [ReplicaManager] has processed. That image can lag behind the store's, and a partition
     /// rejects the batches of a transaction that it does not know yet.
     public boolean includes(ProducerEpoch producer, List<PartitionId> requested) {
-        return partitions.image().transactions().includes(producer, requested);
+        return replicaManager.image().transactions().includes(producer, requested);
     }
 
     /// Whether the producer id belongs to a different transactional id. A request is authorized for
     /// the id that it names, so it must not write in the transaction of another one.
     boolean hasAnotherId(ProducerEpoch producer, String transactionalId) {
-        var owner = partitions.image().transactions().byProducerId(producer.producerId());
+        var owner = replicaManager.image().transactions().byProducerId(producer.producerId());
         return owner != null && !owner.transactionalId().equals(transactionalId);
     }
 
@@ -215,8 +215,8 @@ public final class TransactionCoordinator implements ImageListener {
         return current != null
                 && current.producer().equals(producer)
                 && current.open() == null
-                && current.past() != null
-                && current.past().type()
+                && current.lastOperation() != null
+                && current.lastOperation().type()
                         == (isCommit ? OperationType.COMMITTED : OperationType.ABORTED);
     }
 
@@ -252,7 +252,7 @@ public final class TransactionCoordinator implements ImageListener {
                         .map(CoordinatorPartition::node)
                         .filter(leader -> leader != PartitionImage.NO_LEADER)
                         .orElseGet(() -> firstLiveBroker(image));
-        return responsible == partitions.nodeId();
+        return responsible == replicaManager.nodeId();
     }
 
     private static int firstLiveBroker(ClusterImage image) {

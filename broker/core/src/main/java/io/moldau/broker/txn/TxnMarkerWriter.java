@@ -41,7 +41,7 @@ final class TxnMarkerWriter {
     /// transactions have unreported markers.
     private static final int POSTPONED_MARKERS_MAX = 32;
 
-    private final ReplicaManager partitions;
+    private final ReplicaManager replicaManager;
     private final MetadataStore metadata;
     private final SerialExecutor executor;
 
@@ -53,8 +53,9 @@ final class TxnMarkerWriter {
     private final AtomicBoolean reportScheduled = new AtomicBoolean();
 
     /// @param executor runs the timers
-    TxnMarkerWriter(ReplicaManager partitions, MetadataStore metadata, SerialExecutor executor) {
-        this.partitions = partitions;
+    TxnMarkerWriter(
+            ReplicaManager replicaManager, MetadataStore metadata, SerialExecutor executor) {
+        this.replicaManager = replicaManager;
         this.metadata = metadata;
         this.executor = executor;
     }
@@ -63,7 +64,7 @@ final class TxnMarkerWriter {
     void writeMissing(ClusterImage image) {
         for (var ended : image.transactions().decided()) {
             for (var partition : ended.pendingMarkers()) {
-                if (partitions.findLeader(partition.topicId(), partition.partition(), -1)
+                if (replicaManager.findLeader(partition.topicId(), partition.partition(), -1)
                         instanceof PartitionLookup.Found(var ledPartition)) {
                     write(ended, ledPartition, new TxnMarker(ended.producer(), partition));
                 }
@@ -140,8 +141,8 @@ final class TxnMarkerWriter {
         var current = transactions.byProducerId(producer.producerId());
         return current == null
                 || current.producer().equals(producer)
-                || current.past() == null
-                || current.past().type() == OperationType.REPLACED;
+                || current.lastOperation() == null
+                || current.lastOperation().type() == OperationType.REPLACED;
     }
 
     private void report() {

@@ -33,7 +33,7 @@ public final class TransactionFixture implements AutoCloseable {
     private final Shards shards = Shards.start(2, "test-shard", Clock.system());
     private final LogManager logs;
     public final InMemoryMetadataStore store = new InMemoryMetadataStore();
-    public final ReplicaManager partitions;
+    public final ReplicaManager replicaManager;
     public final TransactionCoordinator transactions;
 
     /// Runs when a new image is readable in the store but the partitions have not processed it yet.
@@ -48,19 +48,23 @@ public final class TransactionFixture implements AutoCloseable {
         logs =
                 new LogManager(
                         List.of(DataDir.of(LogDirectory.open(directory, Clock.system(), 64))));
-        partitions =
+        replicaManager =
                 new ReplicaManager(
                         NODE, shards, logs, Clock.system(), _ -> LogConfig.defaults(), (_, _) -> 1);
         store.apply(new SetClusterId(CLUSTER));
         store.apply(new RaiseFeatureLevel(CLUSTER, level));
-        partitions.start(store.image());
+        replicaManager.start(store.image());
         store.onPublished((before, after) -> {
             beforePartitions.run();
-            partitions.onPublished(before, after);
+            replicaManager.onPublished(before, after);
         });
         transactions =
                 new TransactionCoordinator(
-                        store, partitions, () -> LIMITS, shards.all().getFirst(), Clock.system());
+                        store,
+                        replicaManager,
+                        () -> LIMITS,
+                        shards.all().getFirst(),
+                        Clock.system());
         store.onPublished(transactions);
     }
 
@@ -80,7 +84,8 @@ public final class TransactionFixture implements AutoCloseable {
                         0,
                         new SimpleRecord("record".getBytes(StandardCharsets.UTF_8)));
         var partition =
-                ((PartitionLookup.Found) partitions.findLeader(to.topicId(), to.partition(), -1))
+                ((PartitionLookup.Found)
+                                replicaManager.findLeader(to.topicId(), to.partition(), -1))
                         .partition();
         CompletableFuture.supplyAsync(
                         () -> partition.replica().append(records.buffer(), AppendMode.TRANSACTION),

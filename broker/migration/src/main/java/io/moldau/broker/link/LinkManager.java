@@ -40,7 +40,7 @@ public final class LinkManager implements ImageListener, AutoCloseable {
     }
 
     private final Function<String, LinkContext> contexts;
-    private final ReplicaManager replicas;
+    private final ReplicaManager replicaManager;
     private final BooleanSupplier isController;
     private final Map<String, Running> running = new HashMap<>();
     private boolean closed;
@@ -48,10 +48,10 @@ public final class LinkManager implements ImageListener, AutoCloseable {
     /// @param contexts returns the context for the name of a link
     public LinkManager(
             Function<String, LinkContext> contexts,
-            ReplicaManager replicas,
+            ReplicaManager replicaManager,
             BooleanSupplier isController) {
         this.contexts = contexts;
-        this.replicas = replicas;
+        this.replicaManager = replicaManager;
         this.isController = isController;
     }
 
@@ -87,7 +87,7 @@ public final class LinkManager implements ImageListener, AutoCloseable {
 
     private Running startLink(String name) {
         var context = contexts.apply(name);
-        var worker = new LinkWorker(context, replicas);
+        var worker = new LinkWorker(context, replicaManager);
         var controller = new LinkController(context, isController);
         var threads = Thread.ofPlatform().daemon(true);
         return new Running(
@@ -103,7 +103,7 @@ public final class LinkManager implements ImageListener, AutoCloseable {
     }
 
     public List<LinkStats> stats() {
-        var links = replicas.image().links();
+        var links = replicaManager.image().links();
         return snapshot().entrySet().stream()
                 .map(each -> {
                     var name = each.getKey();

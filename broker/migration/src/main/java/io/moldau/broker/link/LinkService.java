@@ -15,13 +15,13 @@ public final class LinkService {
     private static final int REQUESTS_MAX = 16;
 
     private final Function<String, LinkContext> contexts;
-    private final ReplicaManager replicas;
+    private final ReplicaManager replicaManager;
     private final Semaphore permits = new Semaphore(REQUESTS_MAX);
 
     /// @param contexts returns the context for the name of a link
-    public LinkService(Function<String, LinkContext> contexts, ReplicaManager replicas) {
+    public LinkService(Function<String, LinkContext> contexts, ReplicaManager replicaManager) {
         this.contexts = contexts;
-        this.replicas = replicas;
+        this.replicaManager = replicaManager;
     }
 
     public CompletableFuture<LinkResponse> handle(LinkRequest request) {
@@ -51,7 +51,7 @@ public final class LinkService {
                         case DELETE -> operations.delete(request.getDelete());
                         case VERIFY ->
                                 new VerifyOperations(context, request)
-                                        .verify(request.getVerify(), replicas);
+                                        .verify(request.getVerify(), replicaManager);
                         case COMPARE ->
                                 new VerifyOperations(context, request)
                                         .compare(request.getCompare());

@@ -111,7 +111,7 @@ final class VerifyOperations {
                 .build();
     }
 
-    LinkResponse.Builder verify(VerifyRequest request, ReplicaManager replicas)
+    LinkResponse.Builder verify(VerifyRequest request, ReplicaManager replicaManager)
             throws LinkException {
         var name = new TopicPartition(request.getTopic(), request.getPartition());
         var topic =
@@ -119,7 +119,8 @@ final class VerifyOperations {
         if (topic == null || !topic.getLink().equals(link.name())) {
             throw new LinkException("The link has no topic %s.".formatted(name.topic()));
         }
-        if (!(replicas.findLeader(name, -1) instanceof PartitionLookup.Found(var partition))) {
+        if (!(replicaManager.findLeader(name, -1)
+                instanceof PartitionLookup.Found(var partition))) {
             throw LinkException.retriable("The leader of %s has changed.".formatted(name));
         }
         try {

@@ -157,7 +157,7 @@ public final class BrokerNode implements AutoCloseable {
         membership.link().ifPresent(adminApi::connect);
         monitoring.start(node, admin, adminApi);
         if (membership.link().isEmpty() && options.acceptsNewNodes()) {
-            openPeerPortAsync(adminApi);
+            openInterNodePortAsync(adminApi);
         }
     }
 
@@ -250,7 +250,7 @@ public final class BrokerNode implements AutoCloseable {
                 authentication,
                 new AuthorizationSetup(
                         node.settings(), quorum, metadata, accessPlugins.authorizer(), clock),
-                new PeerPortView(plan.peers().policy(), membership::link, clock));
+                new InterNodePortView(plan.peers().policy(), membership::link, clock));
     }
 
     /// Registers the node and its bound listeners with the controller.
@@ -286,9 +286,9 @@ public final class BrokerNode implements AutoCloseable {
         }
     }
 
-    /// Opens the port between nodes in the background. A standalone node already serves its clients
+    /// Opens the inter-node port in the background. A standalone node already serves its clients
     /// and does not need that port to do so.
-    private void openPeerPortAsync(AdminApi adminApi) {
+    private void openInterNodePortAsync(AdminApi adminApi) {
         var opening =
                 Thread.ofPlatform()
                         .name("cluster-port")
@@ -414,7 +414,7 @@ public final class BrokerNode implements AutoCloseable {
         components.close();
     }
 
-    /// Stops so that other nodes observe a crash: the port between nodes closes first, and no
+    /// Stops so that other nodes observe a crash: the inter-node port closes first, and no
     /// leadership is transferred.
     public void closeAbruptly() {
         membership.link().ifPresent(peers -> peers.server().close());

@@ -44,7 +44,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// This node's membership of its cluster: the port between nodes, bootstrap or join, and the local
+/// This node's membership of its cluster: the inter-node port, bootstrap or join, and the local
 /// member of the metadata quorum.
 ///
 /// A standalone node opens the port last, when it already serves clients. Other nodes can then join
@@ -71,7 +71,7 @@ final class ClusterMembership implements AutoCloseable {
     private final Deque<AutoCloseable> components = new ArrayDeque<>();
 
     private StoredMembership stored;
-    private volatile boolean peerPortUnavailable;
+    private volatile boolean interNodePortUnavailable;
     private volatile Optional<PeerLink> link = Optional.empty();
     private volatile MembershipService service;
     private volatile MetadataQuorum quorum;
@@ -208,7 +208,7 @@ final class ClusterMembership implements AutoCloseable {
     }
 
     private void openPort() {
-        var peers = PeerPort.open(peerProtection, localAddress);
+        var peers = InterNodePort.open(peerProtection, localAddress);
         // These close after the quorum, regardless of which was opened first.
         components.addLast(peers.channels());
         components.addLast(peers.server());
@@ -406,7 +406,7 @@ final class ClusterMembership implements AutoCloseable {
     }
 
     /// Persists the membership before the first node joins a standalone node. From then on, startup
-    /// must open the port between nodes first.
+    /// must open the inter-node port first.
     private void persistMembership() {
         synchronized (components) {
             if (stored.membership().isEmpty()) {
@@ -420,8 +420,8 @@ final class ClusterMembership implements AutoCloseable {
         }
     }
 
-    /// Opens the port between nodes of a standalone node, so that other nodes can join. The port
-    /// was not configured explicitly, so the node continues standalone if it cannot be bound.
+    /// Opens the inter-node port of a standalone node, so that other nodes can join. The port was
+    /// not configured explicitly, so the node continues standalone if it cannot be bound.
     ///
     /// @return the link, or empty if the port could not be opened
     Optional<PeerLink> openToPeers() {
@@ -432,7 +432,7 @@ final class ClusterMembership implements AutoCloseable {
                     .addKeyValue("address", settings.listen())
                     .addKeyValue("reason", bindFailure.getMessage())
                     .log("cannot open the port between nodes; other nodes cannot join this node");
-            peerPortUnavailable = true;
+            interNodePortUnavailable = true;
             return Optional.empty();
         }
         var peers = link.orElseThrow();
@@ -455,7 +455,7 @@ final class ClusterMembership implements AutoCloseable {
                         .sorted()
                         .toList(),
                 voters.stream().anyMatch(voter -> voter.directoryId().equals(directoryId)),
-                peerPortUnavailable ? Optional.empty() : Optional.of(self.address()));
+                interNodePortUnavailable ? Optional.empty() : Optional.of(self.address()));
     }
 
     /// Returns the effective settings; see [ClusterPlan#config].
@@ -479,17 +479,17 @@ final class ClusterMembership implements AutoCloseable {
         return directoryId;
     }
 
-    /// Returns the advertised address of the port between nodes, even if the port is not open.
+    /// Returns the advertised address of the inter-node port, even if the port is not open.
     HostPort address() {
         return self.address();
     }
 
-    /// Returns empty while the port between nodes is not open.
+    /// Returns empty while the inter-node port is not open.
     Optional<PeerLink> link() {
         return link;
     }
 
-    /// Returns empty while the port between nodes is not open.
+    /// Returns empty while the inter-node port is not open.
     Optional<MembershipService> membershipService() {
         return Optional.ofNullable(service);
     }

@@ -19,7 +19,7 @@ final class LinkSubsystem implements Subsystem {
     private final LinkService service;
 
     /// The links are inactive until [#start()].
-    LinkSubsystem(NodeContext node, ReplicaManager replicas, MetadataAccess metadata) {
+    LinkSubsystem(NodeContext node, ReplicaManager replicaManager, MetadataAccess metadata) {
         this.node = node;
         var quorum = node.quorum();
         var settings = node.settings();
@@ -32,7 +32,7 @@ final class LinkSubsystem implements Subsystem {
                                         metadata::submit,
                                         settings::current,
                                         node.clock()),
-                        replicas,
+                        replicaManager,
                         quorum::isLeader);
         // When a command returns, a client must find its effect on every node.
         this.service =
@@ -44,7 +44,7 @@ final class LinkSubsystem implements Subsystem {
                                         metadata::submitAndPropagate,
                                         settings::current,
                                         node.clock()),
-                        replicas);
+                        replicaManager);
     }
 
     @Override

@@ -35,23 +35,23 @@ final class LocalBroker implements LocalNode {
 
     private final Clock clock = Clock.system();
     private final Supplier<ClusterImage> image;
-    private final ReplicaManager replicas;
+    private final ReplicaManager replicaManager;
     private final SocketServer server;
     private final List<DataDir> directories;
     private @Nullable Set<PartitionId> remaining;
     private long lostRolesNanos;
     private boolean suspended;
 
-    LocalBroker(Supplier<ClusterImage> image, ReplicaManager replicas, SocketServer server) {
+    LocalBroker(Supplier<ClusterImage> image, ReplicaManager replicaManager, SocketServer server) {
         this.image = image;
-        this.replicas = replicas;
+        this.replicaManager = replicaManager;
         this.server = server;
-        this.directories = replicas.logManager().directories();
+        this.directories = replicaManager.logManager().directories();
     }
 
     @Override
     public long visibleIndex() {
-        return replicas.visibleIndex(image.get());
+        return replicaManager.visibleIndex(image.get());
     }
 
     @Override
@@ -78,10 +78,10 @@ final class LocalBroker implements LocalNode {
     /// A replica that was moved to another directory keeps its shard until the node restarts, so a
     /// stall of its former directory affects it too.
     private Set<PartitionId> partitionsAffectedBy(DataDir directory) {
-        var names = new ArrayList<>(replicas.logManager().partitionsIn(directory));
+        var names = new ArrayList<>(replicaManager.logManager().partitionsIn(directory));
         if (isStalled(directory)) {
-            var shards = replicas.shardsOf(directory);
-            replicas.all().stream()
+            var shards = replicaManager.shardsOf(directory);
+            replicaManager.all().stream()
                     .filter(partition -> shards.contains(partition.shard()))
                     .forEach(partition -> names.add(partition.name()));
         }
@@ -104,7 +104,7 @@ final class LocalBroker implements LocalNode {
             lostRolesNanos = clock.monotonicNanos();
         }
         remaining = remainingLeaderships;
-        replicas.setRemainingLeaderships(remainingLeaderships);
+        replicaManager.setRemainingLeaderships(remainingLeaderships);
         setSuspended(
                 remainingLeaderships.isEmpty()
                         || clock.monotonicNanos() - lostRolesNanos < REDIRECT_NANOS
@@ -115,7 +115,7 @@ final class LocalBroker implements LocalNode {
     @Override
     public void onMetadataCurrent() {
         remaining = null;
-        replicas.setRemainingLeaderships(null);
+        replicaManager.setRemainingLeaderships(null);
         setSuspended(false);
     }
 

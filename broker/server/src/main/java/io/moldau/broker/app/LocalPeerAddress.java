@@ -13,7 +13,7 @@ import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Resolves the bind address and the advertised address of this node's port between nodes.
+/// Resolves the bind address and the advertised address of this node's inter-node port.
 ///
 /// @param locator resolves a host
 record LocalPeerAddress(ClusterConfig settings, Function<String, Location> locator) {

@@ -32,7 +32,7 @@ public record PortAccess(String name, HostPort address, String access) {
                 .toList();
     }
 
-    /// Describes the port between nodes and the admin endpoint.
+    /// Describes the inter-node port and the admin endpoint.
     public static List<PortAccess> ofNode(StartPlan plan) {
         var cluster = plan.cluster().config().cluster();
         var peerAddress =

@@ -14,7 +14,7 @@ import org.apache.kafka.common.protocol.Errors;
 
 /// Executes the changes of the quorum's membership that clients request.
 ///
-/// @param cluster provides the membership service once the port between nodes is open
+/// @param cluster provides the membership service once the inter-node port is open
 record QuorumVoterChanges(ClusterMembership cluster) implements VoterChanges {
     private static final Result STANDALONE =
             new Result(

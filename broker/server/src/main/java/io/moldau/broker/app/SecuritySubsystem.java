@@ -11,12 +11,12 @@ import io.moldau.broker.security.CertificateValidity;
 import java.util.List;
 import java.util.stream.Stream;
 
-/// The authentication and authorization of clients, and the protection of the port between nodes.
+/// The authentication and authorization of clients, and the protection of the inter-node port.
 record SecuritySubsystem(
         NodeContext node,
         ClientSecurity authentication,
         AuthorizationSetup authorization,
-        PeerPortView peerPort)
+        InterNodePortView interNodePort)
         implements Subsystem {
 
     @Override
@@ -27,13 +27,13 @@ record SecuritySubsystem(
 
     @Override
     public List<MetricSource> metrics() {
-        return List.of(new SecurityMetrics(this::certificates, peerPort::isUnprotected));
+        return List.of(new SecurityMetrics(this::certificates, interNodePort::isUnprotected));
     }
 
     List<CertificateValidity> certificates() {
         return Stream.concat(
                         authentication.certificates().validities().stream(),
-                        peerPort.listenerCertificate().stream())
+                        interNodePort.listenerCertificate().stream())
                 .toList();
     }
 

@@ -37,7 +37,7 @@ final class StalledDiskHandler {
     /// Longer than the default wait of a fetch, so that other clients keep their connections.
     private static final long WAITING_MS_MAX = 800;
 
-    private final ReplicaManager replicas;
+    private final ReplicaManager replicaManager;
     private final SocketServer server;
     private final List<DataDir> directories;
     private final long stallTimeoutMs;
@@ -56,11 +56,11 @@ final class StalledDiskHandler {
                     new LinkedBlockingQueue<>(),
                     Thread.ofPlatform().name("disk-watchdog-log").daemon(true).factory());
 
-    StalledDiskHandler(ReplicaManager replicas, SocketServer server, long stallTimeoutMs) {
+    StalledDiskHandler(ReplicaManager replicaManager, SocketServer server, long stallTimeoutMs) {
         this.stallTimeoutMs = stallTimeoutMs;
-        this.replicas = replicas;
+        this.replicaManager = replicaManager;
         this.server = server;
-        this.directories = replicas.logManager().directories();
+        this.directories = replicaManager.logManager().directories();
     }
 
     void check() {
@@ -78,7 +78,7 @@ final class StalledDiskHandler {
         if (hasChanged) {
             setBlocked(directory, isBlocked);
         }
-        if (!replicas.shards().arePerDirectory()) {
+        if (!replicaManager.shards().arePerDirectory()) {
             // The threads that serve the sockets are blocked too.
             server.setEventLoopsBlocked(isImpaired);
         } else if (isBlocked && stalledMs - blockedAtMs.get(directory) <= 2 * WAITING_MS_MAX) {
@@ -91,12 +91,12 @@ final class StalledDiskHandler {
     }
 
     private boolean leadsAnyPartition() {
-        return replicas.all().stream()
-                .anyMatch(partition -> partition.leadership().leader() == replicas.nodeId());
+        return replicaManager.all().stream()
+                .anyMatch(partition -> partition.leadership().leader() == replicaManager.nodeId());
     }
 
     private boolean isImpaired(DataDir directory) {
-        var self = replicas.image().node(replicas.nodeId());
+        var self = replicaManager.image().node(replicaManager.nodeId());
         return self != null
                 && self.impairments().stream()
                         .anyMatch(impairment ->
@@ -114,7 +114,7 @@ final class StalledDiskHandler {
             blockedAtMs.remove(directory);
         }
         directory.progress().setBlocked(isBlocked);
-        replicas.shardsOf(directory).forEach(shard -> shard.setBlocked(isBlocked));
+        replicaManager.shardsOf(directory).forEach(shard -> shard.setBlocked(isBlocked));
     }
 
     private static void log(DataDir directory, boolean isBlocked, long stalledMs) {

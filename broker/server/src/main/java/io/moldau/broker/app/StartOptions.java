@@ -8,8 +8,8 @@ import java.util.function.Supplier;
 /// Options of [BrokerNode#start] that only code can set. No setting or request changes them.
 ///
 /// @param beforeServing runs just before the client listeners are bound
-/// @param acceptsNewNodes whether a standalone node opens the port between nodes, so that others
-///   can join it
+/// @param acceptsNewNodes whether a standalone node opens the inter-node port, so that others can
+///   join it
 /// @param routerDecorator returns the router that serves clients, given the node's own router and
 ///   its current metadata
 public record StartOptions(

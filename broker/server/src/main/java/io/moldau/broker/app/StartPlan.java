@@ -11,7 +11,7 @@ import io.moldau.quorum.bootstrap.BootstrapRules;
 public record StartPlan(DataInspection data, ClusterPlan cluster, PeerProtectionPlan peers) {
     /// @throws StartupException if the directories are rejected
     /// @throws InvalidSettingException if the node can neither bootstrap nor join a cluster, or if
-    ///   the port between nodes would lack the required protection
+    ///   the inter-node port would lack the required protection
     public static StartPlan of(BrokerConfig config) {
         var data = DataInspection.of(config);
         var cluster = ClusterPlan.of(config);
@@ -22,7 +22,7 @@ public record StartPlan(DataInspection data, ClusterPlan cluster, PeerProtection
             throw new InvalidSettingException(
                     "This node must rejoin a recovered cluster, but the settings name no other node: set --join to the recovered node's address.");
         }
-        return new StartPlan(data, cluster, PeerPort.plan(cluster.config()));
+        return new StartPlan(data, cluster, InterNodePort.plan(cluster.config()));
     }
 
     /// Nodes whose settings describe no cluster would each wait forever for the others of an

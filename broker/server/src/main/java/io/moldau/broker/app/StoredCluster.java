@@ -11,8 +11,8 @@ import java.util.OptionalInt;
 
 /// The cluster to which a metadata directory belongs.
 ///
-/// @param port the node's port between nodes when it became a member; empty if it started
-///   standalone and no other node has requested to join
+/// @param port the node's inter-node port when it became a member; empty if it started standalone
+///   and no other node has requested to join
 public record StoredCluster(String clusterId, OptionalInt port) {
     /// Reads the directory without changing it.
     ///

@@ -66,7 +66,7 @@ public final class SimBroker implements ClusterAccess, ReplicationTransport {
     private final LogDirectory directory;
     private final DataDir dataDir;
     private final ConfigService settings;
-    private final ReplicaManager partitions;
+    private final ReplicaManager replicaManager;
     private final SimConsumerEndpoint endpoint;
     private final SimTransactionApis transactions;
     private final ShardDriver driver;
@@ -92,7 +92,7 @@ public final class SimBroker implements ClusterAccess, ReplicationTransport {
         settings.start(image);
         var shards = Shards.driven(1, "node-" + node.id(), clock);
         driver = new ShardDriver(node, context.scheduler(), shards, this::observeReplicas);
-        partitions =
+        replicaManager =
                 new ReplicaManager(
                         node.id(),
                         shards,
@@ -102,20 +102,20 @@ public final class SimBroker implements ClusterAccess, ReplicationTransport {
                         topic -> node.disk().logConfig(settings.logConfig(topic)),
                         (topic, metadataImage) ->
                                 context.hooks().minIsr(topic, metadataImage, settings));
-        settings.onTopicConfigChanged(partitions::reconfigure);
-        settings.onBrokerConfigChanged(_ -> partitions.reconfigureAll());
-        partitions.setQuotas(SimBalancer.quotasOf(context.scenario()));
-        partitions.start(image);
+        settings.onTopicConfigChanged(replicaManager::reconfigure);
+        settings.onBrokerConfigChanged(_ -> replicaManager.reconfigureAll());
+        replicaManager.setQuotas(SimBalancer.quotasOf(context.scenario()));
+        replicaManager.start(image);
         endpoint =
                 new SimConsumerEndpoint(
-                        partitions,
+                        replicaManager,
                         clock,
                         this::schedule,
                         new NodeMetadataStore(),
                         context.hooks());
         transactions =
                 new SimTransactionApis(
-                        partitions,
+                        replicaManager,
                         context.hooks().transactionStore(new NodeMetadataStore()),
                         TransactionLimits.read(DEFAULTS),
                         shards.all().getFirst(),
@@ -130,7 +130,7 @@ public final class SimBroker implements ClusterAccess, ReplicationTransport {
     private final class NodeMetadataStore implements MetadataStore {
         @Override
         public ClusterImage image() {
-            return partitions.image();
+            return replicaManager.image();
         }
 
         @Override
@@ -150,7 +150,7 @@ public final class SimBroker implements ClusterAccess, ReplicationTransport {
     }
 
     public ReplicaManager replicaManager() {
-        return partitions;
+        return replicaManager;
     }
 
     public SimTransactionApis transactions() {
@@ -198,7 +198,7 @@ public final class SimBroker implements ClusterAccess, ReplicationTransport {
     private void findPartitions() {
         for (int logIndex = 0; logIndex < hostedPartitions.length; logIndex++) {
             hostedPartitions[logIndex] =
-                    partitions.findReplica(topicPartitions.get(logIndex), -1)
+                    replicaManager.findReplica(topicPartitions.get(logIndex), -1)
                                     instanceof PartitionLookup.Found found
                             ? found.partition()
                             : null;
@@ -246,7 +246,7 @@ public final class SimBroker implements ClusterAccess, ReplicationTransport {
         if (replication == null) {
             replication =
                     ReplicationService.start(
-                            partitions,
+                            replicaManager,
                             new NodeMetadataStore(),
                             this,
                             context.scenario().settings());
@@ -256,7 +256,7 @@ public final class SimBroker implements ClusterAccess, ReplicationTransport {
 
     void onPublished(ClusterImage before, ClusterImage after) {
         settings.onImageChanged(before, after);
-        partitions.onPublished(before, after);
+        replicaManager.onPublished(before, after);
         transactions.onPublished(before, after);
         findPartitions();
         drive();
@@ -326,7 +326,8 @@ public final class SimBroker implements ClusterAccess, ReplicationTransport {
             int timeoutMs,
             Consumer<AppendJob.Item> reply) {
         var item =
-                new AppendJob.Item(partitions.findLeader(topicPartitions.get(logIndex), -1), batch);
+                new AppendJob.Item(
+                        replicaManager.findLeader(topicPartitions.get(logIndex), -1), batch);
         var _ =
                 new AppendJob(List.of(item), new AppendOptions(acksAll, timeoutMs, true))
                         .start()
@@ -372,7 +373,7 @@ public final class SimBroker implements ClusterAccess, ReplicationTransport {
 
     void onTick() {
         if (dataDir.check(node.nowMs())) {
-            partitions.onDiskStateChanged(dataDir);
+            replicaManager.onDiskStateChanged(dataDir);
         }
         try {
             runBackgroundTasks();

@@ -45,22 +45,22 @@ public final class SimConsumerEndpoint {
 
     /// @param scheduler schedules tasks on the node's local clock
     SimConsumerEndpoint(
-            ReplicaManager partitions,
+            ReplicaManager replicaManager,
             Clock clock,
             FetchJob.Scheduler scheduler,
             MetadataStore metadata,
             MutationHooks hooks) {
         var production =
                 new FetchHandler(
-                        partitions,
+                        replicaManager,
                         new MetadataAccess(metadata, MetadataPropagation.singleNode()),
                         new FetchSessionCache(SESSIONS_MAX, clock),
-                        NodeAddresses.advertised(partitions.nodeId()),
+                        NodeAddresses.advertised(replicaManager.nodeId()),
                         RESPONSE_BYTES_MAX,
                         ReadReplicaSelector.SAME_RACK,
                         ReadableTopics.ALL);
         fetchHandler = hooks.fetchHandler(production);
-        listOffsetsHandler = new ListOffsetsHandler(partitions);
+        listOffsetsHandler = new ListOffsetsHandler(replicaManager);
         connection = new OpenConnection(scheduler);
     }
 

@@ -30,10 +30,10 @@ public final class SimNodeLoad {
         pendingPercent = percent;
     }
 
-    NodeLoad of(ReplicaManager replicas) {
+    NodeLoad of(ReplicaManager replicaManager) {
         var sizes = new HashMap<PartitionId, Long>();
         long logBytes = 0;
-        for (var partition : replicas.all()) {
+        for (var partition : replicaManager.all()) {
             var log = partition.openLog();
             if (log != null) {
                 sizes.put(

@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
 /// Serves the requests of transactional producers on one node, using the production
 /// [TransactionCoordinator] and [TxnPartitionVerifier] over simulated partitions and metadata.
 public final class SimTransactionApis {
-    private final ReplicaManager partitions;
+    private final ReplicaManager replicaManager;
     private final MetadataStore metadata;
     private final Clock clock;
     private final TransactionCoordinator coordinator;
@@ -46,7 +46,7 @@ public final class SimTransactionApis {
     /// @param appliedIndex supplies the node's applied index in the metadata log
     /// @param drive runs the node's due tasks
     SimTransactionApis(
-            ReplicaManager partitions,
+            ReplicaManager replicaManager,
             MetadataStore metadata,
             TransactionLimits limits,
             Shard shard,
@@ -54,11 +54,12 @@ public final class SimTransactionApis {
             LongSupplier appliedIndex,
             Runnable drive) {
         this.appliedIndex = appliedIndex;
-        this.partitions = partitions;
+        this.replicaManager = replicaManager;
         this.metadata = metadata;
         this.clock = clock;
         this.drive = drive;
-        coordinator = new TransactionCoordinator(metadata, partitions, () -> limits, shard, clock);
+        coordinator =
+                new TransactionCoordinator(metadata, replicaManager, () -> limits, shard, clock);
         verifier = new TxnPartitionVerifier(coordinator);
         coordinator.start();
     }
@@ -98,7 +99,7 @@ public final class SimTransactionApis {
             long offset,
             Consumer<@Nullable Outcome> reply) {
         long nowMs = clock.wallMs();
-        var topic = partitions.image().topic(Scenario.TOPIC);
+        var topic = replicaManager.image().topic(Scenario.TOPIC);
         var commits =
                 IntStream.range(0, topic.partitions().size())
                         .mapToObj(partition -> new PartitionCommit(partition, offset, -1, ""))
@@ -170,7 +171,7 @@ public final class SimTransactionApis {
             ByteBuffer batch,
             AppendOptions options,
             Consumer<Errors> reply) {
-        var lookup = partitions.findLeader(id.topicId(), id.partition(), -1);
+        var lookup = replicaManager.findLeader(id.topicId(), id.partition(), -1);
         if (lookup instanceof PartitionLookup.Unavailable(var error, _, _)) {
             reply.accept(error);
             return;
@@ -192,10 +193,10 @@ public final class SimTransactionApis {
     /// Appends the first batch of a transaction without a command if the partition is expected, as
     /// the release of feature level 4 does. There is no response.
     public void appendAsLevel4(ProducerEpoch producer, PartitionId id, ByteBuffer batch) {
-        var image = partitions.image();
+        var image = replicaManager.image();
         if (image.featureLevel() == 4
                 && image.transactions().expects(producer, id)
-                && partitions.findLeader(id.topicId(), id.partition(), -1)
+                && replicaManager.findLeader(id.topicId(), id.partition(), -1)
                         instanceof PartitionLookup.Found(var partition)
                 && partition.replica().isLeader()) {
             var _ =

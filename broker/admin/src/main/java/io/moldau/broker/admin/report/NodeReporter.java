@@ -28,23 +28,23 @@ import org.jspecify.annotations.Nullable;
 
 /// Reports this node's disks, traffic, clients and denials.
 public final class NodeReporter {
-    private final ReplicaManager replicas;
+    private final ReplicaManager replicaManager;
     private final SocketServer server;
     private final RateSampler<Counters> sampler;
 
     private record Counters(
             TrafficStats traffic, Map<ApiKeys, RequestTimes.ApiStats> times, long busyNanos) {}
 
-    public NodeReporter(ReplicaManager replicas, SocketServer server, Clock clock) {
-        this.replicas = replicas;
+    public NodeReporter(ReplicaManager replicaManager, SocketServer server, Clock clock) {
+        this.replicaManager = replicaManager;
         this.server = server;
         this.sampler =
                 new RateSampler<>(
                         () ->
                                 new Counters(
-                                        replicas.traffic().snapshot().all(),
+                                        replicaManager.traffic().snapshot().all(),
                                         server.requestTimes().snapshot(),
-                                        (long) replicas.shards().busyNanos()),
+                                        (long) replicaManager.shards().busyNanos()),
                         clock);
     }
 
@@ -56,7 +56,7 @@ public final class NodeReporter {
                 (double) server.connectionCount() / Math.max(1, server.connectionsMax());
         return new NodeReport(
                 server.connectionCount(),
-                replicas.logManager().directories().stream().map(NodeReporter::disk).toList(),
+                replicaManager.logManager().directories().stream().map(NodeReporter::disk).toList(),
                 interval.map(NodeReporter::traffic).orElse(null),
                 certificates.stream()
                         .map(CertificateValidity::daysLeft)
@@ -112,7 +112,7 @@ public final class NodeReporter {
 
     /// @param clientMetrics a summary of each client's pushed metrics, by address
     public ClientsReport clients(Map<String, String> clientMetrics) {
-        return new ClientsReport(clients(replicas.nodeId(), server.clients(), clientMetrics));
+        return new ClientsReport(clients(replicaManager.nodeId(), server.clients(), clientMetrics));
     }
 
     public static List<Client> clients(
@@ -136,7 +136,7 @@ public final class NodeReporter {
     }
 
     public DenialsReport denials(RecentDenials denials) {
-        return new DenialsReport(denials(replicas.nodeId(), denials));
+        return new DenialsReport(denials(replicaManager.nodeId(), denials));
     }
 
     public static List<Denial> denials(int nodeId, RecentDenials denials) {

@@ -36,7 +36,7 @@ public final class TopicReporter {
     /// A log can be opened and closed again between two reports, so its size is not kept forever.
     private static final long CLOSED_SIZE_NANOS = TimeUnit.MINUTES.toNanos(5);
 
-    private final ReplicaManager replicas;
+    private final ReplicaManager replicaManager;
     private final Clock clock;
     private final RateSampler<NodeTraffic.Snapshot> sampler;
 
@@ -45,14 +45,14 @@ public final class TopicReporter {
 
     private record ClosedSize(@Nullable Uuid topicId, long bytes, long atNanos) {}
 
-    public TopicReporter(ReplicaManager replicas, Clock clock) {
-        this.replicas = replicas;
+    public TopicReporter(ReplicaManager replicaManager, Clock clock) {
+        this.replicaManager = replicaManager;
         this.clock = clock;
-        this.sampler = new RateSampler<>(replicas.traffic()::snapshot, clock);
+        this.sampler = new RateSampler<>(replicaManager.traffic()::snapshot, clock);
     }
 
     public TopicsReport topics() {
-        var partitions = NodeClient.await(PartitionStats.of(replicas));
+        var partitions = NodeClient.await(PartitionStats.of(replicaManager));
         var closed = closedSizes(partitions);
         var interval = sampler.sample();
         var topics = new ArrayList<TopicUsage>();
@@ -96,7 +96,7 @@ public final class TopicReporter {
 
     public SizesReport sizes(List<String> topics) {
         var selected = Set.copyOf(topics);
-        var partitions = NodeClient.await(PartitionStats.of(replicas));
+        var partitions = NodeClient.await(PartitionStats.of(replicaManager));
         var closed = closedSizes(partitions);
         return new SizesReport(
                 partitions.stream()
@@ -140,7 +140,8 @@ public final class TopicReporter {
         }
         if (!missing.isEmpty()) {
             var directories =
-                    NodeClient.await(LogDirs.of(replicas, List::of).describe(missing::contains));
+                    NodeClient.await(
+                            LogDirs.of(replicaManager, List::of).describe(missing::contains));
             if (directories.stream().allMatch(directory -> directory.failure() == null)) {
                 // A replica without records has no directory yet.
                 missing.forEach(
@@ -158,14 +159,15 @@ public final class TopicReporter {
     }
 
     private @Nullable Uuid topicId(TopicPartition partition) {
-        var topic = replicas.image().topic(partition.topic());
+        var topic = replicaManager.image().topic(partition.topic());
         return topic == null ? null : topic.id();
     }
 
     /// @param checkIntervalMs `log.retention.check.interval.ms`
     public SegmentsReport segments(String topic, long checkIntervalMs) {
-        var partitions = NodeClient.await(PartitionReport.of(replicas, topic, checkIntervalMs));
-        return new SegmentsReport(segments(replicas.nodeId(), partitions));
+        var partitions =
+                NodeClient.await(PartitionReport.of(replicaManager, topic, checkIntervalMs));
+        return new SegmentsReport(segments(replicaManager.nodeId(), partitions));
     }
 
     public static List<TopicSegment> segments(int nodeId, List<PartitionReport> partitions) {

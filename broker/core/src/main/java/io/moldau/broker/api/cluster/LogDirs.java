@@ -31,7 +31,7 @@ public interface LogDirs {
     /// @param failure the reason why the directory is offline; null if it is online
     /// @param cordoned whether the directory is in `cordoned.log.dirs` or its disk is nearly full
     /// @param totalBytes -1 if unknown, like `usableBytes`
-    /// @param partitions the size of each partition in bytes
+    /// @param replicaManager the size of each partition in bytes
     /// @param futures the partitions that are being moved to this directory
     record View(
             String path,
@@ -52,20 +52,20 @@ public interface LogDirs {
 
     /// Describes the directories of `partitions`. Sizes are read from the segment files, so idle
     /// logs are not opened.
-    static LogDirs of(ReplicaManager partitions, Supplier<List<LogDirMover.Move>> moves) {
+    static LogDirs of(ReplicaManager replicaManager, Supplier<List<LogDirMover.Move>> moves) {
         return filter ->
                 CompletableFuture.supplyAsync(
-                        () -> views(partitions, moves.get(), filter), Futures.DISK_EXECUTOR);
+                        () -> views(replicaManager, moves.get(), filter), Futures.DISK_EXECUTOR);
     }
 
     /// @param moves read before the directories, so that a move that ends meanwhile is not missed
     private static List<View> views(
-            ReplicaManager partitions,
+            ReplicaManager replicaManager,
             List<LogDirMover.Move> moves,
             Predicate<TopicPartition> filter) {
-        LogManager store = partitions.logManager();
+        LogManager store = replicaManager.logManager();
         var sizes = new HashMap<DataDir, Map<TopicPartition, Long>>();
-        for (Partition partition : partitions.all()) {
+        for (Partition partition : replicaManager.all()) {
             var directory = store.directoryOf(partition.name());
             if (directory != null && directory.isResponsive() && filter.test(partition.name())) {
                 sizes.computeIfAbsent(directory, _ -> new HashMap<>())

@@ -31,10 +31,10 @@ import org.apache.kafka.common.protocol.Errors;
 /// - v2: flexible versions
 public final class DeleteRecordsHandler
         implements RequestHandler<DeleteRecordsRequestData, DeleteRecordsResponseData> {
-    private final ReplicaManager partitions;
+    private final ReplicaManager replicaManager;
 
-    public DeleteRecordsHandler(ReplicaManager partitions) {
-        this.partitions = partitions;
+    public DeleteRecordsHandler(ReplicaManager replicaManager) {
+        this.replicaManager = replicaManager;
     }
 
     @Override
@@ -96,7 +96,7 @@ public final class DeleteRecordsHandler
             partitionResult.setErrorCode(Errors.INVALID_TOPIC_EXCEPTION.code());
             return CompletableFuture.completedFuture(null);
         }
-        return switch (partitions.findLeader(name, -1)) {
+        return switch (replicaManager.findLeader(name, -1)) {
             case PartitionLookup.Found(var partition) -> {
                 var deleted = new CompletableFuture<RecordDeletionResult>();
                 partition

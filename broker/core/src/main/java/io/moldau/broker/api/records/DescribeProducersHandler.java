@@ -24,10 +24,10 @@ import org.apache.kafka.common.protocol.Errors;
 /// Returns the producer state of a partition (KIP-664).
 public final class DescribeProducersHandler
         implements RequestHandler<DescribeProducersRequestData, DescribeProducersResponseData> {
-    private final ReplicaManager partitions;
+    private final ReplicaManager replicaManager;
 
-    public DescribeProducersHandler(ReplicaManager partitions) {
-        this.partitions = partitions;
+    public DescribeProducersHandler(ReplicaManager replicaManager) {
+        this.replicaManager = replicaManager;
     }
 
     @Override
@@ -63,7 +63,7 @@ public final class DescribeProducersHandler
                             name.partition(), Errors.INVALID_TOPIC_EXCEPTION, nameError.get()));
         }
         // The admin client may query a specific replica, so followers respond too.
-        return switch (partitions.findReplica(name, -1)) {
+        return switch (replicaManager.findReplica(name, -1)) {
             case PartitionLookup.Found(var partition) ->
                     CompletableFuture.supplyAsync(() -> describe(partition), partition.shard());
             case PartitionLookup.Unavailable(var error, var leader, _) ->

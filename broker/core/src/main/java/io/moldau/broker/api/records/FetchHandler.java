@@ -62,7 +62,7 @@ public final class FetchHandler implements RequestHandler<FetchRequestData, Fetc
     private static final short FIRST_WITH_RACKS = 11;
     private static final short FIRST_WITH_IDS = 13;
 
-    private final ReplicaManager partitions;
+    private final ReplicaManager replicaManager;
     private final FetchSessionCache sessions;
     private final NodeAddresses addresses;
     private final int responseBytesMax;
@@ -75,7 +75,7 @@ public final class FetchHandler implements RequestHandler<FetchRequestData, Fetc
     /// @param responseBytesMax `fetch.max.bytes` of the broker
     /// @param readable checked on every fetch, because ACLs can change during a fetch session
     public FetchHandler(
-            ReplicaManager partitions,
+            ReplicaManager replicaManager,
             MetadataAccess metadata,
             FetchSessionCache sessions,
             NodeAddresses addresses,
@@ -84,7 +84,7 @@ public final class FetchHandler implements RequestHandler<FetchRequestData, Fetc
             ReadableTopics readable) {
         this.readable = readable;
         this.replicaSelector = replicaSelector;
-        this.partitions = partitions;
+        this.replicaManager = replicaManager;
         this.outOfRangeVerifier = new OffsetOutOfRangeVerifier(metadata);
         this.sessions = sessions;
         this.addresses = addresses;
@@ -146,7 +146,7 @@ public final class FetchHandler implements RequestHandler<FetchRequestData, Fetc
     /// Null for an unknown topic id.
     private @Nullable String nameOf(FetchTarget target) {
         return target.topic().isEmpty()
-                ? partitions.image().topicName(target.topicId())
+                ? replicaManager.image().topicName(target.topicId())
                 : target.topic();
     }
 
@@ -209,9 +209,10 @@ public final class FetchHandler implements RequestHandler<FetchRequestData, Fetc
     /// Waits for the client's leader epoch, which it may have learned from a node with newer
     /// metadata than this one.
     private CompletableFuture<Boolean> awaitEpoch(FetchTarget target) {
-        var topic = target.topic().isEmpty() ? partitions.image().topic(target.topicId()) : null;
+        var topic =
+                target.topic().isEmpty() ? replicaManager.image().topic(target.topicId()) : null;
         var name = topic == null ? target.topic() : topic.name();
-        return partitions.awaitEpoch(
+        return replicaManager.awaitEpoch(
                 new TopicPartition(name, target.partition()), target.currentLeaderEpoch());
     }
 
@@ -263,21 +264,21 @@ public final class FetchHandler implements RequestHandler<FetchRequestData, Fetc
         int epoch = target.currentLeaderEpoch();
         if (byId) {
             return anyReplica
-                    ? partitions.findReplica(target.topicId(), target.partition(), epoch)
-                    : partitions.findLeader(target.topicId(), target.partition(), epoch);
+                    ? replicaManager.findReplica(target.topicId(), target.partition(), epoch)
+                    : replicaManager.findLeader(target.topicId(), target.partition(), epoch);
         }
         var name = new TopicPartition(target.topic(), target.partition());
         return anyReplica
-                ? partitions.findReplica(name, epoch)
-                : partitions.findLeader(name, epoch);
+                ? replicaManager.findReplica(name, epoch)
+                : replicaManager.findLeader(name, epoch);
     }
 
     /// A follower serves every consumer. The leader redirects a consumer that has a closer replica.
     private FetchItem withPreferredReplica(FetchItem item, Partition partition, String rack) {
         var leadership = partition.leadership();
         int preferredReplica =
-                leadership.leader() == partitions.nodeId()
-                        ? replicaSelector.select(leadership, partitions.image(), rack)
+                leadership.leader() == replicaManager.nodeId()
+                        ? replicaSelector.select(leadership, replicaManager.image(), rack)
                         : -1;
         return item.fromAnyReplica().withNearestReplica(preferredReplica);
     }
@@ -308,7 +309,7 @@ public final class FetchHandler implements RequestHandler<FetchRequestData, Fetc
             int quotaBytes = quota.availableBytes();
             this.overQuota = quotaBytes == 0;
             this.bytesLeft = Math.min(bytesMax, quotaBytes);
-            this.hints = new LeaderHints(partitions::image, addresses, context);
+            this.hints = new LeaderHints(replicaManager::image, addresses, context);
         }
 
         FetchResponseData build(List<FetchItem> fetched) {

@@ -51,10 +51,10 @@ public final class ListOffsetsHandler
                     ListOffsetsRequest.LATEST_TIERED_TIMESTAMP, 9,
                     ListOffsetsRequest.EARLIEST_PENDING_UPLOAD_TIMESTAMP, 11);
 
-    private final ReplicaManager partitions;
+    private final ReplicaManager replicaManager;
 
-    public ListOffsetsHandler(ReplicaManager partitions) {
-        this.partitions = partitions;
+    public ListOffsetsHandler(ReplicaManager replicaManager) {
+        this.replicaManager = replicaManager;
     }
 
     @Override
@@ -133,7 +133,7 @@ public final class ListOffsetsHandler
 
     private CompletableFuture<ListOffsetsPartitionResponse> listOffset(
             TopicPartition name, ListOffsetsPartition query, boolean committedOnly) {
-        return switch (partitions.findLeader(name, query.currentLeaderEpoch())) {
+        return switch (replicaManager.findLeader(name, query.currentLeaderEpoch())) {
             case PartitionLookup.Found(var partition) ->
                     CompletableFuture.supplyAsync(
                             () -> find(partition, query, committedOnly), partition.shard());

@@ -27,10 +27,10 @@ import org.apache.kafka.common.protocol.Errors;
 public final class OffsetForLeaderEpochHandler
         implements RequestHandler<
                 OffsetForLeaderEpochRequestData, OffsetForLeaderEpochResponseData> {
-    private final ReplicaManager partitions;
+    private final ReplicaManager replicaManager;
 
-    public OffsetForLeaderEpochHandler(ReplicaManager partitions) {
-        this.partitions = partitions;
+    public OffsetForLeaderEpochHandler(ReplicaManager replicaManager) {
+        this.replicaManager = replicaManager;
     }
 
     @Override
@@ -68,7 +68,7 @@ public final class OffsetForLeaderEpochHandler
             TopicPartition name,
             OffsetForLeaderPartition requested,
             EpochEndOffset partitionResult) {
-        return switch (partitions.findLeader(name, requested.currentLeaderEpoch())) {
+        return switch (replicaManager.findLeader(name, requested.currentLeaderEpoch())) {
             case PartitionLookup.Found(var partition) ->
                     CompletableFuture.runAsync(
                             () -> findIn(partition, requested.leaderEpoch(), partitionResult),

@@ -68,13 +68,15 @@ public final class ProduceHandler
                     Errors.OUT_OF_ORDER_SEQUENCE_NUMBER,
                     Errors.UNKNOWN_PRODUCER_ID);
 
-    private final ReplicaManager partitions;
+    private final ReplicaManager replicaManager;
     private final TxnPartitionVerifier transactions;
     private final NodeAddresses addresses;
 
     public ProduceHandler(
-            ReplicaManager partitions, TxnPartitionVerifier transactions, NodeAddresses addresses) {
-        this.partitions = partitions;
+            ReplicaManager replicaManager,
+            TxnPartitionVerifier transactions,
+            NodeAddresses addresses) {
+        this.replicaManager = replicaManager;
         this.transactions = transactions;
         this.addresses = addresses;
     }
@@ -247,8 +249,8 @@ public final class ProduceHandler
 
     private PartitionLookup find(RequestContext context, TopicProduceData topic, int index) {
         return context.apiVersion() >= 13
-                ? partitions.findReplica(topic.topicId(), index, -1)
-                : partitions.findReplica(new TopicPartition(topic.name(), index), -1);
+                ? replicaManager.findReplica(topic.topicId(), index, -1)
+                : replicaManager.findReplica(new TopicPartition(topic.name(), index), -1);
     }
 
     /// Clients older than v7 cannot read zstd, so it is rejected in those versions (KIP-110).
@@ -267,7 +269,7 @@ public final class ProduceHandler
     private ProduceResponseData buildResponse(
             RequestContext context, ProduceRequestData request, List<AppendJob.Item> items) {
         var response = new ProduceResponseData();
-        var hints = new LeaderHints(partitions::image, addresses, context);
+        var hints = new LeaderHints(replicaManager::image, addresses, context);
         var next = items.iterator();
         for (var topic : request.topicData()) {
             var topicResponse = addTopicResponse(response, topic);

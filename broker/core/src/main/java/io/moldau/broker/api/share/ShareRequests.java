@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param readable checked on every request, because ACLs can change during a session
 public record ShareRequests(
-        ReplicaManager partitions,
+        ReplicaManager replicaManager,
         SharePartitionManager manager,
         ShareSessions sessions,
         NodeAddresses addresses,
@@ -93,7 +93,7 @@ public record ShareRequests(
     }
 
     private Set<String> topicsOf(List<PartitionId> fetched, Set<PartitionId> acknowledged) {
-        var image = partitions.image();
+        var image = replicaManager.image();
         return Stream.concat(fetched.stream(), acknowledged.stream())
                 .map(id -> image.topicName(id.topicId()))
                 .filter(Objects::nonNull)
@@ -124,7 +124,7 @@ public record ShareRequests(
             boolean isFetched,
             @Nullable RequestedAcknowledgements acknowledgements,
             Predicate<String> isReadable) {
-        var topic = partitions.image().topicName(id.topicId());
+        var topic = replicaManager.image().topicName(id.topicId());
         if (topic == null || !isReadable.test(topic)) {
             return ShareItem.unavailable(
                     id,
@@ -132,7 +132,7 @@ public record ShareRequests(
                     isFetched);
         }
         var item =
-                switch (partitions.findLeader(id.topicId(), id.partition(), -1)) {
+                switch (replicaManager.findLeader(id.topicId(), id.partition(), -1)) {
                     case PartitionLookup.Found(Partition partition)
                             when partition.topicId().equals(id.topicId()) ->
                             ShareItem.of(id, partition, isFetched);
@@ -164,10 +164,10 @@ public record ShareRequests(
         if (error == null || error.error() != Errors.NOT_LEADER_OR_FOLLOWER) {
             return null;
         }
-        return partitions.image().partition(item.id());
+        return replicaManager.image().partition(item.id());
     }
 
     LeaderHints hints(RequestContext context) {
-        return new LeaderHints(partitions::image, addresses, context);
+        return new LeaderHints(replicaManager::image, addresses, context);
     }
 }

@@ -32,11 +32,12 @@ import org.pcollections.HashTreePSet;
 /// partition would break atomicity.
 public final class WriteTxnMarkersHandler
         implements RequestHandler<WriteTxnMarkersRequestData, WriteTxnMarkersResponseData> {
-    private final ReplicaManager partitions;
+    private final ReplicaManager replicaManager;
     private final TransactionCoordinator transactions;
 
-    public WriteTxnMarkersHandler(ReplicaManager partitions, TransactionCoordinator transactions) {
-        this.partitions = partitions;
+    public WriteTxnMarkersHandler(
+            ReplicaManager replicaManager, TransactionCoordinator transactions) {
+        this.replicaManager = replicaManager;
         this.transactions = transactions;
     }
 
@@ -77,7 +78,7 @@ public final class WriteTxnMarkersHandler
     }
 
     private boolean mayWriteTo(TransactionImage transaction, TopicPartition name) {
-        var topic = partitions.image().topic(name.topic());
+        var topic = replicaManager.image().topic(name.topic());
         return topic != null
                 && transaction.mayWriteTo(List.of(new PartitionId(topic.id(), name.partition())));
     }
@@ -85,7 +86,7 @@ public final class WriteTxnMarkersHandler
     private CompletableFuture<WritableTxnMarkerPartitionResult> write(
             WritableTxnMarker marker, TopicPartition name) {
         var producer = new ProducerEpoch(marker.producerId(), marker.producerEpoch());
-        var transaction = partitions.image().transactions().byProducerId(marker.producerId());
+        var transaction = replicaManager.image().transactions().byProducerId(marker.producerId());
         if (transaction != null
                 && transaction.producer().equals(producer)
                 && (transaction.open() != null || mayWriteTo(transaction, name))) {
@@ -95,7 +96,7 @@ public final class WriteTxnMarkersHandler
                             .end(transaction.transactionalId(), producer, false, true)
                             .thenApply(outcome -> result(name, TransactionErrors.of(outcome)));
         }
-        return switch (partitions.findLeader(name, -1)) {
+        return switch (replicaManager.findLeader(name, -1)) {
             case PartitionLookup.Unavailable(var error, _, _) ->
                     CompletableFuture.completedFuture(result(name, error));
             case PartitionLookup.Found(var partition) -> {

@@ -20,7 +20,7 @@ public final class ClusterSettings {
             withoutDefault(
                             "cluster.listen",
                             ConfigDef.Type.STRING,
-                            "The address of the port between nodes, as HOST:PORT; all"
+                            "The address of the inter-node port, as HOST:PORT; all"
                                     + " traffic between nodes uses this port. With Kafka's"
                                     + " KRaft settings the default is the controller listener,"
                                     + " or port 9700 + node.id mod 100 on a broker-only node."
@@ -67,7 +67,7 @@ public final class ClusterSettings {
                             ConfigDef.Type.STRING,
                             "auto",
                             "How the credentials of the controller or inter-broker listener"
-                                    + " protect the port between nodes when neither"
+                                    + " protect the inter-node port when neither"
                                     + " cluster.secret nor cluster.tls.* is set. auto: they are"
                                     + " required, except in a cluster that was bootstrapped"
                                     + " without protection. optional: they are used, but nodes"

@@ -56,7 +56,7 @@ public final class NetworkSettings {
                     ConfigDef.Type.LIST,
                     "The listeners that do not serve clients. With controller.quorum.voters"
                             + " or controller.quorum.bootstrap.servers, the first one is the"
-                            + " port between nodes.");
+                            + " inter-node port.");
     public static final Setting NUM_NETWORK_THREADS =
             ofInt(
                             "num.network.threads",

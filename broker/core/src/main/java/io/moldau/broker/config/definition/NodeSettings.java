@@ -34,8 +34,8 @@ public final class NodeSettings {
                     ConfigDef.Type.LIST,
                     "",
                     "All controllers, as ID@HOST:PORT separated by commas. They bootstrap"
-                            + " one cluster, with the controller listener as the port between"
-                            + " nodes, and brokers join it. cluster.join takes precedence.");
+                            + " one cluster, with the controller listener as the inter-node"
+                            + " port, and brokers join it. cluster.join takes precedence.");
     public static final Setting CONTROLLER_QUORUM_BOOTSTRAP_SERVERS =
             ofType(
                     "controller.quorum.bootstrap.servers",

@@ -19,8 +19,8 @@ public final class SaslSettings {
                             ConfigDef.Type.STRING,
                             "GSSAPI",
                             "The mechanism whose JAAS password authenticates nodes to each"
-                                    + " other if a SASL inter-broker listener protects the port"
-                                    + " between nodes; see cluster.protection. Only PLAIN and"
+                                    + " other if a SASL inter-broker listener protects the inter-node"
+                                    + " port; see cluster.protection. Only PLAIN and"
                                     + " SCRAM can be used for that.")
                     .perBroker();
     public static final Setting SASL_MECHANISM_CONTROLLER_PROTOCOL =
@@ -29,7 +29,7 @@ public final class SaslSettings {
                     ConfigDef.Type.STRING,
                     "GSSAPI",
                     "The mechanism whose JAAS password authenticates nodes to each other if"
-                            + " a SASL controller listener protects the port between nodes; see"
+                            + " a SASL controller listener protects the inter-node port; see"
                             + " cluster.protection. Only PLAIN and SCRAM can be used for"
                             + " that.");
 

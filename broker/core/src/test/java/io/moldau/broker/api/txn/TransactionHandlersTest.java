@@ -150,7 +150,7 @@ class TransactionHandlersTest {
                 .add(new TopicProduceData().setName(topic).setPartitionData(List.of(data)));
         var handler =
                 new ProduceHandler(
-                        fixture.partitions,
+                        fixture.replicaManager,
                         new TxnPartitionVerifier(fixture.transactions),
                         NodeAddresses.advertised(TransactionFixture.NODE));
         var response = call(handler, version, request).responses().iterator().next();
@@ -246,7 +246,7 @@ class TransactionHandlersTest {
 
     private Partition partition() {
         return ((PartitionLookup.Found)
-                        fixture.partitions.findLeader(new TopicPartition("t", 0), -1))
+                        fixture.replicaManager.findLeader(new TopicPartition("t", 0), -1))
                 .partition();
     }
 
@@ -533,7 +533,7 @@ class TransactionHandlersTest {
                         .setTopics(topics);
         var response =
                 call(
-                        new WriteTxnMarkersHandler(fixture.partitions, fixture.transactions),
+                        new WriteTxnMarkersHandler(fixture.replicaManager, fixture.transactions),
                         1,
                         new WriteTxnMarkersRequestData().setMarkers(List.of(marker)));
         var topic = response.markers().getFirst().topics().getFirst();

@@ -17,13 +17,16 @@ final class CopyContext {
     final LinkContext link;
     final SourceConfig source;
 
-    private final ReplicaManager replicas;
+    private final ReplicaManager replicaManager;
     private final LongAdder copiedBytes;
     private final @Nullable RateLimit throttle;
 
     CopyContext(
-            LinkContext link, SourceConfig source, ReplicaManager replicas, LongAdder copiedBytes) {
-        this.replicas = replicas;
+            LinkContext link,
+            SourceConfig source,
+            ReplicaManager replicaManager,
+            LongAdder copiedBytes) {
+        this.replicaManager = replicaManager;
         this.link = link;
         this.source = source;
         this.copiedBytes = copiedBytes;
@@ -37,7 +40,7 @@ final class CopyContext {
 
     /// Returns the link as the partitions see it, so a cutover in the result already blocks writes.
     @Nullable Link currentLink() {
-        return replicas.image().links().link(link.name());
+        return replicaManager.image().links().link(link.name());
     }
 
     boolean isThrottled() {

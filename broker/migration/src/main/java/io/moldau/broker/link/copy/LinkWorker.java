@@ -47,7 +47,7 @@ public final class LinkWorker implements Runnable {
     private record SessionKey(HostPort broker, boolean isReversed) {}
 
     private final LinkContext link;
-    private final ReplicaManager replicas;
+    private final ReplicaManager replicaManager;
     private final Signal signal = new Signal();
     private final LongAdder copiedBytes = new LongAdder();
     private final Map<TopicPartition, PartitionTask> tasks = new ConcurrentHashMap<>();
@@ -58,9 +58,9 @@ public final class LinkWorker implements Runnable {
     private CompletableFuture<?> report = CompletableFuture.completedFuture(null);
     private long reportedAtMs;
 
-    public LinkWorker(LinkContext link, ReplicaManager replicas) {
+    public LinkWorker(LinkContext link, ReplicaManager replicaManager) {
         this.link = link;
-        this.replicas = replicas;
+        this.replicaManager = replicaManager;
         this.reportedAtMs = link.nowMs();
     }
 
@@ -68,7 +68,7 @@ public final class LinkWorker implements Runnable {
     public void run() {
         while (!signal.isStopped()) {
 
-            var image = replicas.image();
+            var image = replicaManager.image();
             var current = image.links().link(link.name());
             if (current != null) {
                 Tasks.runSafely(() -> runOnce(current, image), LOGGER, "link worker failed");
@@ -85,7 +85,7 @@ public final class LinkWorker implements Runnable {
                     new CopyContext(
                             link,
                             new SourceConfig(link.name(), current.getSettings()),
-                            replicas,
+                            replicaManager,
                             copiedBytes);
         }
         if (wasPaused != current.getPaused()) {
@@ -121,8 +121,8 @@ public final class LinkWorker implements Runnable {
             }
             for (int i = 0; i < local.partitions().size(); i++) {
                 var state = local.partitions().get(i);
-                if (state.leader() == replicas.nodeId()
-                        && replicas.findLeader(local.id(), i, state.leaderEpoch())
+                if (state.leader() == replicaManager.nodeId()
+                        && replicaManager.findLeader(local.id(), i, state.leaderEpoch())
                                 instanceof PartitionLookup.Found(var partition)) {
                     wanted.add(partition.name());
                     var task = tasks.get(partition.name());

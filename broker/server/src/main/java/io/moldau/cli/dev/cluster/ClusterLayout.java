@@ -19,7 +19,7 @@ import java.util.stream.IntStream;
 /// endpoint uses a listener of its own, `CONTROL`, as a super user with a random password.
 final class ClusterLayout {
     private static final int REPLICAS_MAX = 3;
-    private static final int PEER_PORT_OFFSET = 100;
+    private static final int INTER_NODE_PORT_OFFSET = 100;
     private static final String PROTOCOL_MAP = "listener.security.protocol.map";
     private static final String CONTROL_USER = FaultRules.EXEMPT_CLIENT_ID;
     private static final String PLAIN_LOGIN =
@@ -93,7 +93,7 @@ final class ClusterLayout {
                 reserve(
                         ports,
                         spec.ports().stream()
-                                .map(port -> spec.ephemeral() ? 0 : port + PEER_PORT_OFFSET)
+                                .map(port -> spec.ephemeral() ? 0 : port + INTER_NODE_PORT_OFFSET)
                                 .toList());
         controlAddresses =
                 isSecured()
@@ -147,7 +147,7 @@ final class ClusterLayout {
         settings.put("node.id", Integer.toString(id));
         settings.put("log.dirs", directory.resolve("node-" + id).toString());
         settings.put("listeners", "CLIENT://" + clientAddresses.get(id - 1));
-        // A single ephemeral node needs no port between nodes, and starts faster without it.
+        // A single ephemeral node needs no inter-node port, and starts faster without it.
         if (spec.nodeCount() > 1 || !spec.ephemeral()) {
             settings.put("cluster.listen", peerAddresses.get(id - 1));
             settings.put("cluster.join", String.join(",", peerAddresses));

@@ -10,10 +10,11 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
-/// The state of the port between nodes, for metrics.
+/// The state of the inter-node port, for metrics.
 ///
 /// @param link empty while the port is not open
-record PeerPortView(PeerProtectionPolicy policy, Supplier<Optional<PeerLink>> link, Clock clock) {
+record InterNodePortView(
+        PeerProtectionPolicy policy, Supplier<Optional<PeerLink>> link, Clock clock) {
     private Optional<PeerProtection> protection() {
         return link.get().map(open -> open.server().protection());
     }

@@ -13,11 +13,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
-/// Opens the port between nodes with the protection that [PeerProtectionPolicy] decides.
-final class PeerPort {
-    private static final Logger LOGGER = LoggerFactory.getLogger(PeerPort.class);
+/// Opens the inter-node port with the protection that [PeerProtectionPolicy] decides.
+final class InterNodePort {
+    /// Has the name of earlier releases, which log levels and queries may refer to.
+    private static final Logger LOGGER = LoggerFactory.getLogger("io.moldau.broker.app.PeerPort");
 
-    private PeerPort() {}
+    private InterNodePort() {}
 
     /// @throws io.moldau.broker.config.InvalidSettingException if the node must not start
     static PeerProtectionPlan plan(BrokerConfig config) {
