@@ -7,7 +7,6 @@ import io.moldau.metadata.BalancerImage;
 import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.DecidedTransaction;
 import io.moldau.metadata.FeatureLevel;
-import io.moldau.metadata.Links;
 import io.moldau.metadata.NodeImage;
 import io.moldau.metadata.OffsetBlock;
 import io.moldau.metadata.OffsetCapture;
@@ -16,11 +15,14 @@ import io.moldau.metadata.ProducerEpoch;
 import io.moldau.metadata.TopicImage;
 import io.moldau.metadata.TransactionImage;
 import io.moldau.metadata.TransactionsImage;
-import io.moldau.metadata.decision.MetadataState;
-import io.moldau.proto.metadata.Configs;
+import io.moldau.metadata.balancer.command.BalancerCodec;
+import io.moldau.metadata.link.Links;
+import io.moldau.metadata.machine.MetadataState;
+import io.moldau.metadata.share.command.ShareGroupCodec;
+import io.moldau.metadata.streams.command.StreamsGroupCodec;
 import io.moldau.proto.metadata.GroupOffsets;
-import io.moldau.proto.metadata.GroupPast;
 import io.moldau.proto.metadata.Node;
+import io.moldau.proto.metadata.OffsetHistory;
 import io.moldau.proto.metadata.SnapshotEnd;
 import io.moldau.proto.metadata.SnapshotHeader;
 import io.moldau.proto.metadata.SnapshotRecord;
@@ -90,7 +92,9 @@ public final class SnapshotCodec {
             write(SnapshotRecord.newBuilder().setTrashEntry(entry));
         }
         for (var resource : sortedResources(image)) {
-            write(SnapshotRecord.newBuilder().setConfigs(encode(resource, image)));
+            write(
+                    SnapshotRecord.newBuilder()
+                            .setConfigs(toProto(resource, image.configs(resource))));
         }
         for (var id : new TreeSet<>(image.groupIds())) {
             var group = Objects.requireNonNull(image.group(id));
@@ -114,7 +118,7 @@ public final class SnapshotCodec {
             write(SnapshotRecord.newBuilder().setDelegationToken(TokenCodec.encode(token)));
         }
         for (var acl : image.acls().sorted()) {
-            write(SnapshotRecord.newBuilder().setAccessRule(AclCodec.encode(acl)));
+            write(SnapshotRecord.newBuilder().setAcl(AclCodec.encode(acl)));
         }
         for (var quotas : QuotaCodec.encode(image.parts().quotas())) {
             write(SnapshotRecord.newBuilder().setQuotas(quotas));
@@ -140,11 +144,11 @@ public final class SnapshotCodec {
             write(SnapshotRecord.newBuilder().setBalancer(BalancerCodec.encode(image.balancer())));
         }
         for (var group : offsets.history().entrySet()) {
-            var history = GroupPast.newBuilder().setGroup(group.getKey());
+            var history = OffsetHistory.newBuilder().setGroup(group.getKey());
             group.getValue()
                     .forEach(entry ->
-                            history.addPlaces(UnsafeByteOperations.unsafeWrap(entry.bytes())));
-            write(SnapshotRecord.newBuilder().setGroupPast(history));
+                            history.addEntries(UnsafeByteOperations.unsafeWrap(entry.bytes())));
+            write(SnapshotRecord.newBuilder().setOffsetHistory(history));
         }
         write(SnapshotRecord.newBuilder().setEnd(SnapshotEnd.newBuilder().setRecordCount(count)));
     }
@@ -220,14 +224,6 @@ public final class SnapshotCodec {
         return resources;
     }
 
-    private static Configs encode(ConfigResource resource, ClusterImage image) {
-        return Configs.newBuilder()
-                .setResourceType(resource.type().id())
-                .setResourceName(resource.name())
-                .addAllEntries(ProtoValues.toKeyValues(image.configs(resource)))
-                .build();
-    }
-
     /// Uses the old format until the cluster has left feature level 1, so that nodes at that level
     /// can read the snapshot.
     private static SnapshotRecord.Builder encode(TopicOffsets offsets, int featureLevel) {
@@ -246,12 +242,7 @@ public final class SnapshotCodec {
         block.read((_, rows) -> {
             for (int row = 0; row < rows.count(); row++) {
                 var committed = rows.get(rows.partition(row));
-                proto.addPartitions(rows.partition(row))
-                        .addOffsets(committed.offset())
-                        .addLeaderEpochs(committed.leaderEpoch())
-                        .addMetadata(committed.metadata())
-                        .addCommitTimestampsMs(committed.commitTimestampMs())
-                        .addExpireTimestampsMs(committed.expireTimestampMs());
+                ProtoValues.addOffset(proto, rows.partition(row), committed);
             }
         });
         return proto.build();

@@ -1,21 +1,18 @@
 package io.moldau.metadata.decision;
 
 import static io.moldau.metadata.decision.Decision.done;
-import static io.moldau.metadata.decision.Decision.rejected;
 
 import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.ConsumerGroupImage;
 import io.moldau.metadata.ImageEdit;
 import io.moldau.metadata.MetadataCommand;
 import io.moldau.metadata.MetadataCommand.ChangeConsumerGroup;
-import io.moldau.metadata.MetadataCommand.ChangeStreamsGroup;
 import io.moldau.metadata.MetadataCommand.DeleteGroup;
 import io.moldau.metadata.MetadataCommand.DeleteOffsets;
 import io.moldau.metadata.MetadataCommand.SaveGroup;
 import io.moldau.metadata.OffsetBlock;
 import io.moldau.metadata.Outcome;
 import io.moldau.metadata.Outcome.Rejected;
-import io.moldau.metadata.streams.StreamsGroupImage;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.kafka.common.Uuid;
@@ -26,12 +23,12 @@ import org.jspecify.annotations.Nullable;
 
 /// Applies the commands of group coordinators. A command from a former coordinator is rejected,
 /// because it carries a stale leader epoch of the group's `__consumer_offsets` partition.
-final class GroupDecisions {
+public final class GroupDecisions {
     private static final Outcome ALL_COMMITTED = new Outcome.OffsetsCommitted(List.of());
 
     private GroupDecisions() {}
 
-    static Decision commit(OffsetBlock block, ClusterImage image) {
+    public static Decision commit(OffsetBlock block, ClusterImage image) {
         var rejection = checkCoordinatorEpoch(block.group(), block.coordinatorEpoch(), image);
         return rejection == null
                 ? new Decision(
@@ -53,29 +50,23 @@ final class GroupDecisions {
         return unknown == null ? ALL_COMMITTED : new Outcome.OffsetsCommitted(List.copyOf(unknown));
     }
 
-    static Decision delete(DeleteOffsets command, ClusterImage image) {
+    public static Decision delete(DeleteOffsets command, ClusterImage image) {
         var rejection = checkCoordinatorEpoch(command.group(), command.coordinatorEpoch(), image);
         return rejection == null
                 ? done(PendingOffsets.afterOffsetDeletion(command, image))
                 : new Decision(image, rejection);
     }
 
-    static Decision save(SaveGroup command, ClusterImage image) {
+    public static Decision save(SaveGroup command, ClusterImage image) {
         var group = command.group();
-        if (group.groupId().isEmpty()) {
-            return rejected(image, Errors.INVALID_GROUP_ID, "The group id is empty.");
-        }
-        var rejection = checkCoordinatorEpoch(group.groupId(), command.coordinatorEpoch(), image);
+        var rejection = checkGroupChange(group.groupId(), command.coordinatorEpoch(), image);
         return rejection == null
                 ? done(new ImageEdit(image).put(group).build())
                 : new Decision(image, rejection);
     }
 
-    static Decision change(ChangeConsumerGroup command, ClusterImage image) {
-        if (command.group().isEmpty()) {
-            return rejected(image, Errors.INVALID_GROUP_ID, "The group id is empty.");
-        }
-        var rejection = checkCoordinatorEpoch(command.group(), command.coordinatorEpoch(), image);
+    public static Decision change(ChangeConsumerGroup command, ClusterImage image) {
+        var rejection = checkGroupChange(command.group(), command.coordinatorEpoch(), image);
         if (rejection != null) {
             return new Decision(image, rejection);
         }
@@ -84,23 +75,9 @@ final class GroupDecisions {
         return done(new ImageEdit(image).put(before.with(command)).build());
     }
 
-    static Decision change(ChangeStreamsGroup command, ClusterImage image) {
-        var groupId = command.change().groupId();
-        if (groupId.isEmpty()) {
-            return rejected(image, Errors.INVALID_GROUP_ID, "The group id is empty.");
-        }
-        var rejection = checkCoordinatorEpoch(groupId, command.coordinatorEpoch(), image);
-        if (rejection != null) {
-            return new Decision(image, rejection);
-        }
-        var existing = image.streamsGroup(groupId);
-        var before = existing == null ? StreamsGroupImage.empty(groupId) : existing;
-        return done(new ImageEdit(image).put(before.with(command.change())).build());
-    }
-
     /// Accepts a group that is not in the image, because it may have committed offsets without ever
     /// having had members.
-    static Decision delete(DeleteGroup command, ClusterImage image) {
+    public static Decision delete(DeleteGroup command, ClusterImage image) {
         var rejection = checkCoordinatorEpoch(command.group(), command.coordinatorEpoch(), image);
         if (rejection != null) {
             return new Decision(image, rejection);
@@ -112,7 +89,15 @@ final class GroupDecisions {
                         : after);
     }
 
-    static @Nullable Rejected checkCoordinatorEpoch(
+    /// Checks a command that may create the group.
+    public static @Nullable Rejected checkGroupChange(
+            String group, int coordinatorEpoch, ClusterImage image) {
+        return group.isEmpty()
+                ? new Rejected(Errors.INVALID_GROUP_ID, "The group id is empty.")
+                : checkCoordinatorEpoch(group, coordinatorEpoch, image);
+    }
+
+    public static @Nullable Rejected checkCoordinatorEpoch(
             String group, int coordinatorEpoch, ClusterImage image) {
         if (coordinatorEpoch == MetadataCommand.ANY_COORDINATOR) {
             return null;

@@ -32,7 +32,7 @@ import org.pcollections.PSet;
 ///
 /// See KIP-98, KIP-360 (a producer may request an epoch bump) and KIP-890 (each transaction has its
 /// own epoch).
-final class TransactionDecisions {
+public final class TransactionDecisions {
     /// The number of ended transactions with pending markers at which a producer cannot start
     /// another one.
     private static final int AWAITING_MARKERS_MAX = 100;
@@ -50,7 +50,7 @@ final class TransactionDecisions {
 
     private TransactionDecisions() {}
 
-    static Decision initProducerId(InitProducerId command, ClusterImage image) {
+    public static Decision initProducerId(InitProducerId command, ClusterImage image) {
         var id = command.transactionalId();
         var transactions = image.transactions();
         var existing = transactions.get(id);
@@ -90,8 +90,8 @@ final class TransactionDecisions {
     /// initialized since, the last operation would differ.
     private static boolean isRetry(TransactionImage existing, ProducerEpoch requested) {
         return existing.open() == null
-                && existing.past() != null
-                && existing.past().producer().equals(requested);
+                && existing.lastOperation() != null
+                && existing.lastOperation().producer().equals(requested);
     }
 
     private static Decision assignProducer(
@@ -118,14 +118,14 @@ final class TransactionDecisions {
 
     /// Returns the next epoch, or a new producer ID if the epochs are exhausted or if batches that
     /// a cluster link copied may have the current ID; see
-    /// [io.moldau.metadata.Links#earlyProducerIdEnd()].
+    /// [io.moldau.metadata.link.Links#earlyProducerIdEnd()].
     private static ProducerEpoch bumpEpoch(ProducerEpoch producer, ClusterImage image) {
         return producer.isExhausted() || producer.producerId() < image.links().earlyProducerIdEnd()
                 ? new ProducerEpoch(image.parts().nextProducerId(), (short) 0)
                 : producer.next();
     }
 
-    static Decision addPartitions(AddPartitionsToTxn command, ClusterImage image) {
+    public static Decision addPartitions(AddPartitionsToTxn command, ClusterImage image) {
         var existing = image.transactions().get(command.transactionalId());
         var rejection =
                 checkProducer(existing, command.transactionalId(), command.producer(), image);
@@ -207,7 +207,7 @@ final class TransactionDecisions {
                                 requested.epoch()));
     }
 
-    static Decision commitOffsets(TxnOffsetCommit command, ClusterImage image) {
+    public static Decision commitOffsets(TxnOffsetCommit command, ClusterImage image) {
         var existing = image.transactions().get(command.transactionalId());
         var block = command.offsets();
         var rejection =
@@ -232,7 +232,7 @@ final class TransactionDecisions {
         return new Decision(after.build(), GroupDecisions.commitOutcome(block, image));
     }
 
-    static Decision end(EndTransaction command, ClusterImage image) {
+    public static Decision end(EndTransaction command, ClusterImage image) {
         var existing = image.transactions().get(command.transactionalId());
         if (existing == null) {
             return new Decision(image, unknownTransactionalId(command.transactionalId()));
@@ -241,7 +241,7 @@ final class TransactionDecisions {
                 new LastOperation(
                         command.producer(),
                         command.isCommit() ? OperationType.COMMITTED : OperationType.ABORTED);
-        if (existing.open() == null && operation.equals(existing.past())) {
+        if (existing.open() == null && operation.equals(existing.lastOperation())) {
             return accepted(image, new Outcome.ProducerEpochAssigned(existing.producer()));
         }
         if (!existing.producer().equals(command.producer())) {
@@ -314,7 +314,7 @@ final class TransactionDecisions {
         return new ImageEdit(image).put(decided).trash(image.trash().withOutcome(decided)).build();
     }
 
-    static Decision confirmMarkers(ConfirmTxnMarkers command, ClusterImage image) {
+    public static Decision confirmMarkers(ConfirmTxnMarkers command, ClusterImage image) {
         var byTransaction = new HashMap<ProducerEpoch, DecidedTransaction>();
         for (var marker : command.markers()) {
             var decided =
@@ -329,7 +329,8 @@ final class TransactionDecisions {
         return done(byTransaction.isEmpty() ? image : after.build());
     }
 
-    static Decision expireTransactionalIds(ExpireTransactionalIds command, ClusterImage image) {
+    public static Decision expireTransactionalIds(
+            ExpireTransactionalIds command, ClusterImage image) {
         var after = new ImageEdit(image);
         boolean anyRemoved = false;
         for (var id : command.transactionalIds()) {

@@ -3,6 +3,7 @@ package io.moldau.quorum.bootstrap;
 import io.grpc.StatusRuntimeException;
 import io.moldau.env.HostPort;
 import io.moldau.metadata.FeatureLevel;
+import io.moldau.metadata.codec.ProtoValues;
 import io.moldau.peer.PeerChannels;
 import io.moldau.proto.membership.Admitted;
 import io.moldau.proto.membership.JoinRequest;
@@ -228,7 +229,7 @@ public final class ClusterBootstrap {
         var request =
                 JoinRequest.newBuilder()
                         .setClusterId(clusterId)
-                        .setDirectoryId(MembershipCodec.of(stored.directoryId()))
+                        .setDirectoryId(ProtoValues.toProto(stored.directoryId()))
                         .setAddress(MembershipCodec.of(own))
                         .setBrokerOnly(config.rules().brokerOnly())
                         .setFeatureLevel(FeatureLevel.NEWEST);
@@ -240,8 +241,8 @@ public final class ClusterBootstrap {
                             .joinCluster(request.build());
             return switch (response.getResultCase()) {
                 case ADMITTED -> Optional.of(toMembership(response.getAdmitted(), own));
-                case REFUSED -> throw new BootstrapException(false, response.getRefused());
-                case NOT_NOW, RESULT_NOT_SET -> retryLater(response.getNotNow());
+                case REJECTED -> throw new BootstrapException(false, response.getRejected());
+                case RETRY_LATER, RESULT_NOT_SET -> retryLater(response.getRetryLater());
             };
         } catch (StatusRuntimeException unreachable) {
             return retryLater("the node at %s no longer responds".formatted(via));
@@ -251,7 +252,7 @@ public final class ClusterBootstrap {
     private static NodeMembership toMembership(Admitted admitted, HostPort own) {
         return new NodeMembership(
                 admitted.getNodeId(),
-                MembershipCodec.from(admitted.getFormation()),
+                MembershipCodec.from(admitted.getInitialMembership()),
                 MembershipCodec.from(admitted.getVotersList()),
                 own);
     }

@@ -6,7 +6,7 @@ import io.moldau.env.FailureCauses;
 import io.moldau.env.HostPort;
 import io.moldau.peer.PeerChannels;
 import io.moldau.peer.PeerSecret;
-import io.moldau.proto.membership.GreetRequest;
+import io.moldau.proto.membership.DiscoveryRequest;
 import io.moldau.proto.membership.MembershipGrpc;
 import io.netty.channel.ConnectTimeoutException;
 import java.net.ConnectException;
@@ -28,14 +28,16 @@ record DiscoveryClient(PeerChannels channels) {
     /// Sends a request. The future never fails; a failure is a [Reply.Failed].
     CompletableFuture<Reply> discover(HostPort address, long timeoutMs) {
         var reply = new CompletableFuture<Reply>();
-        var request = GreetRequest.newBuilder().setDialled(MembershipCodec.of(address)).build();
+        var request =
+                DiscoveryRequest.newBuilder().setTargetAddress(MembershipCodec.of(address)).build();
         MembershipGrpc.newStub(channels.to(address))
                 .withDeadlineAfter(timeoutMs, TimeUnit.MILLISECONDS)
                 .greet(
                         request,
                         new StreamObserver<>() {
                             @Override
-                            public void onNext(io.moldau.proto.membership.Greeting response) {
+                            public void onNext(
+                                    io.moldau.proto.membership.DiscoveryResponse response) {
                                 reply.complete(new Reply.Received(MembershipCodec.from(response)));
                             }
 

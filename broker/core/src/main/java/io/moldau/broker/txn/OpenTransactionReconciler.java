@@ -19,19 +19,20 @@ import java.util.Map;
 ///
 /// It keeps no state, so the result does not depend on which node appended the records, and a
 /// command that is lost is sent again by the next run.
-record OpenTransactionReconciler(ReplicaManager partitions, MetadataStore metadata, Clock clock) {
+record OpenTransactionReconciler(
+        ReplicaManager replicaManager, MetadataStore metadata, Clock clock) {
     /// Starts one run, which continues on the partitions' shards.
     void run() {
         var tasks = new LinkedHashMap<Shard, List<Runnable>>();
-        for (var partition : partitions.all()) {
-            if (partition.leadership().leader() == partitions.nodeId()) {
+        for (var partition : replicaManager.all()) {
+            if (partition.leadership().leader() == replicaManager.nodeId()) {
                 tasksOf(partition, tasks).add(partition::endOrphanedTransactions);
             }
         }
-        for (var transaction : partitions.image().transactions().active()) {
+        for (var transaction : replicaManager.image().transactions().active()) {
             if (transaction.open() == null) {
                 for (var id : transaction.expected()) {
-                    if (partitions.findLeader(id.topicId(), id.partition(), -1)
+                    if (replicaManager.findLeader(id.topicId(), id.partition(), -1)
                             instanceof PartitionLookup.Found(var partition)) {
                         tasksOf(partition, tasks).add(() -> register(transaction, id, partition));
                     }

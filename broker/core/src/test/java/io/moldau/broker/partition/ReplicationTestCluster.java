@@ -11,6 +11,7 @@ import io.moldau.broker.disk.FaultyDisk;
 import io.moldau.broker.replica.ReplicationQuotas;
 import io.moldau.broker.replication.ReplicationSettings;
 import io.moldau.broker.replication.stream.ReplicationTransport;
+import io.moldau.broker.replication.stream.compat.MixedVersionTransport;
 import io.moldau.broker.shard.Shards;
 import io.moldau.broker.storage.LogManager;
 import io.moldau.broker.storage.ScrubScheduler;
@@ -28,9 +29,9 @@ import io.moldau.metadata.MetadataStore;
 import io.moldau.metadata.NodeEndpoint;
 import io.moldau.metadata.Outcome;
 import io.moldau.metadata.PartitionImage;
-import io.moldau.metadata.decision.MetadataMachine;
-import io.moldau.metadata.decision.MetadataState;
 import io.moldau.metadata.decision.PartitionRules;
+import io.moldau.metadata.machine.MetadataMachine;
+import io.moldau.metadata.machine.MetadataState;
 import io.moldau.peer.PeerChannels;
 import io.moldau.peer.PeerServer;
 import java.io.IOException;
@@ -181,7 +182,7 @@ final class ReplicationTestCluster implements AutoCloseable {
 
         @Override
         public ReplicationTransport transport() {
-            return ReplicationTransport.of(server, channels, shards);
+            return new MixedVersionTransport(server, channels, shards);
         }
 
         @Override

@@ -28,7 +28,7 @@ import org.apache.kafka.common.protocol.Errors;
 /// responds before the offset is persisted.
 ///
 /// - v2: flexible versions
-public record DeleteRecordsHandler(ReplicaManager partitions)
+public record DeleteRecordsHandler(ReplicaManager replicaManager)
         implements RequestHandler<DeleteRecordsRequestData, DeleteRecordsResponseData> {
     @Override
     public CompletableFuture<DeleteRecordsResponseData> handle(
@@ -80,7 +80,7 @@ public record DeleteRecordsHandler(ReplicaManager partitions)
             partitionResult.setErrorCode(Errors.INVALID_TOPIC_EXCEPTION.code());
             return CompletableFuture.completedFuture(null);
         }
-        return switch (partitions.findLeader(name, -1)) {
+        return switch (replicaManager.findLeader(name, -1)) {
             case PartitionLookup.Found(var partition) -> {
                 var deleted = new CompletableFuture<RecordDeletionResult>();
                 partition

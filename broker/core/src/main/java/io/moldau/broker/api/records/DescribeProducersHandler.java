@@ -21,7 +21,7 @@ import org.apache.kafka.common.protocol.Errors;
 /// `DescribeProducers`, API key 61, version 0.
 ///
 /// Returns the producer state of a partition (KIP-664).
-public record DescribeProducersHandler(ReplicaManager partitions)
+public record DescribeProducersHandler(ReplicaManager replicaManager)
         implements RequestHandler<DescribeProducersRequestData, DescribeProducersResponseData> {
     @Override
     public CompletableFuture<DescribeProducersResponseData> handle(
@@ -51,7 +51,7 @@ public record DescribeProducersHandler(ReplicaManager partitions)
                             name.partition(), Errors.INVALID_TOPIC_EXCEPTION, nameError.get()));
         }
         // The admin client may query a specific replica, so followers respond too.
-        return switch (partitions.findReplica(name, -1)) {
+        return switch (replicaManager.findReplica(name, -1)) {
             case PartitionLookup.Found(var partition) ->
                     CompletableFuture.supplyAsync(() -> describe(partition), partition.shard());
             case PartitionLookup.Unavailable(var error, var leader, _) ->

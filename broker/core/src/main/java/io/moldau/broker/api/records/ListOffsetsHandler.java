@@ -33,7 +33,7 @@ import org.apache.kafka.common.requests.ListOffsetsRequest;
 /// - v8: the earliest local offset (KIP-405); without tiered storage it equals the earliest offset
 /// - v9: the last tiered offset (KIP-1005), and in v11 the earliest offset pending upload
 ///   (KIP-1023); neither exists without tiered storage
-public record ListOffsetsHandler(ReplicaManager partitions)
+public record ListOffsetsHandler(ReplicaManager replicaManager)
         implements RequestHandler<ListOffsetsRequestData, ListOffsetsResponseData> {
     private static final byte READ_COMMITTED = 1;
     private static final short FIRST_WITH_EPOCHS = 4;
@@ -121,7 +121,7 @@ public record ListOffsetsHandler(ReplicaManager partitions)
 
     private CompletableFuture<ListOffsetsPartitionResponse> listOffset(
             TopicPartition name, ListOffsetsPartition query, boolean committedOnly) {
-        return switch (partitions.findLeader(name, query.currentLeaderEpoch())) {
+        return switch (replicaManager.findLeader(name, query.currentLeaderEpoch())) {
             case PartitionLookup.Found(var partition) ->
                     CompletableFuture.supplyAsync(
                             () -> find(partition, query, committedOnly), partition.shard());

@@ -23,7 +23,7 @@ import org.apache.kafka.common.protocol.Errors;
 ///
 /// - v3: the replica id, which distinguishes consumers from followers
 /// - v4: flexible versions
-public record OffsetForLeaderEpochHandler(ReplicaManager partitions)
+public record OffsetForLeaderEpochHandler(ReplicaManager replicaManager)
         implements RequestHandler<
                 OffsetForLeaderEpochRequestData, OffsetForLeaderEpochResponseData> {
     @Override
@@ -52,7 +52,7 @@ public record OffsetForLeaderEpochHandler(ReplicaManager partitions)
             TopicPartition name,
             OffsetForLeaderPartition requested,
             EpochEndOffset partitionResult) {
-        return switch (partitions.findLeader(name, requested.currentLeaderEpoch())) {
+        return switch (replicaManager.findLeader(name, requested.currentLeaderEpoch())) {
             case PartitionLookup.Found(var partition) ->
                     CompletableFuture.runAsync(
                             () -> findIn(partition, requested.leaderEpoch(), partitionResult),

@@ -52,7 +52,7 @@ import org.jspecify.annotations.Nullable;
 /// With `acks=0` there is no response. An error closes the connection, which makes the producer
 /// refresh its metadata.
 public record ProduceHandler(
-        ReplicaManager partitions, TxnPartitionVerifier transactions, NodeAddresses addresses)
+        ReplicaManager replicaManager, TxnPartitionVerifier transactions, NodeAddresses addresses)
         implements RequestHandler<ProduceRequestData, ProduceResponseData> {
     private static final short ACKS_ALL = -1;
     private static final short FIRST_WITH_ZSTD = 7;
@@ -231,8 +231,8 @@ public record ProduceHandler(
 
     private PartitionLookup find(RequestContext context, TopicProduceData topic, int index) {
         return context.apiVersion() >= 13
-                ? partitions.findReplica(topic.topicId(), index, -1)
-                : partitions.findReplica(new TopicPartition(topic.name(), index), -1);
+                ? replicaManager.findReplica(topic.topicId(), index, -1)
+                : replicaManager.findReplica(new TopicPartition(topic.name(), index), -1);
     }
 
     /// Clients older than v7 cannot read zstd, so it is rejected in those versions (KIP-110).
@@ -251,7 +251,7 @@ public record ProduceHandler(
     private ProduceResponseData buildResponse(
             RequestContext context, ProduceRequestData request, List<AppendJob.Item> items) {
         var response = new ProduceResponseData();
-        var hints = new LeaderHints(partitions::image, addresses, context);
+        var hints = new LeaderHints(replicaManager::image, addresses, context);
         var next = items.iterator();
         for (var topic : request.topicData()) {
             var topicResponse = addTopicResponse(response, topic);

@@ -29,7 +29,8 @@ import org.pcollections.HashTreePSet;
 ///
 /// A transaction that is still open is aborted in all its partitions, because a marker in only one
 /// partition would break atomicity.
-public record WriteTxnMarkersHandler(ReplicaManager partitions, TransactionCoordinator transactions)
+public record WriteTxnMarkersHandler(
+        ReplicaManager replicaManager, TransactionCoordinator transactions)
         implements RequestHandler<WriteTxnMarkersRequestData, WriteTxnMarkersResponseData> {
     @Override
     public CompletableFuture<WriteTxnMarkersResponseData> handle(
@@ -63,7 +64,7 @@ public record WriteTxnMarkersHandler(ReplicaManager partitions, TransactionCoord
     }
 
     private boolean mayWriteTo(TransactionImage transaction, TopicPartition name) {
-        var topic = partitions.image().topic(name.topic());
+        var topic = replicaManager.image().topic(name.topic());
         return topic != null
                 && transaction.mayWriteTo(List.of(new PartitionId(topic.id(), name.partition())));
     }
@@ -71,7 +72,7 @@ public record WriteTxnMarkersHandler(ReplicaManager partitions, TransactionCoord
     private CompletableFuture<WritableTxnMarkerPartitionResult> write(
             WritableTxnMarker marker, TopicPartition name) {
         var producer = new ProducerEpoch(marker.producerId(), marker.producerEpoch());
-        var transaction = partitions.image().transactions().byProducerId(marker.producerId());
+        var transaction = replicaManager.image().transactions().byProducerId(marker.producerId());
         if (transaction != null
                 && transaction.producer().equals(producer)
                 && (transaction.open() != null || mayWriteTo(transaction, name))) {
@@ -81,7 +82,7 @@ public record WriteTxnMarkersHandler(ReplicaManager partitions, TransactionCoord
                             .end(transaction.transactionalId(), producer, false, true)
                             .thenApply(outcome -> result(name, TransactionErrors.of(outcome)));
         }
-        return switch (partitions.findLeader(name, -1)) {
+        return switch (replicaManager.findLeader(name, -1)) {
             case PartitionLookup.Unavailable(var error, _, _) ->
                     CompletableFuture.completedFuture(result(name, error));
             case PartitionLookup.Found(var partition) -> {
