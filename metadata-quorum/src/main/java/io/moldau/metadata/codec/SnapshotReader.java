@@ -6,13 +6,15 @@ import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.CommittedOffsetRows;
 import io.moldau.metadata.FeatureLevel;
 import io.moldau.metadata.ImageEdit;
-import io.moldau.metadata.Links;
 import io.moldau.metadata.NodeImage;
-import io.moldau.metadata.OffsetAndMetadata;
 import io.moldau.metadata.OffsetBlock;
 import io.moldau.metadata.OffsetTable;
+import io.moldau.metadata.balancer.command.BalancerCodec;
 import io.moldau.metadata.decision.FeatureLevelException;
-import io.moldau.metadata.decision.MetadataState;
+import io.moldau.metadata.link.Links;
+import io.moldau.metadata.machine.MetadataState;
+import io.moldau.metadata.share.command.ShareGroupCodec;
+import io.moldau.metadata.streams.command.StreamsGroupCodec;
 import io.moldau.proto.metadata.GroupOffsets;
 import io.moldau.proto.metadata.Node;
 import io.moldau.proto.metadata.SnapshotHeader;
@@ -100,7 +102,7 @@ final class SnapshotReader {
             case KAFKA_IMPORT -> edit.put(ImportCodec.decodeState(record.getKafkaImport()));
             case USER -> edit.put(UserCodec.decode(record.getUser()));
             case DELEGATION_TOKEN -> edit.put(TokenCodec.decode(record.getDelegationToken()));
-            case ACCESS_RULE -> edit.put(AclCodec.decode(record.getAccessRule()));
+            case ACL -> edit.put(AclCodec.decode(record.getAcl()));
             case QUOTAS ->
                     edit.quotas(
                             QuotaCodec.decode(record.getQuotas().getEntity()),
@@ -116,9 +118,9 @@ final class SnapshotReader {
                     edit.shareGroups(
                             edit.shareGroups().withLastStateEpoch(record.getLastShareStateEpoch()));
             case STREAMS_GROUP -> edit.put(StreamsGroupCodec.decode(record.getStreamsGroup()));
-            case GROUP_PAST -> {
-                var history = record.getGroupPast();
-                for (var entry : history.getPlacesList()) {
+            case OFFSET_HISTORY -> {
+                var history = record.getOffsetHistory();
+                for (var entry : history.getEntriesList()) {
                     offsets.history().add(history.getGroup(), new OffsetBlock(entry.toByteArray()));
                 }
             }
@@ -169,14 +171,7 @@ final class SnapshotReader {
                     proto.getTopic(),
                     topicId,
                     CommittedOffsetRows.of(
-                            proto.getPartitions(i),
-                            new OffsetAndMetadata(
-                                    proto.getOffsets(i),
-                                    proto.getLeaderEpochs(i),
-                                    proto.getMetadata(i),
-                                    proto.getCommitTimestampsMs(i),
-                                    proto.getExpireTimestampsMs(i),
-                                    topicId)));
+                            proto.getPartitions(i), ProtoValues.offset(proto, i, topicId)));
         }
     }
 }

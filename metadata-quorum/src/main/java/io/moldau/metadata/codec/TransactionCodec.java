@@ -1,5 +1,8 @@
 package io.moldau.metadata.codec;
 
+import static io.moldau.metadata.codec.ProtoValues.fromProto;
+import static io.moldau.metadata.codec.ProtoValues.toProto;
+
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import io.moldau.metadata.DecidedTransaction;
@@ -18,7 +21,6 @@ import io.moldau.metadata.ProducerEpoch;
 import io.moldau.metadata.TransactionImage;
 import io.moldau.metadata.TransactionImage.LastOperation;
 import io.moldau.metadata.TransactionImage.OperationType;
-import io.moldau.proto.metadata.Producer;
 import io.moldau.proto.metadata.Transaction;
 import io.moldau.proto.metadata.Transaction.Open.CommitOrder;
 import io.moldau.proto.metadata.Transaction.Open.GroupCommits;
@@ -40,60 +42,60 @@ final class TransactionCodec {
 
     // ---- commands ----
 
-    static io.moldau.proto.metadata.BeginProducer encode(InitProducerId init) {
+    static io.moldau.proto.metadata.InitProducerId encode(InitProducerId init) {
         var proto =
-                io.moldau.proto.metadata.BeginProducer.newBuilder()
+                io.moldau.proto.metadata.InitProducerId.newBuilder()
                         .setTransactionalId(init.transactionalId())
                         .setTimeoutMs(init.timeoutMs())
                         .setNowMs(init.nowMs());
         if (init.currentProducer() != null) {
-            proto.setKnown(encode(init.currentProducer()));
+            proto.setCurrentProducer(toProto(init.currentProducer()));
         }
         return proto.build();
     }
 
-    static InitProducerId decode(io.moldau.proto.metadata.BeginProducer proto) {
+    static InitProducerId decode(io.moldau.proto.metadata.InitProducerId proto) {
         return new InitProducerId(
                 proto.getTransactionalId(),
                 proto.getTimeoutMs(),
-                proto.hasKnown() ? decode(proto.getKnown()) : null,
+                proto.hasCurrentProducer() ? fromProto(proto.getCurrentProducer()) : null,
                 proto.getNowMs());
     }
 
-    static io.moldau.proto.metadata.JoinTransaction encode(AddPartitionsToTxn add) {
-        return io.moldau.proto.metadata.JoinTransaction.newBuilder()
+    static io.moldau.proto.metadata.AddPartitionsToTxn encode(AddPartitionsToTxn add) {
+        return io.moldau.proto.metadata.AddPartitionsToTxn.newBuilder()
                 .setTransactionalId(add.transactionalId())
-                .setProducer(encode(add.producer()))
+                .setProducer(toProto(add.producer()))
                 .addAllPartitions(ProtoValues.byTopic(add.partitions()))
                 .addAllGroups(add.groups())
                 .setNowMs(add.nowMs())
                 .build();
     }
 
-    static AddPartitionsToTxn decode(io.moldau.proto.metadata.JoinTransaction proto) {
+    static AddPartitionsToTxn decode(io.moldau.proto.metadata.AddPartitionsToTxn proto) {
         return new AddPartitionsToTxn(
                 proto.getTransactionalId(),
-                decode(proto.getProducer()),
+                fromProto(proto.getProducer()),
                 ProtoValues.partitions(proto.getPartitionsList()),
                 List.copyOf(proto.getGroupsList()),
                 proto.getNowMs());
     }
 
-    static io.moldau.proto.metadata.CommitInTransaction encode(TxnOffsetCommit commit) {
-        return io.moldau.proto.metadata.CommitInTransaction.newBuilder()
+    static io.moldau.proto.metadata.TxnOffsetCommit encode(TxnOffsetCommit commit) {
+        return io.moldau.proto.metadata.TxnOffsetCommit.newBuilder()
                 .setTransactionalId(commit.transactionalId())
-                .setProducer(encode(commit.producer()))
-                .setJoins(commit.addsGroup())
+                .setProducer(toProto(commit.producer()))
+                .setAddsGroup(commit.addsGroup())
                 .setOffsets(encode(commit.offsets()))
                 .setNowMs(commit.nowMs())
                 .build();
     }
 
-    static TxnOffsetCommit decode(io.moldau.proto.metadata.CommitInTransaction proto) {
+    static TxnOffsetCommit decode(io.moldau.proto.metadata.TxnOffsetCommit proto) {
         return new TxnOffsetCommit(
                 proto.getTransactionalId(),
-                decode(proto.getProducer()),
-                proto.getJoins(),
+                fromProto(proto.getProducer()),
+                proto.getAddsGroup(),
                 decode(proto.getOffsets()),
                 proto.getNowMs());
     }
@@ -101,9 +103,9 @@ final class TransactionCodec {
     static io.moldau.proto.metadata.EndTransaction encode(EndTransaction end) {
         return io.moldau.proto.metadata.EndTransaction.newBuilder()
                 .setTransactionalId(end.transactionalId())
-                .setProducer(encode(end.producer()))
+                .setProducer(toProto(end.producer()))
                 .setCommit(end.isCommit())
-                .setNextEpoch(end.bumpEpoch())
+                .setBumpEpoch(end.bumpEpoch())
                 .setNowMs(end.nowMs())
                 .build();
     }
@@ -111,45 +113,45 @@ final class TransactionCodec {
     static EndTransaction decode(io.moldau.proto.metadata.EndTransaction proto) {
         return new EndTransaction(
                 proto.getTransactionalId(),
-                decode(proto.getProducer()),
+                fromProto(proto.getProducer()),
                 proto.getCommit(),
-                proto.getNextEpoch(),
+                proto.getBumpEpoch(),
                 proto.getNowMs());
     }
 
-    static io.moldau.proto.metadata.NoteMarkers encode(ConfirmTxnMarkers confirm) {
+    static io.moldau.proto.metadata.ConfirmTxnMarkers encode(ConfirmTxnMarkers confirm) {
         Map<ProducerEpoch, List<PartitionId>> byProducer = new LinkedHashMap<>();
         for (var marker : confirm.markers()) {
             byProducer
                     .computeIfAbsent(marker.producer(), _ -> new ArrayList<>())
                     .add(marker.partition());
         }
-        var proto = io.moldau.proto.metadata.NoteMarkers.newBuilder();
+        var proto = io.moldau.proto.metadata.ConfirmTxnMarkers.newBuilder();
         byProducer.forEach((producer, partitions) ->
-                proto.addMarkedBuilder()
-                        .setProducer(encode(producer))
+                proto.addMarkersBuilder()
+                        .setProducer(toProto(producer))
                         .addAllPartitions(ProtoValues.byTopic(partitions)));
         return proto.build();
     }
 
-    static ConfirmTxnMarkers decode(io.moldau.proto.metadata.NoteMarkers proto) {
+    static ConfirmTxnMarkers decode(io.moldau.proto.metadata.ConfirmTxnMarkers proto) {
         var markers = new ArrayList<TxnMarker>();
-        for (var marked : proto.getMarkedList()) {
-            var producer = decode(marked.getProducer());
+        for (var marked : proto.getMarkersList()) {
+            var producer = fromProto(marked.getProducer());
             ProtoValues.partitions(marked.getPartitionsList())
                     .forEach(partition -> markers.add(new TxnMarker(producer, partition)));
         }
         return new ConfirmTxnMarkers(List.copyOf(markers));
     }
 
-    static io.moldau.proto.metadata.ForgetProducers encode(ExpireTransactionalIds expire) {
-        return io.moldau.proto.metadata.ForgetProducers.newBuilder()
+    static io.moldau.proto.metadata.ExpireTransactionalIds encode(ExpireTransactionalIds expire) {
+        return io.moldau.proto.metadata.ExpireTransactionalIds.newBuilder()
                 .addAllTransactionalIds(expire.transactionalIds())
                 .setUnusedSinceMs(expire.unusedSinceMs())
                 .build();
     }
 
-    static ExpireTransactionalIds decode(io.moldau.proto.metadata.ForgetProducers proto) {
+    static ExpireTransactionalIds decode(io.moldau.proto.metadata.ExpireTransactionalIds proto) {
         return new ExpireTransactionalIds(
                 List.copyOf(proto.getTransactionalIdsList()), proto.getUnusedSinceMs());
     }
@@ -160,7 +162,7 @@ final class TransactionCodec {
         var proto =
                 Transaction.newBuilder()
                         .setTransactionalId(transaction.transactionalId())
-                        .setProducer(encode(transaction.producer()))
+                        .setProducer(toProto(transaction.producer()))
                         .setTimeoutMs(transaction.timeoutMs())
                         .setChangedAtMs(transaction.changedAtMs());
         var open = transaction.open();
@@ -168,10 +170,10 @@ final class TransactionCodec {
             proto.setOpen(encode(open));
         }
         proto.addAllExpected(ProtoValues.byTopic(transaction.expected()));
-        var lastOperation = transaction.past();
+        var lastOperation = transaction.lastOperation();
         if (lastOperation != null) {
-            proto.setPast(encode(lastOperation.producer()))
-                    .setPastStep(encode(lastOperation.type()));
+            proto.setLastOperationProducer(toProto(lastOperation.producer()))
+                    .setLastOperationType(encode(lastOperation.type()));
         }
         return proto.build();
     }
@@ -218,7 +220,7 @@ final class TransactionCodec {
     static TransactionImage decode(Transaction proto) {
         return new TransactionImage(
                 proto.getTransactionalId(),
-                decode(proto.getProducer()),
+                fromProto(proto.getProducer()),
                 proto.getTimeoutMs(),
                 proto.getChangedAtMs(),
                 proto.hasOpen() ? decode(proto.getOpen()) : null,
@@ -237,20 +239,21 @@ final class TransactionCodec {
                 offsets);
     }
 
-    private static Transaction.Step encode(OperationType type) {
+    private static Transaction.OperationType encode(OperationType type) {
         return switch (type) {
-            case REPLACED -> Transaction.Step.REPLACED;
-            case COMMITTED -> Transaction.Step.COMMITTED;
-            case ABORTED -> Transaction.Step.ABORTED;
+            case REPLACED -> Transaction.OperationType.REPLACED;
+            case COMMITTED -> Transaction.OperationType.COMMITTED;
+            case ABORTED -> Transaction.OperationType.ABORTED;
         };
     }
 
     private static @Nullable LastOperation decodeLastOperation(Transaction proto) {
-        return switch (proto.getPastStep()) {
+        var producer = fromProto(proto.getLastOperationProducer());
+        return switch (proto.getLastOperationType()) {
             case NONE -> null;
-            case REPLACED -> new LastOperation(decode(proto.getPast()), OperationType.REPLACED);
-            case COMMITTED -> new LastOperation(decode(proto.getPast()), OperationType.COMMITTED);
-            case ABORTED -> new LastOperation(decode(proto.getPast()), OperationType.ABORTED);
+            case REPLACED -> new LastOperation(producer, OperationType.REPLACED);
+            case COMMITTED -> new LastOperation(producer, OperationType.COMMITTED);
+            case ABORTED -> new LastOperation(producer, OperationType.ABORTED);
             case UNRECOGNIZED ->
                     throw new IllegalArgumentException(
                             "unknown transaction operation: it was written by a newer version of"
@@ -261,34 +264,23 @@ final class TransactionCodec {
     static io.moldau.proto.metadata.DecidedTransaction encode(DecidedTransaction decided) {
         return io.moldau.proto.metadata.DecidedTransaction.newBuilder()
                 .setTransactionalId(decided.transactionalId())
-                .setProducer(encode(decided.producer()))
+                .setProducer(toProto(decided.producer()))
                 .setMarkerEpoch(decided.markerEpoch())
                 .setCommit(decided.isCommit())
-                .addAllUnmarked(ProtoValues.byTopic(decided.pendingMarkers()))
+                .addAllPendingMarkers(ProtoValues.byTopic(decided.pendingMarkers()))
                 .build();
     }
 
     static DecidedTransaction decode(io.moldau.proto.metadata.DecidedTransaction proto) {
         return new DecidedTransaction(
                 proto.getTransactionalId(),
-                decode(proto.getProducer()),
+                fromProto(proto.getProducer()),
                 (short) proto.getMarkerEpoch(),
                 proto.getCommit(),
-                HashTreePSet.from(ProtoValues.partitions(proto.getUnmarkedList())));
+                HashTreePSet.from(ProtoValues.partitions(proto.getPendingMarkersList())));
     }
 
     // ---- shared values ----
-
-    private static Producer encode(ProducerEpoch producer) {
-        return Producer.newBuilder()
-                .setId(producer.producerId())
-                .setEpoch(producer.epoch())
-                .build();
-    }
-
-    private static ProducerEpoch decode(Producer proto) {
-        return new ProducerEpoch(proto.getId(), (short) proto.getEpoch());
-    }
 
     private static ByteString encode(OffsetBlock block) {
         return UnsafeByteOperations.unsafeWrap(block.bytes());

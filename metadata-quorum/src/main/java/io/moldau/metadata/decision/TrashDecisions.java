@@ -39,10 +39,10 @@ import org.pcollections.PSet;
 ///
 /// Nothing is written to a topic in the trash, so its ISR stays valid while nodes stop and start.
 /// Only a node that may have lost records is removed from it.
-final class TrashDecisions {
+public final class TrashDecisions {
     private TrashDecisions() {}
 
-    static Decision decide(TrashCommand command, ClusterImage image) {
+    public static Decision decide(TrashCommand command, ClusterImage image) {
         return switch (command) {
             case TrashTopic trash -> trash(trash, image);
             case RestoreTopic(var topicId) -> restore(topicId, image);
@@ -66,10 +66,7 @@ final class TrashDecisions {
     private static Decision trash(TrashTopic command, ClusterImage image) {
         var topic = image.topic(command.topicId());
         if (topic == null) {
-            return rejected(
-                    image,
-                    Errors.UNKNOWN_TOPIC_ID,
-                    "No topic has the id %s.".formatted(command.topicId()));
+            return Decision.unknownTopic(command.topicId(), image);
         }
         var trash = image.trash();
         if (trash.all().size() >= TopicTrash.TOPICS_MAX) {

@@ -2,10 +2,11 @@ package io.moldau.quorum.bootstrap;
 
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
+import io.moldau.env.FailureCauses;
 import io.moldau.env.HostPort;
 import io.moldau.peer.PeerChannels;
 import io.moldau.peer.PeerSecret;
-import io.moldau.proto.membership.GreetRequest;
+import io.moldau.proto.membership.DiscoveryRequest;
 import io.moldau.proto.membership.MembershipGrpc;
 import io.netty.channel.ConnectTimeoutException;
 import java.net.ConnectException;
@@ -15,13 +16,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /// Sends discovery requests (the `Greet` RPC) to other nodes.
-final class DiscoveryClient {
-    private final PeerChannels channels;
-
-    DiscoveryClient(PeerChannels channels) {
-        this.channels = channels;
-    }
-
+record DiscoveryClient(PeerChannels channels) {
     /// The result of a discovery request.
     sealed interface Reply {
         record Received(DiscoveryResponse response) implements Reply {}
@@ -33,14 +28,16 @@ final class DiscoveryClient {
     /// Sends a request. The future never fails; a failure is a [Reply.Failed].
     CompletableFuture<Reply> discover(HostPort address, long timeoutMs) {
         var reply = new CompletableFuture<Reply>();
-        var request = GreetRequest.newBuilder().setDialled(MembershipCodec.of(address)).build();
+        var request =
+                DiscoveryRequest.newBuilder().setTargetAddress(MembershipCodec.of(address)).build();
         MembershipGrpc.newStub(channels.to(address))
                 .withDeadlineAfter(timeoutMs, TimeUnit.MILLISECONDS)
                 .greet(
                         request,
                         new StreamObserver<>() {
                             @Override
-                            public void onNext(io.moldau.proto.membership.Greeting response) {
+                            public void onNext(
+                                    io.moldau.proto.membership.DiscoveryResponse response) {
                                 reply.complete(new Reply.Received(MembershipCodec.from(response)));
                             }
 
@@ -58,10 +55,7 @@ final class DiscoveryClient {
     }
 
     private static String describeFailure(Throwable failure) {
-        var root = failure;
-        while (root.getCause() != null) {
-            root = root.getCause();
-        }
+        var root = FailureCauses.rootCause(failure);
         return switch (root) {
             case UnknownHostException _ -> "unknown host";
             case ConnectTimeoutException _ -> "no response";

@@ -3,6 +3,7 @@ package io.moldau.quorum.bootstrap;
 import io.grpc.StatusRuntimeException;
 import io.moldau.env.HostPort;
 import io.moldau.metadata.FeatureLevel;
+import io.moldau.metadata.codec.ProtoValues;
 import io.moldau.peer.PeerChannels;
 import io.moldau.proto.membership.JoinRequest;
 import io.moldau.proto.membership.MembershipGrpc;
@@ -75,8 +76,8 @@ public final class JoinAttempt implements AutoCloseable {
         var request =
                 JoinRequest.newBuilder()
                         .setClusterId(cluster.clusterId())
-                        .setFormation(MembershipCodec.of(cluster))
-                        .setDirectoryId(MembershipCodec.of(self.directoryId()))
+                        .setInitialMembership(MembershipCodec.of(cluster))
+                        .setDirectoryId(ProtoValues.toProto(self.directoryId()))
                         .setNodeId(self.nodeId())
                         .setAddress(MembershipCodec.of(self.address()))
                         .setReady(true)
@@ -108,13 +109,13 @@ public final class JoinAttempt implements AutoCloseable {
                             .joinCluster(request);
             return switch (response.getResultCase()) {
                 case ADMITTED -> true;
-                case REFUSED -> {
-                    onRejected.accept(response.getRefused());
+                case REJECTED -> {
+                    onRejected.accept(response.getRejected());
                     yield true;
                 }
-                case NOT_NOW, RESULT_NOT_SET -> {
+                case RETRY_LATER, RESULT_NOT_SET -> {
                     LOGGER.atDebug()
-                            .addKeyValue("reason", response.getNotNow())
+                            .addKeyValue("reason", response.getRetryLater())
                             .log("not admitted to the cluster yet");
                     yield false;
                 }

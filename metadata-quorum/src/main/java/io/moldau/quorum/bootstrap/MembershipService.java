@@ -3,13 +3,15 @@ package io.moldau.quorum.bootstrap;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.StreamObserver;
+import io.moldau.env.FailureCauses;
 import io.moldau.env.HostPort;
+import io.moldau.metadata.codec.ProtoValues;
 import io.moldau.metadata.decision.FeatureDecisions;
 import io.moldau.peer.PeerChannels;
 import io.moldau.proto.membership.Admitted;
 import io.moldau.proto.membership.ChangeMemberRequest;
 import io.moldau.proto.membership.ChangeMemberResponse;
-import io.moldau.proto.membership.GreetRequest;
+import io.moldau.proto.membership.DiscoveryRequest;
 import io.moldau.proto.membership.JoinRequest;
 import io.moldau.proto.membership.JoinResponse;
 import io.moldau.proto.membership.MembershipGrpc;
@@ -71,11 +73,11 @@ public final class MembershipService extends MembershipGrpc.MembershipImplBase {
 
     @Override
     public void greet(
-            GreetRequest request,
-            StreamObserver<io.moldau.proto.membership.Greeting> responseObserver) {
+            DiscoveryRequest request,
+            StreamObserver<io.moldau.proto.membership.DiscoveryResponse> responseObserver) {
         var contactedAs =
-                request.hasDialled()
-                        ? Optional.of(MembershipCodec.from(request.getDialled()))
+                request.hasTargetAddress()
+                        ? Optional.of(MembershipCodec.from(request.getTargetAddress()))
                         : Optional.<HostPort>empty();
         responseObserver.onNext(MembershipCodec.of(discoveryResponder.apply(contactedAs)));
         responseObserver.onCompleted();
@@ -96,13 +98,13 @@ public final class MembershipService extends MembershipGrpc.MembershipImplBase {
 
     private JoinResponse forwardToLeader(JoinRequest request, ClusterMembers members) {
         var leader = members.leader();
-        if (request.getPassedOn() || leader.isEmpty()) {
+        if (request.getForwarded() || leader.isEmpty()) {
             return retryLater("a quorum leader election is in progress");
         }
         try {
             return MembershipGrpc.newBlockingStub(channels.to(leader.get()))
                     .withDeadlineAfter(CHANGE_TIMEOUT_MS, TimeUnit.MILLISECONDS)
-                    .joinCluster(request.toBuilder().setPassedOn(true).build());
+                    .joinCluster(request.toBuilder().setForwarded(true).build());
         } catch (StatusRuntimeException unreachable) {
             LOGGER.atDebug().setCause(unreachable).log("quorum leader did not respond");
             return retryLater("the quorum leader at %s did not respond".formatted(leader.get()));
@@ -126,9 +128,9 @@ public final class MembershipService extends MembershipGrpc.MembershipImplBase {
                             .formatted(request.getClusterId(), clusterId));
         }
         var own = cluster.initialMembership();
-        var stored = MembershipCodec.from(request.getFormation());
+        var stored = MembershipCodec.from(request.getInitialMembership());
         if (own.supersedes(stored)
-                || own.formerMembers().contains(MembershipCodec.from(request.getDirectoryId()))) {
+                || own.formerMembers().contains(ProtoValues.fromProto(request.getDirectoryId()))) {
             return rejected(own.formerMemberRejection());
         }
         if (stored.supersedes(own)) {
@@ -143,7 +145,7 @@ public final class MembershipService extends MembershipGrpc.MembershipImplBase {
         }
         var joiningNode =
                 new NodeAdmission.JoiningNode(
-                        MembershipCodec.from(request.getDirectoryId()),
+                        ProtoValues.fromProto(request.getDirectoryId()),
                         request.hasNodeId()
                                 ? OptionalInt.of(request.getNodeId())
                                 : OptionalInt.empty(),
@@ -212,7 +214,8 @@ public final class MembershipService extends MembershipGrpc.MembershipImplBase {
             LOGGER.atInfo()
                     .addKeyValue("nodeId", peer.nodeId())
                     .addKeyValue("address", peer.address())
-                    .addKeyValue("reason", String.valueOf(rootCause(failed).getMessage()))
+                    .addKeyValue(
+                            "reason", String.valueOf(FailureCauses.rootCause(failed).getMessage()))
                     .log("node not admitted yet");
             return retryLater("the cluster could not " + action + " this node yet");
         } catch (InterruptedException interrupted) {
@@ -221,16 +224,13 @@ public final class MembershipService extends MembershipGrpc.MembershipImplBase {
         }
     }
 
-    private static Throwable rootCause(Throwable failure) {
-        return failure.getCause() == null ? failure : rootCause(failure.getCause());
-    }
-
     private static JoinResponse admitted(ClusterPeer peer, ClusterContext cluster) {
         return JoinResponse.newBuilder()
                 .setAdmitted(
                         Admitted.newBuilder()
                                 .setNodeId(peer.nodeId())
-                                .setFormation(MembershipCodec.of(cluster.initialMembership()))
+                                .setInitialMembership(
+                                        MembershipCodec.of(cluster.initialMembership()))
                                 .addAllVoters(
                                         cluster.members().voters().stream()
                                                 .map(MembershipCodec::of)
@@ -239,11 +239,11 @@ public final class MembershipService extends MembershipGrpc.MembershipImplBase {
     }
 
     private static JoinResponse rejected(String message) {
-        return JoinResponse.newBuilder().setRefused(message).build();
+        return JoinResponse.newBuilder().setRejected(message).build();
     }
 
     private static JoinResponse retryLater(String message) {
-        return JoinResponse.newBuilder().setNotNow(message).build();
+        return JoinResponse.newBuilder().setRetryLater(message).build();
     }
 
     @Override
@@ -289,7 +289,7 @@ public final class MembershipService extends MembershipGrpc.MembershipImplBase {
                                     case DEMOTE -> ChangeMemberRequest.Change.DEMOTE;
                                     case REMOVE -> ChangeMemberRequest.Change.REMOVE;
                                 });
-        directoryId.ifPresent(id -> request.setDirectoryId(MembershipCodec.of(id)));
+        directoryId.ifPresent(id -> request.setDirectoryId(ProtoValues.toProto(id)));
         return change(request.build(), cluster);
     }
 
@@ -318,7 +318,7 @@ public final class MembershipService extends MembershipGrpc.MembershipImplBase {
     private ChangeMemberResponse forwardToLeader(
             ChangeMemberRequest request, ClusterMembers members) {
         var leader = members.leader();
-        if (request.getPassedOn() || leader.isEmpty()) {
+        if (request.getForwarded() || leader.isEmpty()) {
             return failed(
                     Errors.NOT_CONTROLLER,
                     "A quorum leader election is in progress; retry the request.");
@@ -326,7 +326,7 @@ public final class MembershipService extends MembershipGrpc.MembershipImplBase {
         try {
             return MembershipGrpc.newBlockingStub(channels.to(leader.get()))
                     .withDeadlineAfter(CHANGE_TIMEOUT_MS, TimeUnit.MILLISECONDS)
-                    .changeMember(request.toBuilder().setPassedOn(true).build());
+                    .changeMember(request.toBuilder().setForwarded(true).build());
         } catch (StatusRuntimeException unreachable) {
             return failed(
                     Errors.NOT_CONTROLLER,

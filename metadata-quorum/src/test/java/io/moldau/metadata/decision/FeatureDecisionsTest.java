@@ -12,6 +12,7 @@ import io.moldau.metadata.MetadataCommand.RegisterNode;
 import io.moldau.metadata.MetadataCommand.SetClusterId;
 import io.moldau.metadata.codec.CommandCodec;
 import io.moldau.metadata.codec.SnapshotCodec;
+import io.moldau.metadata.machine.MetadataState;
 import io.moldau.proto.metadata.SnapshotHeader;
 import io.moldau.proto.metadata.SnapshotRecord;
 import java.io.ByteArrayInputStream;
@@ -87,7 +88,7 @@ class FeatureDecisionsTest {
     /// A node of the first release reads only the cluster ID of this command.
     @Test
     void theFirstReleaseDecodesARaiseAsSettingTheSameClusterId() throws IOException {
-        var written = CommandCodec.encode(RAISE).getNameCluster();
+        var written = CommandCodec.encode(RAISE).getSetClusterId();
 
         var read = written.toBuilder().clearFeatureLevel().build();
 

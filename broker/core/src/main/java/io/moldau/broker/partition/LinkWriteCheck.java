@@ -6,8 +6,8 @@ import io.moldau.log.PartitionLog;
 import io.moldau.log.batch.BatchLayout;
 import io.moldau.log.batch.TxnEndMarker;
 import io.moldau.metadata.ClusterImage;
-import io.moldau.metadata.Links;
 import io.moldau.metadata.ProducerEpoch;
+import io.moldau.metadata.link.Links;
 import io.moldau.proto.link.LinkedTopic;
 import java.nio.ByteBuffer;
 import java.util.function.Supplier;
@@ -16,17 +16,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Rejects the writes to a partition that a cluster link does not allow, and writes the markers of
 /// a reversed link. Confined to the partition's shard thread.
-final class LinkWriteCheck {
-    private final String topicName;
-    private final Replica replica;
-    private final Supplier<ClusterImage> image;
-
-    LinkWriteCheck(String topicName, Replica replica, Supplier<ClusterImage> image) {
-        this.topicName = topicName;
-        this.replica = replica;
-        this.image = image;
-    }
-
+record LinkWriteCheck(String topicName, Replica replica, Supplier<ClusterImage> image) {
     /// Returns true if only the link may change the log. That excludes markers and retention too.
     boolean isCopy() {
         var current = image.get();

@@ -18,7 +18,7 @@ import io.moldau.metadata.MetadataCommand.CommitOffsets;
 import io.moldau.metadata.MetadataCommand.SaveGroup;
 import io.moldau.metadata.Outcome;
 import io.moldau.metadata.codec.SnapshotCodec;
-import io.moldau.metadata.decision.MetadataState;
+import io.moldau.metadata.machine.MetadataState;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -124,7 +124,8 @@ public final class SimGroups {
                         random.below(100),
                         Integer.MAX_VALUE,
                         MigrationPolicy.BIDIRECTIONAL,
-                        Assignors.ALL));
+                        Assignors.ALL),
+                GroupCoordinatorSettings.defaults().maxBytes());
     }
 
     /// Returns the number of acknowledged offset commits.

@@ -5,8 +5,8 @@ import io.moldau.broker.balancer.BalancerService;
 import io.moldau.metadata.BalancerCommand;
 import io.moldau.metadata.MetadataCommand.ChangeBalancer;
 import io.moldau.metadata.Outcome;
-import io.moldau.metadata.codec.BalancerCodec;
-import io.moldau.metadata.codec.BalancerStatusCodec;
+import io.moldau.metadata.balancer.command.BalancerCodec;
+import io.moldau.metadata.balancer.command.BalancerStatusCodec;
 import io.moldau.proto.balancer.BalancerChange;
 import io.moldau.proto.balancer.BalancerRequest;
 import io.moldau.proto.balancer.BalancerResponse;
@@ -16,15 +16,7 @@ import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.protocol.Errors;
 
 /// Serves a `BalancerRequest` of `balancer.proto`, which arrives in an Envelope request.
-public final class BalancerRequestHandler {
-    private final BalancerService balancer;
-    private final MetadataAccess metadata;
-
-    public BalancerRequestHandler(BalancerService balancer, MetadataAccess metadata) {
-        this.balancer = balancer;
-        this.metadata = metadata;
-    }
-
+public record BalancerRequestHandler(BalancerService balancer, MetadataAccess metadata) {
     public CompletableFuture<BalancerResponse> handle(BalancerRequest request) {
         return switch (request.getKindCase()) {
             case DESCRIBE -> describe(request.getDescribe().getPreview());

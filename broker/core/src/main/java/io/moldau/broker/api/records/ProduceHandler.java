@@ -31,7 +31,6 @@ import org.apache.kafka.common.message.ProduceResponseData.LeaderIdAndEpoch;
 import org.apache.kafka.common.message.ProduceResponseData.NodeEndpoint;
 import org.apache.kafka.common.message.ProduceResponseData.PartitionProduceResponse;
 import org.apache.kafka.common.message.ProduceResponseData.TopicProduceResponse;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.CompressionType;
 import org.apache.kafka.common.record.internal.MemoryRecords;
@@ -52,7 +51,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// With `acks=0` there is no response. An error closes the connection, which makes the producer
 /// refresh its metadata.
-public final class ProduceHandler
+public record ProduceHandler(
+        ReplicaManager replicaManager, TxnPartitionVerifier transactions, NodeAddresses addresses)
         implements RequestHandler<ProduceRequestData, ProduceResponseData> {
     private static final short ACKS_ALL = -1;
     private static final short FIRST_WITH_ZSTD = 7;
@@ -67,22 +67,6 @@ public final class ProduceHandler
                     Errors.NOT_ENOUGH_REPLICAS,
                     Errors.OUT_OF_ORDER_SEQUENCE_NUMBER,
                     Errors.UNKNOWN_PRODUCER_ID);
-
-    private final ReplicaManager partitions;
-    private final TxnPartitionVerifier transactions;
-    private final NodeAddresses addresses;
-
-    public ProduceHandler(
-            ReplicaManager partitions, TxnPartitionVerifier transactions, NodeAddresses addresses) {
-        this.partitions = partitions;
-        this.transactions = transactions;
-        this.addresses = addresses;
-    }
-
-    @Override
-    public ApiKeys key() {
-        return ApiKeys.PRODUCE;
-    }
 
     @Override
     public boolean keepsRequestBuffer() {
@@ -247,8 +231,8 @@ public final class ProduceHandler
 
     private PartitionLookup find(RequestContext context, TopicProduceData topic, int index) {
         return context.apiVersion() >= 13
-                ? partitions.findReplica(topic.topicId(), index, -1)
-                : partitions.findReplica(new TopicPartition(topic.name(), index), -1);
+                ? replicaManager.findReplica(topic.topicId(), index, -1)
+                : replicaManager.findReplica(new TopicPartition(topic.name(), index), -1);
     }
 
     /// Clients older than v7 cannot read zstd, so it is rejected in those versions (KIP-110).
@@ -267,7 +251,7 @@ public final class ProduceHandler
     private ProduceResponseData buildResponse(
             RequestContext context, ProduceRequestData request, List<AppendJob.Item> items) {
         var response = new ProduceResponseData();
-        var hints = new LeaderHints(partitions::image, addresses, context);
+        var hints = new LeaderHints(replicaManager::image, addresses, context);
         var next = items.iterator();
         for (var topic : request.topicData()) {
             var topicResponse = addTopicResponse(response, topic);

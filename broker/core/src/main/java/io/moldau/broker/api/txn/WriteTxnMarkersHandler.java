@@ -21,7 +21,6 @@ import org.apache.kafka.common.message.WriteTxnMarkersResponseData;
 import org.apache.kafka.common.message.WriteTxnMarkersResponseData.WritableTxnMarkerPartitionResult;
 import org.apache.kafka.common.message.WriteTxnMarkersResponseData.WritableTxnMarkerResult;
 import org.apache.kafka.common.message.WriteTxnMarkersResponseData.WritableTxnMarkerTopicResult;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.pcollections.HashTreePSet;
 
@@ -30,21 +29,9 @@ import org.pcollections.HashTreePSet;
 ///
 /// A transaction that is still open is aborted in all its partitions, because a marker in only one
 /// partition would break atomicity.
-public final class WriteTxnMarkersHandler
+public record WriteTxnMarkersHandler(
+        ReplicaManager replicaManager, TransactionCoordinator transactions)
         implements RequestHandler<WriteTxnMarkersRequestData, WriteTxnMarkersResponseData> {
-    private final ReplicaManager partitions;
-    private final TransactionCoordinator transactions;
-
-    public WriteTxnMarkersHandler(ReplicaManager partitions, TransactionCoordinator transactions) {
-        this.partitions = partitions;
-        this.transactions = transactions;
-    }
-
-    @Override
-    public ApiKeys key() {
-        return ApiKeys.WRITE_TXN_MARKERS;
-    }
-
     @Override
     public CompletableFuture<WriteTxnMarkersResponseData> handle(
             RequestContext context, WriteTxnMarkersRequestData request) {
@@ -77,7 +64,7 @@ public final class WriteTxnMarkersHandler
     }
 
     private boolean mayWriteTo(TransactionImage transaction, TopicPartition name) {
-        var topic = partitions.image().topic(name.topic());
+        var topic = replicaManager.image().topic(name.topic());
         return topic != null
                 && transaction.mayWriteTo(List.of(new PartitionId(topic.id(), name.partition())));
     }
@@ -85,7 +72,7 @@ public final class WriteTxnMarkersHandler
     private CompletableFuture<WritableTxnMarkerPartitionResult> write(
             WritableTxnMarker marker, TopicPartition name) {
         var producer = new ProducerEpoch(marker.producerId(), marker.producerEpoch());
-        var transaction = partitions.image().transactions().byProducerId(marker.producerId());
+        var transaction = replicaManager.image().transactions().byProducerId(marker.producerId());
         if (transaction != null
                 && transaction.producer().equals(producer)
                 && (transaction.open() != null || mayWriteTo(transaction, name))) {
@@ -95,7 +82,7 @@ public final class WriteTxnMarkersHandler
                             .end(transaction.transactionalId(), producer, false, true)
                             .thenApply(outcome -> result(name, TransactionErrors.of(outcome)));
         }
-        return switch (partitions.findLeader(name, -1)) {
+        return switch (replicaManager.findLeader(name, -1)) {
             case PartitionLookup.Unavailable(var error, _, _) ->
                     CompletableFuture.completedFuture(result(name, error));
             case PartitionLookup.Found(var partition) -> {
