@@ -1,5 +1,7 @@
 package io.moldau.cli.admin;
 
+import static io.moldau.cli.text.Words.shellQuote;
+
 import io.moldau.broker.access.AuthorizationRequest;
 import io.moldau.broker.access.AuthorizationResult;
 import org.apache.kafka.common.acl.AclBinding;
@@ -9,7 +11,6 @@ import org.apache.kafka.common.resource.ResourceType;
 
 /// Explains an authorization result: the ACL that decided it, or the ACL that is missing.
 record AclExplanation(AuthorizationRequest request, AuthorizationResult result) {
-
     String summary() {
         return "%s %s %s %s: %s."
                 .formatted(
@@ -91,10 +92,5 @@ record AclExplanation(AuthorizationRequest request, AuthorizationResult result) 
         return type == ResourceType.CLUSTER
                 ? "--cluster"
                 : "%s %s".formatted(AclOptions.option(type), shellQuote(name));
-    }
-
-    /// Quotes the text for a shell if necessary.
-    private static String shellQuote(String text) {
-        return text.matches("[\\w.:@%+=/,-]+") ? text : "'" + text.replace("'", "'\\''") + "'";
     }
 }

@@ -1,5 +1,7 @@
 package io.moldau.cli.admin;
 
+import static io.moldau.cli.admin.AclOptions.displayName;
+
 import io.moldau.broker.access.AclEvaluator;
 import io.moldau.broker.access.AclValidation;
 import io.moldau.broker.access.AuthorizationRequest;
@@ -10,8 +12,10 @@ import io.moldau.broker.config.SuperUsers;
 import io.moldau.cli.common.AdminCommand;
 import io.moldau.cli.common.CliException;
 import io.moldau.cli.common.CommandGroup;
+import io.moldau.cli.common.Lookups;
 import io.moldau.cli.endpoint.DiagnosticsCommand;
 import io.moldau.cli.text.Table;
+import io.moldau.cli.text.Words;
 import io.moldau.metadata.Acls;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -19,11 +23,8 @@ import java.util.Comparator;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Set;
 import java.util.function.Function;
 import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.Config;
-import org.apache.kafka.common.Node;
 import org.apache.kafka.common.acl.AccessControlEntry;
 import org.apache.kafka.common.acl.AccessControlEntryFilter;
 import org.apache.kafka.common.acl.AclBinding;
@@ -52,7 +53,6 @@ import picocli.CommandLine.Option;
             DenialsCommand.class
         })
 public final class AclsCommand extends CommandGroup {
-
     @Command(name = "list", description = "List all ACLs, or those that match the options.")
     static final class ListAcls extends AdminCommand {
         @Mixin private AclOptions.ResourceOptions resources;
@@ -75,26 +75,17 @@ public final class AclsCommand extends CommandGroup {
                                     null,
                                     AclOperation.ANY,
                                     AclPermissionType.ANY));
-            var table =
-                    new Table(
-                            "resource",
-                            "name",
-                            "pattern",
-                            "principal",
-                            "permission",
-                            "operation",
-                            "host");
             var acls = sorted(admin.describeAcls(filter).values().get());
-            for (var acl : acls) {
-                table.row(
-                        AclOptions.displayName(acl.pattern().resourceType()),
-                        acl.pattern().name(),
-                        AclOptions.displayName(acl.pattern().patternType()),
-                        acl.entry().principal(),
-                        AclOptions.displayName(acl.entry().permissionType()),
-                        AclOptions.displayName(acl.entry().operation()),
-                        acl.entry().host());
-            }
+            var table =
+                    Table.of(acls)
+                            .column("resource", acl -> displayName(acl.pattern().resourceType()))
+                            .column("name", acl -> acl.pattern().name())
+                            .column("pattern", acl -> displayName(acl.pattern().patternType()))
+                            .column("principal", acl -> acl.entry().principal())
+                            .column("permission", acl -> displayName(acl.entry().permissionType()))
+                            .column("operation", acl -> displayName(acl.entry().operation()))
+                            .column("host", acl -> acl.entry().host())
+                            .build();
             print(table, "There are no matching ACLs.");
             warnOfIneffective(admin, acls);
         }
@@ -107,8 +98,8 @@ public final class AclsCommand extends CommandGroup {
                             .distinct()
                             .toList();
             if (!problems.isEmpty() && !mayUsePlugin(admin)) {
-                problems.forEach(problem ->
-                        session().err().println("moldau: An ACL has no effect. " + problem));
+                problems.forEach(
+                        problem -> printNotice("moldau: An ACL has no effect. " + problem));
             }
         }
 
@@ -143,7 +134,7 @@ public final class AclsCommand extends CommandGroup {
 
         @Override
         protected void run(Admin admin) throws Exception {
-            add(admin, options.bindings(AclPermissionType.ALLOW));
+            admin.createAcls(options.bindings(AclPermissionType.ALLOW)).all().get();
             printStatus("Allowed %s.".formatted(options.summary()));
         }
     }
@@ -154,13 +145,9 @@ public final class AclsCommand extends CommandGroup {
 
         @Override
         protected void run(Admin admin) throws Exception {
-            add(admin, options.bindings(AclPermissionType.DENY));
+            admin.createAcls(options.bindings(AclPermissionType.DENY)).all().get();
             printStatus("Denied %s.".formatted(options.summary()));
         }
-    }
-
-    private static void add(Admin admin, List<AclBinding> acls) throws Exception {
-        admin.createAcls(acls).all().get();
     }
 
     @Command(name = "remove", description = "Remove the matching allow and deny ACLs.")
@@ -174,11 +161,8 @@ public final class AclsCommand extends CommandGroup {
                 throw CliException.failure("There is no ACL for %s.".formatted(options.summary()));
             }
             printStatus(
-                    "Removed %s %s for %s."
-                            .formatted(
-                                    removed.size(),
-                                    removed.size() == 1 ? "ACL" : "ACLs",
-                                    options.summary()));
+                    "Removed %s for %s."
+                            .formatted(Words.count(removed.size(), "ACL"), options.summary()));
         }
     }
 
@@ -227,8 +211,8 @@ public final class AclsCommand extends CommandGroup {
             var explanation = new AclExplanation(request, result);
             var object = new LinkedHashMap<String, Object>();
             object.put("principal", request.principal());
-            object.put("operation", AclOptions.displayName(request.operation()));
-            object.put("resource", AclOptions.displayName(request.resource().type()));
+            object.put("operation", displayName(request.operation()));
+            object.put("resource", displayName(request.resource().type()));
             object.put("name", request.resource().name());
             object.put("allowed", result.isAllowed());
             object.put("reason", explanation.reason());
@@ -241,8 +225,8 @@ public final class AclsCommand extends CommandGroup {
         private Function<AuthorizationRequest, AuthorizationResult> authorizer(Admin admin)
                 throws Exception {
             var node = admin.describeCluster().nodes().get().iterator().next();
-            var settings = settings(admin, node);
-            var className = value(settings, Authorizers.SETTING);
+            var settings = Lookups.config(admin, ConfigResource.Type.BROKER, node.idString()).get();
+            var className = Lookups.value(settings, Authorizers.SETTING, "");
             if (Authorizers.isPlugin(className)) {
                 throw CliException.failure(
                         "Node %s uses the authorizer plug-in %s, whose decisions cannot be predicted from ACLs. 'moldau acls denials' lists what it denied."
@@ -253,9 +237,11 @@ public final class AclsCommand extends CommandGroup {
                 acls = acls.plus(acl);
             }
             warnOfOtherHosts(acls);
-            var superUsers = new HashSet<>(SuperUsers.parse(value(settings, SuperUsers.SETTING)));
+            var superUsers =
+                    new HashSet<>(
+                            SuperUsers.parse(Lookups.value(settings, SuperUsers.SETTING, "")));
             superUsers.addAll(adminUsers(admin));
-            var allowsEveryone = value(settings, "allow.everyone.if.no.acl.found");
+            var allowsEveryone = Lookups.value(settings, "allow.everyone.if.no.acl.found", "");
             var evaluator = new AclEvaluator(acls, Boolean.parseBoolean(allowsEveryone));
             return request ->
                     superUsers.contains(request.principal())
@@ -283,11 +269,9 @@ public final class AclsCommand extends CommandGroup {
                             .distinct()
                             .toList();
             if (!hosts.isEmpty()) {
-                session()
-                        .err()
-                        .println(
-                                "moldau: Further ACLs apply to clients from %s; give the client's address with --host."
-                                        .formatted(String.join(", ", hosts)));
+                printNotice(
+                        "moldau: Further ACLs apply to clients from %s; give the client's address with --host."
+                                .formatted(String.join(", ", hosts)));
             }
         }
 
@@ -297,24 +281,12 @@ public final class AclsCommand extends CommandGroup {
             try {
                 return diagnostics(admin).adminUsers().stream().map(AclOptions::principal).toList();
             } catch (CliException unreachable) {
-                session()
-                        .err()
-                        .println(
-                                "moldau: Cannot list the admin users, which bypass ACLs, so the"
-                                        + " result ignores them. "
-                                        + unreachable.getMessage());
+                printNotice(
+                        "moldau: Cannot list the admin users, which bypass ACLs, so the"
+                                + " result ignores them. "
+                                + unreachable.getMessage());
                 return List.of();
             }
-        }
-
-        private static Config settings(Admin admin, Node node) throws Exception {
-            var resource = new ConfigResource(ConfigResource.Type.BROKER, node.idString());
-            return admin.describeConfigs(Set.of(resource)).all().get().get(resource);
-        }
-
-        private static String value(Config settings, String name) {
-            var entry = settings.get(name);
-            return entry == null || entry.value() == null ? "" : entry.value();
         }
     }
 }

@@ -1,5 +1,6 @@
 package io.moldau.cli.admin;
 
+import io.moldau.cli.common.Lookups;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -9,7 +10,6 @@ import org.apache.kafka.clients.admin.PartitionReassignment;
 import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.TopicPartitionInfo;
-import org.apache.kafka.common.errors.ClusterAuthorizationException;
 
 /// Removes the replicas that reassignments are adding from topic descriptions, so that a moving
 /// partition does not appear to be under-replicated.
@@ -24,15 +24,8 @@ final class AddingReplicas {
                 .noneMatch(ClusterState::isUnderReplicated)) {
             return topics;
         }
-        try {
-            var reassignments = admin.listPartitionReassignments().reassignments().get();
-            return topics.stream().map(topic -> removeFrom(topic, reassignments)).toList();
-        } catch (ExecutionException failure) {
-            if (failure.getCause() instanceof ClusterAuthorizationException) {
-                return topics;
-            }
-            throw failure;
-        }
+        var reassignments = Lookups.reassignments(admin);
+        return topics.stream().map(topic -> removeFrom(topic, reassignments)).toList();
     }
 
     private static TopicDescription removeFrom(

@@ -22,11 +22,9 @@ final class BlockingTransactions {
     /// @param onlyPartitions the partitions to check; empty for all
     static List<String> describe(Admin admin, String topic, List<Integer> onlyPartitions)
             throws Exception {
-        var partitions = new ArrayList<TopicPartition>();
-        for (var partition : OffsetLookups.selectPartitions(admin, List.of(topic))) {
-            if (onlyPartitions.isEmpty() || onlyPartitions.contains(partition.partition())) {
-                partitions.add(partition);
-            }
+        var partitions = OffsetLookups.selectPartitions(admin, List.of(topic));
+        if (!onlyPartitions.isEmpty()) {
+            partitions.removeIf(each -> !onlyPartitions.contains(each.partition()));
         }
         var idsByProducer = new HashMap<Long, String>();
         var lines = new ArrayList<String>();

@@ -5,7 +5,6 @@ import io.moldau.cli.common.CliException;
 import io.moldau.cli.endpoint.DiagnosticsCommand;
 import io.moldau.cli.text.Table;
 import io.moldau.log.explain.UnitFormat;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -13,6 +12,7 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.ToLongFunction;
 import org.apache.kafka.clients.admin.Admin;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -25,7 +25,6 @@ import picocli.CommandLine.Option;
                     + " twice."
         })
 public final class ClientsCommand extends DiagnosticsCommand {
-
     @Option(
             names = "--seconds",
             paramLabel = "N",
@@ -33,100 +32,64 @@ public final class ClientsCommand extends DiagnosticsCommand {
             description = "time between the samples (default: ${DEFAULT-VALUE})")
     private double seconds;
 
+    private final Map<Object, Client> before = new HashMap<>();
+    private double elapsedSeconds;
+
     @Override
     protected void run(Admin admin) throws Exception {
         if (!(seconds > 0)) {
             throw CliException.usage("--seconds must be greater than 0.");
         }
-        var before = new HashMap<Object, Client>();
         diagnostics(admin).clients().items().forEach(client -> before.put(key(client), client));
         long startNanos = System.nanoTime();
         TimeUnit.MILLISECONDS.sleep((long) (seconds * 1000));
         var now = diagnostics(admin).clients();
-        double elapsedSeconds = (System.nanoTime() - startNanos) / 1e9;
-        now.errors().forEach(error -> session().err().println("moldau: " + error));
-        show(
-                now.items().stream()
-                        .sorted(
-                                Comparator.comparingInt(Client::node)
-                                        .thenComparing(Client::address))
-                        .toList(),
-                before,
-                elapsedSeconds);
+        elapsedSeconds = (System.nanoTime() - startNanos) / 1e9;
+        now.errors().forEach(error -> printNotice("moldau: " + error));
+        var order = Comparator.comparingInt(Client::node).thenComparing(Client::address);
+        show(now.items().stream().sorted(order).toList());
     }
 
     private static Object key(Client client) {
         return List.of(client.node(), client.connection());
     }
 
-    private List<String> columns(List<Client> rows) {
-        var columns =
-                new ArrayList<>(
-                        List.of(
-                                "node",
-                                "address",
-                                "principal",
-                                "clientId",
-                                "library",
-                                "version",
-                                "listener"));
-        columns.addAll(
-                asJson()
-                        ? List.of(
-                                "requestsPerSecond", "receivedBytesPerSecond", "sentBytesPerSecond")
-                        : List.of("requests", "in", "out"));
+    private void show(List<Client> rows) {
+        var table =
+                Table.of(rows)
+                        .column("node", Client::node)
+                        .column("address", row -> nullIfEmpty(row.address()))
+                        .column("principal", row -> nullIfEmpty(row.principal()))
+                        .column("clientId", row -> nullIfEmpty(row.clientId()))
+                        .column("library", row -> nullIfEmpty(row.library()))
+                        .column("version", row -> nullIfEmpty(row.version()))
+                        .column("listener", row -> nullIfEmpty(row.listener()));
+        if (asJson()) {
+            table.column("requestsPerSecond", row -> rate(row, Client::requests))
+                    .column("receivedBytesPerSecond", row -> rate(row, Client::receivedBytes))
+                    .column("sentBytesPerSecond", row -> rate(row, Client::sentBytes));
+        } else {
+            table.column("requests", row -> rate(row, Client::requests) + "/s")
+                    .column("in", row -> UnitFormat.size(rate(row, Client::receivedBytes)) + "/s")
+                    .column("out", row -> UnitFormat.size(rate(row, Client::sentBytes)) + "/s");
+        }
         // The text table has this column only if a client pushes metrics.
         if (asJson() || rows.stream().anyMatch(row -> row.clientMetrics() != null)) {
-            columns.add("clientMetrics");
+            table.column("clientMetrics", row -> nullIfEmpty(row.clientMetrics()));
         }
-        return columns;
+        print(
+                asJson() ? table.build().withLegacyField("tells", "clientMetrics") : table.build(),
+                "No clients are connected.");
     }
 
-    private void show(List<Client> rows, Map<Object, Client> before, double elapsedSeconds) {
-        var columns = columns(rows);
-        var table = new Table(columns.toArray(String[]::new));
-        if (asJson()) {
-            table.withLegacyField("tells", "clientMetrics");
-        }
-        for (var row : rows) {
-            var earlier = before.get(key(row));
-            long requests = Math.round(rate(row, earlier, Client::requests, elapsedSeconds));
-            long in = Math.round(rate(row, earlier, Client::receivedBytes, elapsedSeconds));
-            long out = Math.round(rate(row, earlier, Client::sentBytes, elapsedSeconds));
-            var cells =
-                    new HashMap<String, Object>(
-                            Map.of(
-                                    "node",
-                                    row.node(),
-                                    "address",
-                                    row.address(),
-                                    "principal",
-                                    row.principal(),
-                                    "clientId",
-                                    row.clientId(),
-                                    "library",
-                                    row.library(),
-                                    "version",
-                                    row.version(),
-                                    "listener",
-                                    row.listener()));
-            cells.put("clientMetrics", row.clientMetrics());
-            cells.values().removeIf(""::equals);
-            cells.put("requestsPerSecond", requests);
-            cells.put("receivedBytesPerSecond", in);
-            cells.put("sentBytesPerSecond", out);
-            cells.put("requests", requests + "/s");
-            cells.put("in", UnitFormat.size(in) + "/s");
-            cells.put("out", UnitFormat.size(out) + "/s");
-            table.row(columns.stream().map(cells::get).toArray());
-        }
-        print(table, "No clients are connected.");
+    private static @Nullable String nullIfEmpty(@Nullable String text) {
+        return "".equals(text) ? null : text;
     }
 
     /// A connection that was opened between the samples counts from zero.
-    private static double rate(
-            Client now, Client earlier, ToLongFunction<Client> counter, double elapsedSeconds) {
-        long before = earlier == null ? 0 : counter.applyAsLong(earlier);
-        return (counter.applyAsLong(now) - before) / elapsedSeconds;
+    private long rate(Client now, ToLongFunction<Client> counter) {
+        var earlier = before.get(key(now));
+        long initial = earlier == null ? 0 : counter.applyAsLong(earlier);
+        return Math.round((counter.applyAsLong(now) - initial) / elapsedSeconds);
     }
 }

@@ -5,6 +5,7 @@ import io.moldau.cli.common.AlterConfigOps;
 import io.moldau.cli.common.CliErrors;
 import io.moldau.cli.common.CliException;
 import io.moldau.cli.common.CommandGroup;
+import io.moldau.cli.common.Lookups;
 import io.moldau.cli.text.Table;
 import java.util.Collection;
 import java.util.Comparator;
@@ -102,12 +103,7 @@ public final class ConfigsCommand extends CommandGroup {
             var resource = resource();
             Collection<ConfigEntry> entries;
             try {
-                entries =
-                        admin.describeConfigs(List.of(resource))
-                                .values()
-                                .get(resource)
-                                .get()
-                                .entries();
+                entries = Lookups.config(admin, resource.type(), resource.name()).get().entries();
             } catch (ExecutionException failure) {
                 throw CliErrors.forTopic(name(), failure);
             }

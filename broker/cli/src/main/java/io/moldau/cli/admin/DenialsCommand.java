@@ -15,44 +15,35 @@ import picocli.CommandLine.Command;
             "The data comes from the nodes' admin endpoints (admin.listen)."
         })
 final class DenialsCommand extends DiagnosticsCommand {
-
     @Override
     protected void run(Admin admin) throws Exception {
         var denials = diagnostics(admin).denials();
-        denials.errors().forEach(error -> session().err().println("moldau: " + error));
+        denials.errors().forEach(error -> printNotice("moldau: " + error));
         var rows =
                 denials.items().stream()
                         .sorted(Comparator.comparingLong(Denial::lastAtMs).reversed())
                         .toList();
         long nowMs = System.currentTimeMillis();
         var table =
-                new Table(
-                        "node",
-                        asJson() ? "lastAtMs" : "last",
-                        "count",
-                        "principal",
-                        "host",
-                        "clientId",
-                        "request",
-                        "operation",
-                        "resource",
-                        "name",
-                        "reason");
+                Table.of(rows)
+                        .column("node", Denial::node)
+                        .column(
+                                asJson() ? "lastAtMs" : "last",
+                                row ->
+                                        asJson()
+                                                ? (Object) row.lastAtMs()
+                                                : ago(nowMs - row.lastAtMs()))
+                        .column("count", Denial::count)
+                        .column("principal", Denial::principal)
+                        .column("host", Denial::host)
+                        .column("clientId", Denial::clientId)
+                        .column("request", Denial::request)
+                        .column("operation", row -> AclOptions.displayName(row.operation()))
+                        .column("resource", row -> AclOptions.displayName(row.resourceType()))
+                        .column("name", Denial::resourceName)
+                        .column("reason", Denial::reason)
+                        .build();
         table.withLegacyField("times", "count").withLegacyField("why", "reason");
-        for (var row : rows) {
-            table.row(
-                    row.node(),
-                    asJson() ? (Object) row.lastAtMs() : ago(nowMs - row.lastAtMs()),
-                    row.count(),
-                    row.principal(),
-                    row.host(),
-                    row.clientId(),
-                    row.request(),
-                    AclOptions.displayName(row.operation()),
-                    AclOptions.displayName(row.resourceType()),
-                    row.resourceName(),
-                    row.reason());
-        }
         print(table, "No requests were denied since the nodes started.");
     }
 

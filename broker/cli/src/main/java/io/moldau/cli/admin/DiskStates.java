@@ -2,9 +2,9 @@ package io.moldau.cli.admin;
 
 import io.moldau.broker.admin.model.ProblemKind;
 import io.moldau.broker.admin.model.ProblemList;
+import io.moldau.cli.common.Lookups;
 import io.moldau.metadata.CordonedLogDirs;
 import java.util.Collection;
-import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.ExecutionException;
@@ -85,17 +85,10 @@ final class DiskStates {
     private static String fullOrCordoned(
             Admin admin, int nodeId, Map<String, LogDirDescription> directories)
             throws InterruptedException {
-        var node = new ConfigResource(ConfigResource.Type.BROKER, Integer.toString(nodeId));
+        var config = Lookups.config(admin, ConfigResource.Type.BROKER, Integer.toString(nodeId));
         try {
-            var entry =
-                    admin.describeConfigs(List.of(node))
-                            .all()
-                            .get()
-                            .get(node)
-                            .get(CordonedLogDirs.SETTING);
             var cordoned =
-                    CordonedLogDirs.items(
-                            entry == null || entry.value() == null ? "" : entry.value());
+                    CordonedLogDirs.items(Lookups.value(config.get(), CordonedLogDirs.SETTING, ""));
             var flagged =
                     directories.keySet().stream()
                             .filter(path -> directories.get(path).isCordoned())

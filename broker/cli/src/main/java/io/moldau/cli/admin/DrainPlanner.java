@@ -1,5 +1,7 @@
 package io.moldau.cli.admin;
 
+import static io.moldau.cli.common.OffsetLookups.BY_NAME;
+
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -47,7 +49,7 @@ final class DrainPlanner {
     /// the partition's other replicas are not in. The new replica takes the position of the old one
     /// in the replica list, which preserves the distribution of preferred leaders.
     Plan drain(int from) {
-        var replicas = new TreeMap<TopicPartition, List<Integer>>(partitionOrder());
+        var replicas = new TreeMap<TopicPartition, List<Integer>>(BY_NAME);
         var unplaced = new ArrayList<TopicPartition>();
         for (var topic : topics) {
             for (var partition : topic.partitions()) {
@@ -85,10 +87,5 @@ final class DrainPlanner {
 
     private static List<Integer> replace(List<Integer> current, int from, int to) {
         return current.stream().map(id -> id == from ? Integer.valueOf(to) : id).toList();
-    }
-
-    private static Comparator<TopicPartition> partitionOrder() {
-        return Comparator.comparing(TopicPartition::topic)
-                .thenComparingInt(TopicPartition::partition);
     }
 }

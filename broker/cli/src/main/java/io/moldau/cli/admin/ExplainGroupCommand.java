@@ -5,6 +5,7 @@ import io.moldau.broker.admin.model.GroupModel.RebalanceCause;
 import io.moldau.broker.text.ControlCharacters;
 import io.moldau.cli.common.CliException;
 import io.moldau.cli.endpoint.DiagnosticsCommand;
+import io.moldau.cli.text.Words;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
@@ -127,15 +128,7 @@ final class ExplainGroupCommand extends DiagnosticsCommand {
             movedUnit = "task";
             return streams.get().coordinator();
         }
-        try {
-            return admin.describeConsumerGroups(List.of(group))
-                    .describedGroups()
-                    .get(group)
-                    .get()
-                    .coordinator();
-        } catch (ExecutionException failure) {
-            throw GroupsCommand.mapFailure(group, failure);
-        }
+        return GroupsCommand.describe(admin, group).coordinator();
     }
 
     private static Map<String, Object> asObject(Rebalance rebalance) {
@@ -208,9 +201,9 @@ final class ExplainGroupCommand extends DiagnosticsCommand {
         long pausedMs = rebalance.pausedMs();
         var line = new StringBuilder(TIME_FORMAT.format(Instant.ofEpochMilli(rebalance.atMs())));
         line.append("  epoch ").append(rebalance.epoch()).append(", ");
-        line.append(members == 0 ? "no members" : pluralize(members, "member"));
+        line.append(members == 0 ? "no members" : Words.count(members, "member"));
         if (moved > 0) {
-            line.append(", ").append(pluralize(moved, movedUnit)).append(" moved (");
+            line.append(", ").append(Words.count(moved, movedUnit)).append(" moved (");
             line.append(ControlCharacters.replace(String.join(", ", rebalance.moved())));
             line.append(moved > rebalance.moved().size() ? ", …)" : ")");
         }
@@ -221,9 +214,5 @@ final class ExplainGroupCommand extends DiagnosticsCommand {
                             : ", all members paused for %s ms".formatted(pausedMs));
         }
         return line.toString();
-    }
-
-    private static String pluralize(long count, String noun) {
-        return "%s %s%s".formatted(count, noun, count == 1 ? "" : "s");
     }
 }

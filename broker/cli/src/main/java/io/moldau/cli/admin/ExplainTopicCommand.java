@@ -1,7 +1,7 @@
 package io.moldau.cli.admin;
 
 import io.moldau.broker.admin.model.TopicModel.TopicSegment;
-import io.moldau.cli.common.CliErrors;
+import io.moldau.cli.common.Lookups;
 import io.moldau.cli.endpoint.DiagnosticsCommand;
 import io.moldau.cli.text.Table;
 import io.moldau.log.explain.UnitFormat;
@@ -11,10 +11,8 @@ import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.ExecutionException;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.Node;
-import org.apache.kafka.common.TopicPartitionInfo;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -27,7 +25,6 @@ import picocli.CommandLine.Parameters;
             "The segment data comes from the nodes' admin endpoints (admin.listen)."
         })
 final class ExplainTopicCommand extends DiagnosticsCommand {
-
     @Parameters(paramLabel = "TOPIC", description = "topic name")
     private String topic;
 
@@ -45,7 +42,7 @@ final class ExplainTopicCommand extends DiagnosticsCommand {
     @Override
     protected void run(Admin admin) throws Exception {
         var segments = diagnostics(admin).segments(topic, replicas, nodes(admin));
-        segments.errors().forEach(error -> session().err().println("moldau: " + error));
+        segments.errors().forEach(error -> printNotice("moldau: " + error));
         show(
                 segments.items().stream()
                         .filter(segment ->
@@ -64,64 +61,39 @@ final class ExplainTopicCommand extends DiagnosticsCommand {
     }
 
     private Set<Node> nodes(Admin admin) throws Exception {
-        try {
-            var nodes = new LinkedHashSet<Node>();
-            var partitions =
-                    admin.describeTopics(List.of(topic))
-                            .topicNameValues()
-                            .get(topic)
-                            .get()
-                            .partitions();
-            for (TopicPartitionInfo partition : partitions) {
-                if (!onlyPartitions.isEmpty() && !onlyPartitions.contains(partition.partition())) {
-                    continue;
-                }
-                if (replicas) {
-                    partition.replicas().stream().filter(n -> !n.isEmpty()).forEach(nodes::add);
-                } else if (partition.leader() != null && !partition.leader().isEmpty()) {
-                    nodes.add(partition.leader());
-                }
+        var nodes = new LinkedHashSet<Node>();
+        for (var partition : Lookups.existingTopic(admin, topic).partitions()) {
+            if (!onlyPartitions.isEmpty() && !onlyPartitions.contains(partition.partition())) {
+                continue;
             }
-            return nodes;
-        } catch (ExecutionException failure) {
-            throw CliErrors.forTopic(topic, failure);
+            if (replicas) {
+                partition.replicas().stream().filter(n -> !n.isEmpty()).forEach(nodes::add);
+            } else if (partition.leader() != null && !partition.leader().isEmpty()) {
+                nodes.add(partition.leader());
+            }
         }
+        return nodes;
     }
 
     private void show(List<TopicSegment> rows) {
         if (asJson()) {
             var all =
-                    new Table(
-                            "partition",
-                            "node",
-                            "role",
-                            "baseOffset",
-                            "endOffset",
-                            "sizeBytes",
-                            "firstTimestampMs",
-                            "lastTimestampMs",
-                            "ageMs",
-                            "active",
-                            "next",
-                            "dueMs",
-                            "reason");
-            all.withLegacyField("why", "reason");
-            rows.forEach(row ->
-                    all.row(
-                            row.partition(),
-                            row.node(),
-                            row.leader() ? "leader" : "follower",
-                            row.baseOffset(),
-                            row.endOffset(),
-                            row.sizeBytes(),
-                            row.firstTimestampMs(),
-                            row.lastTimestampMs(),
-                            row.ageMs(),
-                            row.active(),
-                            row.next(),
-                            row.dueMs(),
-                            row.reason()));
-            print(all, "");
+                    Table.of(rows)
+                            .column("partition", TopicSegment::partition)
+                            .column("node", TopicSegment::node)
+                            .column("role", row -> row.leader() ? "leader" : "follower")
+                            .column("baseOffset", TopicSegment::baseOffset)
+                            .column("endOffset", TopicSegment::endOffset)
+                            .column("sizeBytes", TopicSegment::sizeBytes)
+                            .column("firstTimestampMs", TopicSegment::firstTimestampMs)
+                            .column("lastTimestampMs", TopicSegment::lastTimestampMs)
+                            .column("ageMs", TopicSegment::ageMs)
+                            .column("active", TopicSegment::active)
+                            .column("next", TopicSegment::next)
+                            .column("dueMs", TopicSegment::dueMs)
+                            .column("reason", TopicSegment::reason)
+                            .build();
+            print(all.withLegacyField("why", "reason"), "");
             return;
         }
         var table =

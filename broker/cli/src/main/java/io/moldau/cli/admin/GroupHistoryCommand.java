@@ -1,11 +1,13 @@
 package io.moldau.cli.admin;
 
+import io.moldau.cli.common.OffsetLookups;
 import io.moldau.cli.endpoint.DiagnosticsCommand;
 import io.moldau.cli.text.Table;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.TreeMap;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -30,7 +32,9 @@ final class GroupHistoryCommand extends DiagnosticsCommand {
         var history = GroupOffsetHistory.of(diagnostics(admin), group);
         var emptyMessage = "There is no offset history for group %s.".formatted(group);
         print(
-                perPartition ? partitions(history) : topics(history, currentOffsets(admin)),
+                perPartition
+                        ? partitions(history)
+                        : topics(history, OffsetLookups.committed(admin, group)),
                 emptyMessage);
     }
 
@@ -55,21 +59,9 @@ final class GroupHistoryCommand extends DiagnosticsCommand {
         return table;
     }
 
-    private Map<TopicPartition, Long> currentOffsets(Admin admin) throws Exception {
-        var current = new HashMap<TopicPartition, Long>();
-        admin.listConsumerGroupOffsets(group)
-                .partitionsToOffsetAndMetadata()
-                .get()
-                .forEach((partition, committed) -> {
-                    if (committed != null) {
-                        current.put(partition, committed.offset());
-                    }
-                });
-        return current;
-    }
-
     /// Shows how far the group has advanced since each entry, which helps to choose one.
-    private static Table topics(GroupOffsetHistory history, Map<TopicPartition, Long> current) {
+    private static Table topics(
+            GroupOffsetHistory history, Map<TopicPartition, OffsetAndMetadata> current) {
         var table =
                 historyTable("resetTarget", "topic", "partitions", "consumedSince")
                         .withLegacyField("readSince", "consumedSince");
@@ -81,7 +73,9 @@ final class GroupHistoryCommand extends DiagnosticsCommand {
                         counts.merge(partition.topic(), 1, Integer::sum);
                         if (current.containsKey(partition)) {
                             consumedSince.merge(
-                                    partition.topic(), current.get(partition) - offset, Long::sum);
+                                    partition.topic(),
+                                    current.get(partition).offset() - offset,
+                                    Long::sum);
                         }
                     });
                     counts.forEach((topic, count) ->

@@ -51,34 +51,21 @@ final class GroupTopologyCommand extends AdminCommand {
     }
 
     private static void addRow(Table table, String subtopology, Node node) {
-        var successors = sorted(node.successors());
-        switch (node) {
-            case Source source ->
-                    table.row(
-                            subtopology,
-                            node.name(),
-                            "source",
-                            sorted(source.topics()),
-                            List.of(),
-                            successors);
-            case Sink sink ->
-                    table.row(
-                            subtopology,
-                            node.name(),
-                            "sink",
-                            sorted(sink.topic().stream().toList()),
-                            List.of(),
-                            successors);
-            case Processor processor ->
-                    table.row(
-                            subtopology,
-                            node.name(),
-                            "processor",
-                            List.of(),
-                            sorted(processor.stores()),
-                            successors);
-            default -> table.row(subtopology, node.name(), null, List.of(), List.of(), successors);
-        }
+        var type =
+                switch (node) {
+                    case Source _ -> "source";
+                    case Sink _ -> "sink";
+                    case Processor _ -> "processor";
+                    default -> null;
+                };
+        List<String> topics =
+                switch (node) {
+                    case Source source -> sorted(source.topics());
+                    case Sink sink -> sorted(sink.topic().stream().toList());
+                    default -> List.of();
+                };
+        var stores = node instanceof Processor processor ? sorted(processor.stores()) : List.of();
+        table.row(subtopology, node.name(), type, topics, stores, sorted(node.successors()));
     }
 
     private static List<String> sorted(Collection<String> names) {

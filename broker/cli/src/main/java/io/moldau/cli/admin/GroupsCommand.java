@@ -48,7 +48,6 @@ import picocli.CommandLine.Parameters;
             GroupsCommand.DeleteGroups.class
         })
 public final class GroupsCommand extends CommandGroup {
-
     static Exception mapFailure(String group, Exception failure) {
         return switch (CliErrors.unwrap(failure)) {
             case GroupIdNotFoundException _ ->
@@ -58,6 +57,14 @@ public final class GroupsCommand extends CommandGroup {
                             "Group %s has active members; stop them first.".formatted(group));
             default -> failure;
         };
+    }
+
+    static ConsumerGroupDescription describe(Admin admin, String name) throws Exception {
+        try {
+            return admin.describeConsumerGroups(List.of(name)).describedGroups().get(name).get();
+        } catch (ExecutionException failure) {
+            throw mapFailure(name, failure);
+        }
     }
 
     @Command(name = "list", description = "List all groups with their type and state.")
@@ -119,18 +126,6 @@ public final class GroupsCommand extends CommandGroup {
             }
             if (asJson()) {
                 printJson(json);
-            }
-        }
-
-        private static ConsumerGroupDescription describe(Admin admin, String name)
-                throws Exception {
-            try {
-                return admin.describeConsumerGroups(List.of(name))
-                        .describedGroups()
-                        .get(name)
-                        .get();
-            } catch (ExecutionException failure) {
-                throw mapFailure(name, failure);
             }
         }
 
@@ -279,9 +274,7 @@ public final class GroupsCommand extends CommandGroup {
             }
             print(table, "");
             if (!execute) {
-                session()
-                        .err()
-                        .println("No offsets were changed; add --execute to apply the reset.");
+                printNotice("No offsets were changed; add --execute to apply the reset.");
             }
         }
 

@@ -51,7 +51,7 @@ final class HealthCommand extends AdminCommand {
             }
             if (!reported.equals(worst.get().message())) {
                 reported = worst.get().message();
-                session().err().println("Waiting. " + reported);
+                printNotice("Waiting. " + reported);
             }
             Thread.sleep(POLL_INTERVAL);
         }
@@ -86,7 +86,7 @@ final class HealthCommand extends AdminCommand {
             }
         }
         if (!result.omission().isEmpty()) {
-            session().err().println("moldau: " + result.omission());
+            printNotice("moldau: " + result.omission());
         }
     }
 

@@ -1,5 +1,6 @@
 package io.moldau.cli.admin;
 
+import io.moldau.cli.common.ByteClients;
 import io.moldau.metadata.GroupLag;
 import java.time.Duration;
 import java.util.HashMap;
@@ -14,7 +15,6 @@ import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.jspecify.annotations.Nullable;
 
 /// Finds a group's [GroupLag]s with the Kafka protocol alone. Offsets show neither the age of the
@@ -67,9 +67,7 @@ final class LagReader {
         if (pending.isEmpty()) {
             return;
         }
-        try (var consumer =
-                new KafkaConsumer<>(
-                        settings, new ByteArrayDeserializer(), new ByteArrayDeserializer())) {
+        try (var consumer = ByteClients.consumer(settings)) {
             consumer.assign(pending);
             pending.forEach(partition -> consumer.seek(partition, lags.get(partition).next()));
             long deadline = System.nanoTime() + TIMEOUT_NANOS;

@@ -1,6 +1,7 @@
 package io.moldau.cli.admin;
 
 import io.moldau.broker.config.Authorizers;
+import io.moldau.cli.common.Lookups;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -26,16 +27,11 @@ record NodeSecurityStatus(Map<Integer, String> authorizers, List<Certificate> ce
         var authorizers = new TreeMap<Integer, String>();
         var certificates = new ArrayList<Certificate>();
         configs.forEach((id, config) -> {
-            authorizers.put(id, authorizer(config));
+            authorizers.put(id, Lookups.value(config, "authorizer.class.name", ""));
             certificates.addAll(certificates(id, config));
         });
         certificates.sort(Comparator.comparingLong(Certificate::daysLeft));
         return new NodeSecurityStatus(authorizers, certificates);
-    }
-
-    private static String authorizer(Config config) {
-        var authorizer = config.get("authorizer.class.name");
-        return authorizer == null || authorizer.value() == null ? "" : authorizer.value();
     }
 
     private static List<Certificate> certificates(int node, Config config) {

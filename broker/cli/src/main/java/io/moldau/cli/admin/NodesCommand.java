@@ -13,10 +13,10 @@ import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.QuorumInfo;
 import org.apache.kafka.clients.admin.RaftVoterEndpoint;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.errors.RetriableException;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -45,50 +45,40 @@ public final class NodesCommand extends CommandGroup {
         @Override
         protected void run(Admin admin) throws Exception {
             var cluster = ClusterState.describe(admin);
-            var table =
-                    new Table(
-                            "node",
-                            "host",
-                            "port",
-                            "rack",
-                            "alive",
-                            "quorumRole",
-                            "lag",
-                            "leaders",
-                            "replicas",
-                            "disks",
-                            "broker");
-            table.withLegacyField("leads", "leaders")
-                    .withLegacyField(
-                            "role",
-                            "quorumRole",
-                            role -> role.equals("observer") ? "listener" : role);
             var alive =
                     cluster.nodes().stream()
                             .filter(node -> !node.isFenced())
                             .map(Node::id)
                             .toList();
             var disks = DiskStates.describe(admin, alive);
-            for (var node : cluster.allNodes()) {
-                var member = cluster.voter(node.id()).or(() -> cluster.observer(node.id()));
-                table.row(
-                        node.id(),
-                        node.host(),
-                        node.port(),
-                        node.rack(),
-                        !node.isFenced(),
-                        cluster.role(node.id()),
-                        member.map(state -> lag(cluster.quorum(), state)).orElse(null),
-                        cluster.leaderCount(node.id()),
-                        cluster.replicaCount(node.id()),
-                        disks.get(node.id()),
-                        cluster.isBroker(node.id()));
-            }
+            var table =
+                    Table.of(cluster.allNodes())
+                            .column("node", Node::id)
+                            .column("host", Node::host)
+                            .column("port", Node::port)
+                            .column("rack", Node::rack)
+                            .column("alive", node -> !node.isFenced())
+                            .column("quorumRole", node -> cluster.role(node.id()))
+                            .column("lag", node -> lag(cluster, node.id()))
+                            .column("leaders", node -> cluster.leaderCount(node.id()))
+                            .column("replicas", node -> cluster.replicaCount(node.id()))
+                            .column("disks", node -> disks.get(node.id()))
+                            .column("broker", node -> cluster.isBroker(node.id()))
+                            .build();
+            table.withLegacyField("leads", "leaders")
+                    .withLegacyField(
+                            "role",
+                            "quorumRole",
+                            role -> role.equals("observer") ? "listener" : role);
             print(table, "The cluster has no nodes.");
         }
 
-        private static Long lag(QuorumInfo quorum, QuorumInfo.ReplicaState member) {
-            return Math.max(0, quorum.highWatermark() - member.logEndOffset());
+        private static @Nullable Long lag(ClusterState cluster, int nodeId) {
+            long end = cluster.quorum().highWatermark();
+            return cluster.voter(nodeId)
+                    .or(() -> cluster.observer(nodeId))
+                    .map(member -> Math.max(0, end - member.logEndOffset()))
+                    .orElse(null);
         }
     }
 
@@ -163,11 +153,9 @@ public final class NodesCommand extends CommandGroup {
             printStatus("Node %s was removed.".formatted(nodeId));
             var reduced = cluster.topicsOnAllBrokers();
             if (isDrained && !reduced.isEmpty()) {
-                session()
-                        .err()
-                        .println(
-                                "The replication factor of %s is now lower; after adding a node, raise it with moldau topics alter --replication-factor."
-                                        .formatted(String.join(", ", reduced)));
+                printNotice(
+                        "The replication factor of %s is now lower; after adding a node, raise it with moldau topics alter --replication-factor."
+                                .formatted(String.join(", ", reduced)));
             }
         }
 

@@ -1,12 +1,13 @@
 package io.moldau.cli.admin;
 
+import io.moldau.cli.common.ByteClients;
 import io.moldau.cli.common.CliException;
 import io.moldau.cli.common.ClientOptions;
+import io.moldau.cli.common.Lookups;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.ExecutionException;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
@@ -14,7 +15,6 @@ import org.apache.kafka.clients.consumer.OffsetOutOfRangeException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.InvalidTopicException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
-import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.jspecify.annotations.Nullable;
 
 /// Reads the records that dead letters refer to. A dead letter has at most the key and value of its
@@ -43,30 +43,18 @@ final class OriginalRecords implements AutoCloseable {
                                 "fetch.max.wait.ms",
                                 "10"));
         properties.remove("group.id");
-        this.consumer =
-                new KafkaConsumer<>(
-                        properties, new ByteArrayDeserializer(), new ByteArrayDeserializer());
+        this.consumer = ByteClients.consumer(properties);
     }
 
     boolean exists(TopicPartition partition) throws Exception {
         var topic = partition.topic();
         if (!partitionCounts.containsKey(topic)) {
-            try {
-                partitionCounts.put(
-                        topic,
-                        admin.describeTopics(List.of(topic))
-                                .allTopicNames()
-                                .get()
-                                .get(topic)
-                                .partitions()
-                                .size());
-            } catch (ExecutionException failure) {
-                if (!(failure.getCause() instanceof UnknownTopicOrPartitionException
-                        || failure.getCause() instanceof InvalidTopicException)) {
-                    throw failure;
-                }
-                partitionCounts.put(topic, 0);
-            }
+            var found =
+                    Lookups.find(
+                            Lookups.topic(admin, topic),
+                            UnknownTopicOrPartitionException.class,
+                            InvalidTopicException.class);
+            partitionCounts.put(topic, found.map(each -> each.partitions().size()).orElse(0));
         }
         return partition.partition() >= 0 && partition.partition() < partitionCounts.get(topic);
     }

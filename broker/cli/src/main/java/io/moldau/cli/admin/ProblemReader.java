@@ -6,6 +6,7 @@ import io.moldau.broker.admin.model.ProblemList;
 import io.moldau.broker.admin.route.PageFormats;
 import io.moldau.cli.balance.BalancerClient;
 import io.moldau.cli.common.CliException;
+import io.moldau.cli.common.Lookups;
 import io.moldau.cli.endpoint.ListenerPages;
 import io.moldau.metadata.FeatureLevel;
 import java.util.Collection;
@@ -16,6 +17,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.DescribeMetadataQuorumOptions;
+import org.apache.kafka.clients.admin.QuorumInfo;
 import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
@@ -54,15 +56,9 @@ public record ProblemReader(Admin admin, Properties settings) {
 
     /// Without a controller, the brokers still describe the partitions as they last knew them.
     private int findController() throws Exception {
-        try {
-            var options = new DescribeMetadataQuorumOptions().timeoutMs(TIMEOUT_MS);
-            return admin.describeMetadataQuorum(options).quorumInfo().get().leaderId();
-        } catch (ExecutionException failure) {
-            if (failure.getCause() instanceof RetriableException) {
-                return -1;
-            }
-            throw failure;
-        }
+        var options = new DescribeMetadataQuorumOptions().timeoutMs(TIMEOUT_MS);
+        var quorum = admin.describeMetadataQuorum(options).quorumInfo();
+        return Lookups.find(quorum, RetriableException.class).map(QuorumInfo::leaderId).orElse(-1);
     }
 
     /// Prefers the controller, which has just responded and has the latest metadata.

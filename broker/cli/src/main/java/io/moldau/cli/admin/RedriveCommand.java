@@ -1,12 +1,15 @@
 package io.moldau.cli.admin;
 
+import static io.moldau.cli.common.OffsetLookups.BY_NAME;
+
 import io.moldau.cli.common.AdminCommand;
+import io.moldau.cli.common.ByteClients;
 import io.moldau.cli.common.CliException;
+import io.moldau.cli.common.Lookups;
 import io.moldau.cli.common.OffsetLookups;
 import io.moldau.cli.text.Table;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -16,7 +19,6 @@ import java.util.TreeMap;
 import java.util.concurrent.Future;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.ListShareGroupOffsetsSpec;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
@@ -25,8 +27,6 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
-import org.apache.kafka.common.serialization.ByteArrayDeserializer;
-import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -66,10 +66,7 @@ final class RedriveCommand extends AdminCommand {
         long unavailable;
     }
 
-    private final Map<TopicPartition, Counts> counts =
-            new TreeMap<>(
-                    Comparator.comparing(TopicPartition::topic)
-                            .thenComparingInt(TopicPartition::partition));
+    private final Map<TopicPartition, Counts> counts = new TreeMap<>(BY_NAME);
 
     /// A dead letter is written again if its partition's leader fails at the wrong time.
     private final Set<DeadLetter.Origin> seen = new HashSet<>();
@@ -82,12 +79,7 @@ final class RedriveCommand extends AdminCommand {
     @Override
     protected void run(Admin admin) throws Exception {
         groupTopics =
-                admin
-                        .listShareGroupOffsets(Map.of(group, new ListShareGroupOffsetsSpec()))
-                        .partitionsToOffsetInfo(group)
-                        .get()
-                        .keySet()
-                        .stream()
+                ShareGroupReport.offsets(admin, group).keySet().stream()
                         .map(TopicPartition::topic)
                         .collect(Collectors.toSet());
         var deadLetterTopic = topic == null ? configuredTopic(admin) : topic;
@@ -101,17 +93,9 @@ final class RedriveCommand extends AdminCommand {
                                         "false",
                                         "auto.offset.reset",
                                         "earliest"));
-        try (var letters =
-                        new KafkaConsumer<>(
-                                properties,
-                                new ByteArrayDeserializer(),
-                                new ByteArrayDeserializer());
+        try (var letters = ByteClients.consumer(properties);
                 var originals = new OriginalRecords(admin, client());
-                var producer =
-                        new KafkaProducer<>(
-                                client().properties(Map.of()),
-                                new ByteArraySerializer(),
-                                new ByteArraySerializer())) {
+                var producer = ByteClients.producer(client().properties(Map.of()))) {
             letters.assign(partitions);
             if (all) {
                 letters.seekToBeginning(partitions);
@@ -122,19 +106,14 @@ final class RedriveCommand extends AdminCommand {
     }
 
     private String configuredTopic(Admin admin) throws Exception {
-        var resource = new ConfigResource(ConfigResource.Type.GROUP, group);
-        var entry =
-                admin.describeConfigs(List.of(resource))
-                        .values()
-                        .get(resource)
-                        .get()
-                        .get(TOPIC_CONFIG);
-        if (entry == null || entry.value() == null || entry.value().isBlank()) {
+        var config = Lookups.config(admin, ConfigResource.Type.GROUP, group).get();
+        var name = Lookups.value(config, TOPIC_CONFIG, "");
+        if (name.isBlank()) {
             throw CliException.failure(
                     "Group %s has no dead-letter topic (%s); name one with --from."
                             .formatted(group, TOPIC_CONFIG));
         }
-        return entry.value().strip();
+        return name.strip();
     }
 
     /// Stops at the current end offsets, so that a record that fails again is not sent in a loop.
@@ -208,7 +187,7 @@ final class RedriveCommand extends AdminCommand {
 
     private void showProgress() {
         if (session().terminal() && !asJson() && seen.size() >= 10_000) {
-            session().err().println("%s dead letters read".formatted(seen.size()));
+            printNotice("%s dead letters read".formatted(seen.size()));
         }
     }
 
@@ -219,13 +198,11 @@ final class RedriveCommand extends AdminCommand {
                         partition.topic(), partition.partition(), each.records, each.unavailable));
         print(table, "%s has no new dead letters of group %s.".formatted(deadLetterTopic, group));
         if (counts.values().stream().anyMatch(each -> each.unavailable > 0)) {
-            session()
-                    .err()
-                    .println(
-                            "Unavailable records are skipped: the group has no offsets for their topic, or their partition no longer has them and their dead letters have no copy.");
+            printNotice(
+                    "Unavailable records are skipped: the group has no offsets for their topic, or their partition no longer has them and their dead letters have no copy.");
         }
         if (!execute && !counts.isEmpty()) {
-            session().err().println("No records were sent; add --execute to send them.");
+            printNotice("No records were sent; add --execute to send them.");
         }
     }
 }

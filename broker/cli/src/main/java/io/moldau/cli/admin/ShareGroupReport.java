@@ -6,8 +6,10 @@ import io.moldau.broker.admin.model.GroupModel.GroupOffset;
 import io.moldau.cli.common.CliErrors;
 import io.moldau.cli.common.CliException;
 import io.moldau.cli.common.CliSession;
+import io.moldau.cli.common.Lookups;
 import io.moldau.cli.endpoint.Diagnostics;
 import io.moldau.cli.text.Table;
+import io.moldau.cli.text.Words;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -31,7 +33,6 @@ import org.apache.kafka.common.errors.UnsupportedVersionException;
 /// The Kafka protocol has only the start offsets and the lag. The records in flight come from the
 /// admin endpoints, and are left out if those cannot be reached.
 final class ShareGroupReport {
-
     private final ShareGroupDescription group;
     private final Map<TopicPartition, SharePartitionOffsetInfo> offsets;
     private final SortedMap<TopicPartition, Map<String, Object>> details = new TreeMap<>(BY_NAME);
@@ -45,20 +46,11 @@ final class ShareGroupReport {
 
     /// Returns empty if there is no share group with this id.
     static Optional<ShareGroupDescription> describe(Admin admin, String groupId) throws Exception {
-        try {
-            return Optional.of(
-                    admin.describeShareGroups(List.of(groupId))
-                            .describedGroups()
-                            .get(groupId)
-                            .get());
-        } catch (ExecutionException failure) {
-            var cause = CliErrors.unwrap(failure);
-            if (cause instanceof GroupIdNotFoundException
-                    || cause instanceof UnsupportedVersionException) {
-                return Optional.empty();
-            }
-            throw failure;
-        }
+        var groups = admin.describeShareGroups(List.of(groupId)).describedGroups();
+        return Lookups.find(
+                groups.get(groupId),
+                GroupIdNotFoundException.class,
+                UnsupportedVersionException.class);
     }
 
     /// Returns empty if there is no share group with this id.
@@ -83,8 +75,8 @@ final class ShareGroupReport {
     }
 
     /// The value is null for a partition that has no start offset yet.
-    private static Map<TopicPartition, SharePartitionOffsetInfo> offsets(
-            Admin admin, String groupId) throws Exception {
+    static Map<TopicPartition, SharePartitionOffsetInfo> offsets(Admin admin, String groupId)
+            throws Exception {
         return admin.listShareGroupOffsets(Map.of(groupId, new ListShareGroupOffsetsSpec()))
                 .partitionsToOffsetInfo(groupId)
                 .get();
@@ -180,16 +172,9 @@ final class ShareGroupReport {
     }
 
     void print(CliSession session) {
-        int members = group.members().size();
-        session.out()
-                .println(
-                        session.bold(group.groupId())
-                                + session.dim(
-                                        "  Share, %s, %s member%s"
-                                                .formatted(
-                                                        group.groupState(),
-                                                        members,
-                                                        members == 1 ? "" : "s")));
+        var members = Words.count(group.members().size(), "member");
+        var summary = "  Share, %s, %s".formatted(group.groupState(), members);
+        session.out().println(session.bold(group.groupId()) + session.dim(summary));
         var table = partitions();
         if (table.isEmpty()) {
             session.err().println("Group %s has no start offsets.".formatted(group.groupId()));

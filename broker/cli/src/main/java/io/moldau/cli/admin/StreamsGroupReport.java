@@ -1,6 +1,7 @@
 package io.moldau.cli.admin;
 
 import io.moldau.cli.common.CliSession;
+import io.moldau.cli.common.Lookups;
 import io.moldau.cli.text.Table;
 import io.moldau.metadata.streams.TaskId;
 import io.moldau.metadata.streams.TaskLag;
@@ -15,7 +16,6 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.concurrent.ExecutionException;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
@@ -48,19 +48,11 @@ record StreamsGroupReport(
         var options =
                 new DescribeStreamsGroupsOptions()
                         .includeTopologyDescription(withTopologyDescription);
-        try {
-            return Optional.of(
-                    admin.describeStreamsGroups(List.of(groupId), options)
-                            .describedGroups()
-                            .get(groupId)
-                            .get());
-        } catch (ExecutionException failure) {
-            if (failure.getCause() instanceof GroupIdNotFoundException
-                    || failure.getCause() instanceof UnsupportedVersionException) {
-                return Optional.empty();
-            }
-            throw failure;
-        }
+        var groups = admin.describeStreamsGroups(List.of(groupId), options).describedGroups();
+        return Lookups.find(
+                groups.get(groupId),
+                GroupIdNotFoundException.class,
+                UnsupportedVersionException.class);
     }
 
     /// Returns empty if there is no streams group with this id.
@@ -76,13 +68,8 @@ record StreamsGroupReport(
         }
         for (var topic :
                 admin.describeTopics(List.copyOf(counts.keySet())).topicNameValues().entrySet()) {
-            try {
-                counts.put(topic.getKey(), topic.getValue().get().partitions().size());
-            } catch (ExecutionException failure) {
-                if (!(failure.getCause() instanceof UnknownTopicOrPartitionException)) {
-                    throw failure;
-                }
-            }
+            Lookups.find(topic.getValue(), UnknownTopicOrPartitionException.class)
+                    .ifPresent(found -> counts.put(topic.getKey(), found.partitions().size()));
         }
         return Optional.of(new StreamsGroupReport(group.get(), counts));
     }

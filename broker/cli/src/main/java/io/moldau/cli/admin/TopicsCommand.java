@@ -8,6 +8,7 @@ import io.moldau.cli.common.CliErrors;
 import io.moldau.cli.common.CliException;
 import io.moldau.cli.common.CommandGroup;
 import io.moldau.cli.common.DurabilitySummary;
+import io.moldau.cli.common.Lookups;
 import io.moldau.cli.text.Table;
 import io.moldau.metadata.BalancerCommand;
 import java.util.ArrayList;
@@ -85,8 +86,7 @@ public final class TopicsCommand extends CommandGroup {
                         topic.partitions().size(),
                         replicationFactor(topic),
                         topic.partitions().stream()
-                                .filter(partition ->
-                                        partition.isr().size() < partition.replicas().size())
+                                .filter(ClusterState::isUnderReplicated)
                                 .count());
             }
             print(table, "There are no topics.");
@@ -189,7 +189,7 @@ public final class TopicsCommand extends CommandGroup {
             var selected = names.isEmpty() ? admin.listTopics().names().get() : names;
             var json = new ArrayList<Object>();
             for (var topic : describe(admin, selected).values()) {
-                var configs = configs(admin, topic.name());
+                var configs = Lookups.config(admin, ConfigResource.Type.TOPIC, topic.name()).get();
                 if (asJson()) {
                     json.add(asObject(topic, overrides(configs), durability(configs)));
                 } else {
@@ -199,11 +199,6 @@ public final class TopicsCommand extends CommandGroup {
             if (asJson()) {
                 printJson(json);
             }
-        }
-
-        private static Config configs(Admin admin, String topic) throws Exception {
-            var resource = new ConfigResource(ConfigResource.Type.TOPIC, topic);
-            return admin.describeConfigs(List.of(resource)).values().get(resource).get();
         }
 
         private static Map<String, String> overrides(Config all) {

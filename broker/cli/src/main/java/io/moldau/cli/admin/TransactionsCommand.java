@@ -1,5 +1,7 @@
 package io.moldau.cli.admin;
 
+import static io.moldau.cli.common.OffsetLookups.BY_NAME;
+
 import io.moldau.cli.common.AdminCommand;
 import io.moldau.cli.common.CliErrors;
 import io.moldau.cli.common.CliException;
@@ -15,7 +17,6 @@ import java.util.concurrent.ExecutionException;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.TransactionDescription;
 import org.apache.kafka.clients.admin.TransactionListing;
-import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.TransactionalIdNotFoundException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -123,30 +124,21 @@ public final class TransactionsCommand extends CommandGroup {
                             asJson() ? "timeoutMs" : "aborted after",
                             "topic",
                             "partition");
-            describe(admin, ids)
-                    .forEach((id, transaction) -> {
-                        var ageMs = ageMs(transaction, nowMs);
-                        long timeoutMs = transaction.transactionTimeoutMs();
-                        Object age = asJson() || ageMs == null ? ageMs : UnitFormat.duration(ageMs);
-                        Object timeout =
-                                asJson() ? (Object) timeoutMs : UnitFormat.duration(timeoutMs);
-                        var state = transaction.state().toString();
-                        transaction.topicPartitions().stream()
-                                .sorted(
-                                        Comparator.comparing(TopicPartition::topic)
-                                                .thenComparingInt(TopicPartition::partition))
-                                .forEach(partition ->
-                                        table.row(
-                                                id,
-                                                state,
-                                                age,
-                                                timeout,
-                                                partition.topic(),
-                                                partition.partition()));
-                        if (transaction.topicPartitions().isEmpty()) {
-                            table.row(id, state, age, timeout, null, null);
-                        }
-                    });
+            for (var entry : describe(admin, ids).entrySet()) {
+                var id = entry.getKey();
+                var transaction = entry.getValue();
+                var ageMs = ageMs(transaction, nowMs);
+                long timeoutMs = transaction.transactionTimeoutMs();
+                Object age = asJson() || ageMs == null ? ageMs : UnitFormat.duration(ageMs);
+                Object timeout = asJson() ? (Object) timeoutMs : UnitFormat.duration(timeoutMs);
+                var state = transaction.state().toString();
+                for (var each : transaction.topicPartitions().stream().sorted(BY_NAME).toList()) {
+                    table.row(id, state, age, timeout, each.topic(), each.partition());
+                }
+                if (transaction.topicPartitions().isEmpty()) {
+                    table.row(id, state, age, timeout, null, null);
+                }
+            }
             print(table, "");
         }
     }

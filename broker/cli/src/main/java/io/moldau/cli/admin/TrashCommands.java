@@ -1,5 +1,6 @@
 package io.moldau.cli.admin;
 
+import io.moldau.broker.admin.model.TrashModel.DeletedTopic;
 import io.moldau.broker.admin.model.TrashModel.DeletedTopicRequest;
 import io.moldau.cli.endpoint.DiagnosticsCommand;
 import io.moldau.cli.text.Table;
@@ -22,20 +23,17 @@ final class TrashCommands {
         @Override
         protected void run(Admin admin) throws Exception {
             var table =
-                    new Table(
-                            "topic",
-                            "topicId",
-                            "partitions",
-                            asJson() ? "deletedAtMs" : "deleted",
-                            asJson() ? "expiresAtMs" : "expires");
-            for (var topic : diagnostics(admin).trash()) {
-                table.row(
-                        topic.name(),
-                        topic.id(),
-                        topic.partitions(),
-                        time(topic.deletedAtMs()),
-                        time(topic.expiresAtMs()));
-            }
+                    Table.of(diagnostics(admin).trash())
+                            .column("topic", DeletedTopic::name)
+                            .column("topicId", DeletedTopic::id)
+                            .column("partitions", DeletedTopic::partitions)
+                            .column(
+                                    asJson() ? "deletedAtMs" : "deleted",
+                                    topic -> time(topic.deletedAtMs()))
+                            .column(
+                                    asJson() ? "expiresAtMs" : "expires",
+                                    topic -> time(topic.expiresAtMs()))
+                            .build();
             print(
                     table,
                     "The trash is empty. Deleted topics stay there for topic.trash.retention.ms.");

@@ -1,9 +1,9 @@
 package io.moldau.cli.admin;
 
 import io.moldau.cli.common.AdminCommand;
-import io.moldau.cli.common.CliErrors;
 import io.moldau.cli.common.CliException;
 import io.moldau.cli.common.CommandGroup;
+import io.moldau.cli.common.Lookups;
 import io.moldau.cli.common.PasswordSource;
 import io.moldau.cli.text.Table;
 import io.moldau.metadata.SaltedCredential;
@@ -11,7 +11,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.concurrent.ExecutionException;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ScramCredentialInfo;
 import org.apache.kafka.clients.admin.ScramMechanism;
@@ -34,28 +33,17 @@ import picocli.CommandLine.Parameters;
             UsersCommand.RemoveUsers.class
         })
 public final class UsersCommand extends CommandGroup {
-
     /// A new user gets both mechanisms, so that any SCRAM client can authenticate.
     private static final List<ScramMechanism> ALL_MECHANISMS =
             List.of(ScramMechanism.SCRAM_SHA_256, ScramMechanism.SCRAM_SHA_512);
 
     /// Returns an empty list if the user does not exist.
     private static List<ScramMechanism> mechanisms(String name, Admin admin) throws Exception {
-        try {
-            return admin
-                    .describeUserScramCredentials(List.of(name))
-                    .description(name)
-                    .get()
-                    .credentialInfos()
-                    .stream()
-                    .map(ScramCredentialInfo::mechanism)
-                    .toList();
-        } catch (ExecutionException failure) {
-            if (CliErrors.unwrap(failure) instanceof ResourceNotFoundException) {
-                return List.of();
-            }
-            throw failure;
-        }
+        var described = admin.describeUserScramCredentials(List.of(name)).description(name);
+        return Lookups.find(described, ResourceNotFoundException.class).stream()
+                .flatMap(user -> user.credentialInfos().stream())
+                .map(ScramCredentialInfo::mechanism)
+                .toList();
     }
 
     private static void upsertCredentials(

@@ -3,6 +3,7 @@ package io.moldau.cli.balance;
 import io.moldau.cli.common.CliException;
 import io.moldau.cli.common.CliSession;
 import io.moldau.cli.common.ProgressLine;
+import io.moldau.cli.text.Words;
 import io.moldau.metadata.MoveReason;
 import io.moldau.metadata.balancer.BalancerStatus;
 import io.moldau.metadata.balancer.BalancerStatus.Blocked;
@@ -71,7 +72,7 @@ public final class MoveWaiter {
         }
         failIfPaused(status, "the drain of node " + nodeId);
         if (node.get().blockedReplicas() < replicas) {
-            return pending(ProgressText.count(replicas, "replica") + " to move", status);
+            return pending(Words.count(replicas, "replica") + " to move", status);
         }
         boolean hasNoLeader =
                 status.blocked().stream()
@@ -79,7 +80,7 @@ public final class MoveWaiter {
         return new Check.Impossible(
                 "%s of node %s cannot be moved. %s %sThe node remains excluded from placement until 'moldau nodes drain %s --undo'."
                         .formatted(
-                                ProgressText.count(replicas, "replica"),
+                                Words.count(replicas, "replica"),
                                 nodeId,
                                 causes(status, move -> move.nodeId() == nodeId),
                                 hasNoLeader
@@ -126,7 +127,7 @@ public final class MoveWaiter {
             var status = balancer.status(false);
             int moves = status.progress().runningMoves() + status.progress().plannedMoves();
             return switch (status.state()) {
-                case MOVING -> pending(ProgressText.count(moves, "move"), status);
+                case MOVING -> pending(Words.count(moves, "move"), status);
                 case PLANNING, WAITING ->
                         status.blocked().isEmpty()
                                 ? new Check.Pending(status.detail())
@@ -134,9 +135,7 @@ public final class MoveWaiter {
                                         "Some replicas cannot be moved. "
                                                 + causes(status, _ -> true));
                 case PAUSED ->
-                        moves > 0
-                                ? pending(ProgressText.count(moves, "move"), status)
-                                : new Check.Done();
+                        moves > 0 ? pending(Words.count(moves, "move"), status) : new Check.Done();
                 case BALANCED, DISABLED, UNAVAILABLE -> new Check.Done();
             };
         });
@@ -172,7 +171,7 @@ public final class MoveWaiter {
                     "No replica of %s is available to copy from. The reassignment continues when one returns."
                             .formatted(list(leaderless)));
         }
-        var subject = ProgressText.count(running.size(), "partition") + " to move";
+        var subject = Words.count(running.size(), "partition") + " to move";
         var status = balancer.findStatus();
         return status.isPresent()
                 ? pending(subject, status.get())

@@ -1,18 +1,19 @@
 package io.moldau.cli.balance;
 
+import static io.moldau.cli.common.OffsetLookups.BY_NAME;
+
 import io.moldau.cli.common.AdminCommand;
-import io.moldau.cli.common.CliErrors;
 import io.moldau.cli.common.CliException;
 import io.moldau.cli.common.CommandGroup;
+import io.moldau.cli.common.Lookups;
 import io.moldau.cli.text.Table;
+import io.moldau.cli.text.Words;
 import io.moldau.metadata.BalancerCommand.SetPinned;
-import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.ExecutionException;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterPartitionReassignmentsOptions;
@@ -36,14 +37,6 @@ import picocli.CommandLine.Parameters;
             PartitionsCommand.Unpin.class
         })
 public final class PartitionsCommand extends CommandGroup {
-    private static TopicDescription describe(Admin admin, String topic) throws Exception {
-        try {
-            return admin.describeTopics(List.of(topic)).topicNameValues().get(topic).get();
-        } catch (ExecutionException failure) {
-            throw CliErrors.forTopic(topic, failure);
-        }
-    }
-
     /// Returns `selected`, or all partitions of the topic if it is empty.
     private static List<Integer> select(TopicDescription topic, List<Integer> selected) {
         int count = topic.partitions().size();
@@ -88,7 +81,7 @@ public final class PartitionsCommand extends CommandGroup {
             if (cancel != target.isEmpty()) {
                 throw CliException.usage("Specify either --to NODE,... or --cancel.");
             }
-            select(describe(admin, topic), List.of(partition));
+            select(Lookups.existingTopic(admin, topic), List.of(partition));
             var name = new TopicPartition(topic, partition);
             var reassignment =
                     cancel
@@ -105,7 +98,7 @@ public final class PartitionsCommand extends CommandGroup {
                 new MoveWaiter(balancer, session()).awaitReassignments(admin, Set.of(name));
             }
             var replicas =
-                    describe(admin, topic).partitions().stream()
+                    Lookups.existingTopic(admin, topic).partitions().stream()
                             .filter(info -> info.partition() == partition)
                             .flatMap(info -> info.replicas().stream().map(Node::id))
                             .toList();
@@ -148,18 +141,13 @@ public final class PartitionsCommand extends CommandGroup {
             Set<TopicPartition> selected = null;
             if (topic != null) {
                 selected = new HashSet<>();
-                for (int partition : select(describe(admin, topic), partitions)) {
+                for (int partition : select(Lookups.existingTopic(admin, topic), partitions)) {
                     selected.add(new TopicPartition(topic, partition));
                 }
             }
             var type = unclean ? ElectionType.UNCLEAN : ElectionType.PREFERRED;
             var results = admin.electLeaders(type, selected).partitions().get();
-            var names =
-                    results.keySet().stream()
-                            .sorted(
-                                    Comparator.comparing(TopicPartition::topic)
-                                            .thenComparingInt(TopicPartition::partition))
-                            .toList();
+            var names = results.keySet().stream().sorted(BY_NAME).toList();
             var table = new Table("topic", "partition", "elected", "error");
             int failures = 0;
             for (var name : names) {
@@ -177,7 +165,7 @@ public final class PartitionsCommand extends CommandGroup {
             if (failures > 0) {
                 throw CliException.failure(
                         "The election failed for %s."
-                                .formatted(ProgressText.count(failures, "partition")));
+                                .formatted(Words.count(failures, "partition")));
             }
         }
     }
@@ -193,7 +181,7 @@ public final class PartitionsCommand extends CommandGroup {
         private List<Integer> partitions = List.of();
 
         final void setPinned(Admin admin, boolean pinned) throws Exception {
-            var description = describe(admin, topic);
+            var description = Lookups.existingTopic(admin, topic);
             var selected = select(description, partitions);
             try (var balancer = new BalancerClient(client())) {
                 balancer.submit(new SetPinned(description.topicId(), selected, pinned));
@@ -202,7 +190,7 @@ public final class PartitionsCommand extends CommandGroup {
                     "%s %s of %s."
                             .formatted(
                                     pinned ? "Pinned" : "Unpinned",
-                                    ProgressText.count(selected.size(), "partition"),
+                                    Words.count(selected.size(), "partition"),
                                     topic));
         }
     }

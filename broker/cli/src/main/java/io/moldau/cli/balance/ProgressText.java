@@ -54,8 +54,4 @@ final class ProgressText {
     static String duration(long ms) {
         return UnitFormat.duration(Math.max(1, Math.ceilDiv(ms, 1000)) * 1000);
     }
-
-    static String count(long count, String noun) {
-        return count + " " + noun + (count == 1 ? "" : "s");
-    }
 }

@@ -2,6 +2,7 @@ package io.moldau.cli.balance;
 
 import io.moldau.cli.common.CliSession;
 import io.moldau.cli.text.Table;
+import io.moldau.cli.text.Words;
 import io.moldau.log.explain.UnitFormat;
 import io.moldau.metadata.MoveReason;
 import io.moldau.metadata.balancer.BalancerStatus;
@@ -28,7 +29,7 @@ record StatusReport(BalancerStatus status) {
                     "%s; %s running, %s planned"
                             .formatted(
                                     ProgressText.overall(progress),
-                                    ProgressText.count(progress.runningMoves(), "move"),
+                                    Words.count(progress.runningMoves(), "move"),
                                     progress.plannedMoves()));
         }
         print(session, nodesText(), 0);
@@ -46,7 +47,7 @@ record StatusReport(BalancerStatus status) {
             out.println(
                     "%s would copy %s in about %s. The balancer is %s."
                             .formatted(
-                                    ProgressText.count(progress.plannedMoves(), "planned move"),
+                                    Words.count(progress.plannedMoves(), "planned move"),
                                     UnitFormat.size(progress.remainingBytes()),
                                     ProgressText.duration(Math.max(0, progress.remainingMs())),
                                     stateText()));
@@ -114,42 +115,32 @@ record StatusReport(BalancerStatus status) {
     }
 
     private Table plannedText() {
-        var table = new Table("partition", "from", "to", "reason", "size");
-        for (var move : status.planned()) {
-            table.row(
-                    move.topic() + "-" + move.partition(),
-                    move.source(),
-                    move.target(),
-                    describe(move.reason()),
-                    UnitFormat.size(move.totalBytes()));
-        }
-        return table;
+        return Table.of(status.planned())
+                .column("partition", move -> move.topic() + "-" + move.partition())
+                .column("from", Move::source)
+                .column("to", Move::target)
+                .column("reason", move -> describe(move.reason()))
+                .column("size", move -> UnitFormat.size(move.totalBytes()))
+                .build();
     }
 
     private Table logDirMovesText() {
-        var table = new Table("partition", "node", "from", "to", "size", "progress");
-        for (var move : status.logDirMoves().stream().limit(STATUS_ROWS_MAX).toList()) {
-            table.row(
-                    move.topic() + "-" + move.partition(),
-                    move.nodeId(),
-                    move.source(),
-                    move.target(),
-                    UnitFormat.size(move.totalBytes()),
-                    ProgressText.bar(move.copiedBytes(), move.totalBytes()));
-        }
-        return table;
+        return Table.of(status.logDirMoves().stream().limit(STATUS_ROWS_MAX).toList())
+                .column("partition", move -> move.topic() + "-" + move.partition())
+                .column("node", move -> move.nodeId())
+                .column("from", move -> move.source())
+                .column("to", move -> move.target())
+                .column("size", move -> UnitFormat.size(move.totalBytes()))
+                .column("progress", move -> ProgressText.bar(move.copiedBytes(), move.totalBytes()))
+                .build();
     }
 
     private Table blocked(int rowsMax) {
-        var table = new Table("blocked", "reason", "cause");
-        status.blocked().stream()
-                .limit(rowsMax)
-                .forEach(move ->
-                        table.row(
-                                move.topic() + "-" + move.partition(),
-                                describe(move.reason()),
-                                move.cause()));
-        return table;
+        return Table.of(status.blocked().stream().limit(rowsMax).toList())
+                .column("blocked", move -> move.topic() + "-" + move.partition())
+                .column("reason", move -> describe(move.reason()))
+                .column("cause", move -> move.cause())
+                .build();
     }
 
     private static String describe(MoveReason reason) {
@@ -190,85 +181,60 @@ record StatusReport(BalancerStatus status) {
     }
 
     private Object nodeObjects() {
-        var table =
-                new Table(
-                        "node",
-                        "state",
-                        "replicas",
-                        "leaders",
-                        "bytes",
-                        "plannedReplicas",
-                        "plannedLeaders",
-                        "plannedBytes",
-                        "diskUsedPercent");
-        for (var node : status.nodes()) {
-            table.row(
-                    node.nodeId(),
-                    name(node.state()),
-                    node.current().replicas(),
-                    node.current().leaders(),
-                    node.current().bytes(),
-                    node.planned().replicas(),
-                    node.planned().leaders(),
-                    node.planned().bytes(),
-                    node.diskUsedPercent() < 0 ? null : node.diskUsedPercent());
-        }
-        return table.asObjects();
+        return Table.of(status.nodes())
+                .column("node", node -> node.nodeId())
+                .column("state", node -> name(node.state()))
+                .column("replicas", node -> node.current().replicas())
+                .column("leaders", node -> node.current().leaders())
+                .column("bytes", node -> node.current().bytes())
+                .column("plannedReplicas", node -> node.planned().replicas())
+                .column("plannedLeaders", node -> node.planned().leaders())
+                .column("plannedBytes", node -> node.planned().bytes())
+                .column(
+                        "diskUsedPercent",
+                        node -> node.diskUsedPercent() < 0 ? null : node.diskUsedPercent())
+                .build()
+                .asObjects();
     }
 
     private static Object moveObjects(List<Move> moves) {
-        var table =
-                new Table(
-                        "topic",
-                        "partition",
-                        "reason",
-                        "from",
-                        "to",
-                        "copiedBytes",
-                        "totalBytes",
-                        "stalledMs",
-                        "waitingFor");
-        for (var move : moves) {
-            table.row(
-                    move.topic(),
-                    move.partition(),
-                    name(move.reason()),
-                    move.source(),
-                    move.target(),
-                    move.copiedBytes(),
-                    move.totalBytes(),
-                    move.stalledMs(),
-                    move.waitingFor().isEmpty() ? null : move.waitingFor());
-        }
-        return table.asObjects();
+        return Table.of(moves)
+                .column("topic", Move::topic)
+                .column("partition", Move::partition)
+                .column("reason", move -> name(move.reason()))
+                .column("from", Move::source)
+                .column("to", Move::target)
+                .column("copiedBytes", Move::copiedBytes)
+                .column("totalBytes", Move::totalBytes)
+                .column("stalledMs", Move::stalledMs)
+                .column(
+                        "waitingFor",
+                        move -> move.waitingFor().isEmpty() ? null : move.waitingFor())
+                .build()
+                .asObjects();
     }
 
     private Object blockedObjects() {
-        var table = new Table("topic", "partition", "node", "reason", "cause");
-        for (var move : status.blocked()) {
-            table.row(
-                    move.topic(),
-                    move.partition(),
-                    move.nodeId() < 0 ? null : move.nodeId(),
-                    name(move.reason()),
-                    move.cause());
-        }
-        return table.asObjects();
+        return Table.of(status.blocked())
+                .column("topic", move -> move.topic())
+                .column("partition", move -> move.partition())
+                .column("node", move -> move.nodeId() < 0 ? null : move.nodeId())
+                .column("reason", move -> name(move.reason()))
+                .column("cause", move -> move.cause())
+                .build()
+                .asObjects();
     }
 
     private Object logDirMoveObjects() {
-        var table =
-                new Table("topic", "partition", "node", "from", "to", "copiedBytes", "totalBytes");
-        for (var move : status.logDirMoves()) {
-            table.row(
-                    move.topic(),
-                    move.partition(),
-                    move.nodeId(),
-                    move.source(),
-                    move.target(),
-                    move.copiedBytes(),
-                    move.totalBytes());
-        }
-        return table.asObjects();
+        return Table.of(status.logDirMoves())
+                .column("topic", move -> move.topic())
+                .column("partition", move -> move.partition())
+                .column("node", move -> move.nodeId())
+                .column("from", move -> move.source())
+                .column("to", move -> move.target())
+                .column("copiedBytes", move -> move.copiedBytes())
+                .column("totalBytes", move -> move.totalBytes())
+                .build()
+                .asObjects();
     }
 }

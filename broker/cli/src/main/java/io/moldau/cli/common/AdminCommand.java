@@ -1,7 +1,5 @@
 package io.moldau.cli.common;
 
-import io.moldau.broker.text.Json;
-import io.moldau.cli.text.Table;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ExecutionException;
@@ -9,24 +7,10 @@ import java.util.function.BiFunction;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.KafkaFuture;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Option;
 
 /// A command that sends requests with Kafka's admin client and prints the result.
-public abstract class AdminCommand extends MoldauCommand {
-    /// The value of `--format`.
-    public enum Format {
-        TABLE,
-        JSON
-    }
-
+public abstract class AdminCommand extends FormattedCommand {
     @Mixin private ClientOptions client;
-
-    @Option(
-            names = "--format",
-            paramLabel = "table|json",
-            defaultValue = "table",
-            description = "output format")
-    private Format format;
 
     @Override
     protected final int run() throws Exception {
@@ -48,33 +32,6 @@ public abstract class AdminCommand extends MoldauCommand {
     /// Returns the connection options, for commands that create a second client.
     protected final ClientOptions client() {
         return client;
-    }
-
-    protected final boolean asJson() {
-        return format == Format.JSON;
-    }
-
-    /// Prints the table. In text format, an empty table is replaced by `whenEmpty` on standard
-    /// error.
-    protected final void print(Table table, String whenEmpty) {
-        if (asJson()) {
-            printJson(table.asObjects());
-        } else if (table.isEmpty()) {
-            session().err().println(whenEmpty);
-        } else {
-            session().out().print(table.asText(session()::bold));
-        }
-    }
-
-    protected final void printJson(Object value) {
-        session().out().println(Json.of(value));
-    }
-
-    /// Prints a status line, unless the format is JSON: scripts use the exit status.
-    protected final void printStatus(String message) {
-        if (!asJson()) {
-            session().out().println(message);
-        }
     }
 
     /// Waits for each deletion and reports it, in the order of `names`.

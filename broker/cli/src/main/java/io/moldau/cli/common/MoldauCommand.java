@@ -18,6 +18,11 @@ public abstract class MoldauCommand implements Callable<Integer> {
         return spec;
     }
 
+    /// Prints a line to standard error, which keeps it apart from the result.
+    protected final void printNotice(String line) {
+        session().err().println(line);
+    }
+
     @Override
     public final Integer call() throws Exception {
         return run();

@@ -10,7 +10,6 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.concurrent.ExecutionException;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
@@ -31,12 +30,7 @@ public final class OffsetLookups {
         for (var selection : selections) {
             int colon = selection.indexOf(':');
             if (colon < 0) {
-                for (var info :
-                        admin.describeTopics(Set.of(selection))
-                                .allTopicNames()
-                                .get()
-                                .get(selection)
-                                .partitions()) {
+                for (var info : Lookups.topic(admin, selection).get().partitions()) {
                     partitions.add(new TopicPartition(selection, info.partition()));
                 }
             } else {
@@ -152,13 +146,8 @@ public final class OffsetLookups {
         var result = admin.listOffsets(specs);
         var offsets = new HashMap<TopicPartition, Long>();
         for (var partition : partitions) {
-            try {
-                offsets.put(partition, result.partitionResult(partition).get().offset());
-            } catch (ExecutionException failure) {
-                if (!(failure.getCause() instanceof UnknownTopicOrPartitionException)) {
-                    throw failure;
-                }
-            }
+            Lookups.find(result.partitionResult(partition), UnknownTopicOrPartitionException.class)
+                    .ifPresent(info -> offsets.put(partition, info.offset()));
         }
         return offsets;
     }

@@ -22,7 +22,7 @@ import org.apache.kafka.clients.admin.ListTopicsOptions;
 import org.apache.kafka.common.config.ConfigResource;
 
 /// `kafka-configs`; see [KafkaTool]. [KafkaQuotaConfigs] handles users, clients and IP addresses.
-final class KafkaConfigs {
+record KafkaConfigs(TextOutput out, KafkaToolArgs args, Admin admin) {
     static final Set<String> FLAGS =
             Set.of(
                     "--describe",
@@ -45,16 +45,6 @@ final class KafkaConfigs {
                     "--client-defaults",
                     "--ip",
                     "--ip-defaults");
-
-    private final TextOutput out;
-    private final KafkaToolArgs args;
-    private final Admin admin;
-
-    KafkaConfigs(TextOutput out, KafkaToolArgs args, Admin admin) {
-        this.out = out;
-        this.args = args;
-        this.admin = admin;
-    }
 
     int run() throws Exception {
         var entities = ConfigEntity.of(args);

@@ -5,13 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /// Translates the arguments of `kafka-configs` to those of `moldau configs`.
-final class KafkaConfigsArgsTranslator {
-    private final KafkaToolArgs args;
-
-    KafkaConfigsArgsTranslator(KafkaToolArgs args) {
-        this.args = args;
-    }
-
+record KafkaConfigsArgsTranslator(KafkaToolArgs args) {
     List<String> translate() {
         boolean deletes = args.has("--delete-config");
         if (deletes && args.has("--add-config")) {

@@ -1,5 +1,6 @@
 package io.moldau.cli.compat;
 
+import io.moldau.cli.common.ByteClients;
 import io.moldau.cli.common.CliException;
 import io.moldau.cli.common.CliSession;
 import io.moldau.cli.common.ClientOptions;
@@ -21,12 +22,10 @@ import java.util.regex.Pattern;
 import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.ConsumerRecords;
-import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.SerializationException;
 import org.apache.kafka.common.errors.WakeupException;
 import org.apache.kafka.common.internals.Topic;
-import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.jspecify.annotations.Nullable;
 
 /// `kafka-console-consumer`; see [KafkaTool].
@@ -86,11 +85,7 @@ final class KafkaConsoleConsumer {
         settings.put("enable.auto.commit", "false");
         client.checkConnection(settings);
         try (shutdown;
-                var consumer =
-                        new KafkaConsumer<>(
-                                settings,
-                                new ByteArrayDeserializer(),
-                                new ByteArrayDeserializer())) {
+                var consumer = ByteClients.consumer(settings)) {
             shutdown.watch(consumer);
             var progress = commits ? new PrintedOffsetTracker(consumer) : null;
             try {

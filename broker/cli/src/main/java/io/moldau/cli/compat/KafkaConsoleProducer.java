@@ -1,5 +1,6 @@
 package io.moldau.cli.compat;
 
+import io.moldau.cli.common.ByteClients;
 import io.moldau.cli.common.CliErrors;
 import io.moldau.cli.common.CliException;
 import io.moldau.cli.common.CliSession;
@@ -16,11 +17,9 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.regex.Pattern;
-import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.header.internals.RecordHeader;
-import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.jspecify.annotations.Nullable;
 
 /// `kafka-console-producer`; see [KafkaTool].
@@ -74,9 +73,7 @@ final class KafkaConsoleProducer {
         var in =
                 new BufferedReader(
                         new InputStreamReader(session.in(), StandardCharsets.ISO_8859_1));
-        try (var producer =
-                new KafkaProducer<>(
-                        settings, new ByteArraySerializer(), new ByteArraySerializer())) {
+        try (var producer = ByteClients.producer(settings)) {
             String text;
             while (failure.get() == null && (text = readLine(in)) != null) {
                 var _ =

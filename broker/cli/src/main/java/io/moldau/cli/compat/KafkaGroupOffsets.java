@@ -3,6 +3,7 @@ package io.moldau.cli.compat;
 import io.moldau.broker.admin.model.OffsetTarget;
 import io.moldau.cli.common.CliException;
 import io.moldau.cli.common.CliSession;
+import io.moldau.cli.common.Lookups;
 import io.moldau.cli.common.OffsetArguments;
 import io.moldau.cli.common.OffsetLookups;
 import io.moldau.cli.text.PaddedColumns;
@@ -103,14 +104,10 @@ final class KafkaGroupOffsets {
     }
 
     private GroupState state(String group) throws Exception {
-        try {
-            return admin.describeConsumerGroups(List.of(group)).all().get().get(group).groupState();
-        } catch (ExecutionException failure) {
-            if (failure.getCause() instanceof GroupIdNotFoundException) {
-                return GroupState.DEAD;
-            }
-            throw failure;
-        }
+        var described = admin.describeConsumerGroups(List.of(group)).all();
+        return Lookups.find(described, GroupIdNotFoundException.class)
+                .map(groups -> groups.get(group).groupState())
+                .orElse(GroupState.DEAD);
     }
 
     private Map<TopicPartition, Long> reset(String group, OffsetTarget target) throws Exception {

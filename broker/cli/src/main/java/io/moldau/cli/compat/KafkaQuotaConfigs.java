@@ -24,17 +24,9 @@ import org.apache.kafka.common.quota.ClientQuotaFilter;
 import org.apache.kafka.common.quota.ClientQuotaFilterComponent;
 
 /// `kafka-configs` for users, clients and IP addresses: quotas and SCRAM credentials.
-final class KafkaQuotaConfigs {
+record KafkaQuotaConfigs(Admin admin, List<ConfigEntity> entities) {
     private static final Pattern CREDENTIAL =
             Pattern.compile("(?:iterations=(\\d{1,9}),)?password=(.*)");
-
-    private final Admin admin;
-    private final List<ConfigEntity> entities;
-
-    KafkaQuotaConfigs(Admin admin, List<ConfigEntity> entities) {
-        this.admin = admin;
-        this.entities = entities;
-    }
 
     private static String quotaType(ConfigEntity entity) {
         return entity.type().equals("clients")

@@ -1,12 +1,11 @@
 package io.moldau.cli.compat;
 
+import io.moldau.cli.common.Lookups;
 import io.moldau.cli.text.TextOutput;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.ExecutionException;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.Config;
@@ -16,7 +15,6 @@ import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.TopicPartitionInfo;
 import org.apache.kafka.common.config.ConfigResource;
-import org.apache.kafka.common.errors.ClusterAuthorizationException;
 import org.jspecify.annotations.Nullable;
 
 /// `kafka-topics --describe`.
@@ -62,7 +60,7 @@ final class KafkaTopicDescriptions {
         var configs =
                 admin.describeConfigs(names.stream().map(KafkaTopicDescriptions::resource).toList())
                         .values();
-        var reassignments = reassignments();
+        var reassignments = Lookups.reassignments(admin);
         for (var topic : topics.get().values()) {
             var partitions =
                     topic.partitions().stream()
@@ -88,18 +86,6 @@ final class KafkaTopicDescriptions {
 
     private static ConfigResource resource(String topic) {
         return new ConfigResource(ConfigResource.Type.TOPIC, topic);
-    }
-
-    /// Empty for a principal that may describe topics but not the cluster.
-    private Map<TopicPartition, PartitionReassignment> reassignments() throws Exception {
-        try {
-            return admin.listPartitionReassignments().reassignments().get();
-        } catch (ExecutionException failure) {
-            if (failure.getCause() instanceof ClusterAuthorizationException) {
-                return Map.of();
-            }
-            throw failure;
-        }
     }
 
     private boolean matches(Partition partition, Config config) {

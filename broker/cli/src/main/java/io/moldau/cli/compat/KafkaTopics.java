@@ -24,7 +24,7 @@ import org.apache.kafka.common.errors.TopicExistsException;
 import org.apache.kafka.common.internals.Topic;
 
 /// `kafka-topics`; see [KafkaTool].
-final class KafkaTopics {
+record KafkaTopics(TextOutput out, KafkaToolArgs args, Admin admin) {
     static final Set<String> FLAGS =
             Set.of(
                     "--create",
@@ -51,16 +51,6 @@ final class KafkaTopics {
     private static final String COLLISION_WARNING =
             "WARNING: Due to limitations in metric names, topics with a period ('.') or underscore"
                     + " ('_') could collide. To avoid issues it is best to use either, but not both.";
-
-    private final TextOutput out;
-    private final KafkaToolArgs args;
-    private final Admin admin;
-
-    KafkaTopics(TextOutput out, KafkaToolArgs args, Admin admin) {
-        this.out = out;
-        this.args = args;
-        this.admin = admin;
-    }
 
     int run() throws Exception {
         try {

@@ -1,5 +1,6 @@
 package io.moldau.cli.compat;
 
+import io.moldau.cli.text.Words;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -65,10 +66,6 @@ public final class LegacyFlags {
     }
 
     private static String commandLine(List<String> args) {
-        return "moldau " + String.join(" ", args.stream().map(LegacyFlags::shellQuote).toList());
-    }
-
-    private static String shellQuote(String arg) {
-        return arg.matches("[\\w@%+=:,./-]+") ? arg : "'" + arg.replace("'", "'\\''") + "'";
+        return "moldau " + String.join(" ", args.stream().map(Words::shellQuote).toList());
     }
 }

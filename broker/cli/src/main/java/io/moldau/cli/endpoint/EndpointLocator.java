@@ -1,18 +1,15 @@
 package io.moldau.cli.endpoint;
 
 import io.moldau.cli.common.CliException;
+import io.moldau.cli.common.Lookups;
 import io.moldau.env.HostPort;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.NetworkInterface;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ExecutionException;
 import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.Config;
-import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.ClusterAuthorizationException;
@@ -76,29 +73,20 @@ public final class EndpointLocator {
     }
 
     private String locate(Node node) throws Exception {
-        var resource = new ConfigResource(ConfigResource.Type.BROKER, node.idString());
-        Config settings;
-        try {
-            settings = admin.describeConfigs(List.of(resource)).values().get(resource).get();
-        } catch (ExecutionException failure) {
-            if (failure.getCause() instanceof ClusterAuthorizationException) {
-                return url(clientUsesTls, new HostPort(node.host(), DEFAULT_PORT));
-            }
-            throw failure;
+        var described = Lookups.config(admin, ConfigResource.Type.BROKER, node.idString());
+        var settings = Lookups.find(described, ClusterAuthorizationException.class).orElse(null);
+        if (settings == null) {
+            return url(clientUsesTls, new HostPort(node.host(), DEFAULT_PORT));
         }
-        var configured = value(settings, "admin.listen", "127.0.0.1:" + DEFAULT_PORT);
+        var configured = Lookups.value(settings, "admin.listen", "127.0.0.1:" + DEFAULT_PORT);
         if (configured.equals("none")) {
             throw CliException.failure(
                     "Node %s has no admin endpoint: its admin.listen is none."
                             .formatted(node.id()));
         }
         return url(
-                Boolean.parseBoolean(value(settings, "admin.tls", "false")),
+                Boolean.parseBoolean(Lookups.value(settings, "admin.tls", "false")),
                 reachable(node, parse(configured)));
-    }
-
-    private static String value(Config settings, String name, String defaultValue) {
-        return Optional.ofNullable(settings.get(name)).map(ConfigEntry::value).orElse(defaultValue);
     }
 
     /// Prefers the advertised host, which the node's certificate names.

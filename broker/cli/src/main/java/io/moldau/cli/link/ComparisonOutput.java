@@ -43,30 +43,18 @@ final class ComparisonOutput {
     }
 
     static List<Map<String, Object>> asObjects(Comparison comparison) {
-        var table =
-                new Table(
-                        "subject",
-                        "result",
-                        "accepted",
-                        "compared",
-                        "differenceCount",
-                        "differences",
-                        "unchecked",
-                        "notes",
-                        "names");
-        for (var check : comparison.getChecksList()) {
-            table.row(
-                    Comparisons.nameOf(check.getSubject()),
-                    resultOf(check),
-                    check.getAccepted(),
-                    check.getCompared(),
-                    check.getDifferenceCount(),
-                    check.getDifferencesList(),
-                    check.getUncheckedList(),
-                    check.getNotesList(),
-                    Acceptance.namesOf(check));
-        }
-        return table.asObjects();
+        return Table.of(comparison.getChecksList())
+                .column("subject", check -> Comparisons.nameOf(check.getSubject()))
+                .column("result", ComparisonOutput::resultOf)
+                .column("accepted", Check::getAccepted)
+                .column("compared", Check::getCompared)
+                .column("differenceCount", Check::getDifferenceCount)
+                .column("differences", Check::getDifferencesList)
+                .column("unchecked", Check::getUncheckedList)
+                .column("notes", Check::getNotesList)
+                .column("names", Acceptance::namesOf)
+                .build()
+                .asObjects();
     }
 
     private static String resultOf(Check check) {

@@ -1,5 +1,7 @@
 package io.moldau.cli.link;
 
+import static io.moldau.cli.text.Words.count;
+
 import io.moldau.cli.common.CommandGroup;
 import io.moldau.proto.link.AlterLink;
 import io.moldau.proto.link.CreateRequest;

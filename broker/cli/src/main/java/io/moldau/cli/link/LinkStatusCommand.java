@@ -1,5 +1,7 @@
 package io.moldau.cli.link;
 
+import static io.moldau.cli.text.Words.count;
+
 import io.moldau.broker.link.common.CopyDefects;
 import io.moldau.broker.text.NameLists;
 import io.moldau.cli.common.CliException;

@@ -53,8 +53,4 @@ abstract class NamedLinkCommand extends AdminCommand {
         result.put("notices", notices);
         return result;
     }
-
-    static String count(long count, String noun) {
-        return count + " " + noun + (count == 1 ? "" : "s");
-    }
 }

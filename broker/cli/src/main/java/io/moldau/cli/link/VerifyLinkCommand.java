@@ -1,6 +1,6 @@
 package io.moldau.cli.link;
 
-import static io.moldau.cli.link.NamedLinkCommand.count;
+import static io.moldau.cli.text.Words.count;
 
 import com.google.re2j.Pattern;
 import com.google.re2j.PatternSyntaxException;
@@ -228,7 +228,7 @@ final class VerifyLinkCommand extends AdminCommand {
         try {
             cluster.send(request().setSaveComparison(comparison));
         } catch (CliException e) {
-            session().err().println("The report was not saved for the console. " + e.getMessage());
+            printNotice("The report was not saved for the console. " + e.getMessage());
         }
     }
 

@@ -1,10 +1,9 @@
 package io.moldau.cli.profile;
 
-import io.moldau.broker.text.Json;
-import io.moldau.cli.common.AdminCommand.Format;
 import io.moldau.cli.common.CliException;
 import io.moldau.cli.common.CommandGroup;
 import io.moldau.cli.common.ExitStatus;
+import io.moldau.cli.common.FormattedCommand;
 import io.moldau.cli.common.MoldauCommand;
 import io.moldau.cli.text.Table;
 import java.nio.file.Files;
@@ -27,14 +26,7 @@ import picocli.CommandLine.Parameters;
         })
 public final class ProfilesCommand extends CommandGroup {
     @Command(name = "list", description = "List the profiles.")
-    static final class ListProfiles extends MoldauCommand {
-        @Option(
-                names = "--format",
-                paramLabel = "table|json",
-                defaultValue = "table",
-                description = "output format")
-        private Format format;
-
+    static final class ListProfiles extends FormattedCommand {
         @Override
         protected int run() {
             var store = ProfileStore.ofUser();
@@ -58,19 +50,14 @@ public final class ProfilesCommand extends CommandGroup {
                             options.get(ProfileStore.TRUST),
                             options.get(ProfileStore.COMMAND_CONFIG));
                 } catch (CliException invalid) {
-                    session().err().println("moldau: " + invalid.getMessage());
+                    printNotice("moldau: " + invalid.getMessage());
                     status = ExitStatus.FAILURE;
                 }
             }
-            if (format == Format.JSON) {
-                session().out().println(Json.of(table.asObjects()));
-            } else if (!table.isEmpty()) {
-                session().out().print(table.asText(session()::bold));
-            } else if (status == ExitStatus.OK) {
-                session()
-                        .err()
-                        .println(
-                                "There are no profiles. Create one with: moldau profiles set NAME -b HOST:PORT");
+            if (asJson() || !table.isEmpty() || status == ExitStatus.OK) {
+                print(
+                        table,
+                        "There are no profiles. Create one with: moldau profiles set NAME -b HOST:PORT");
             }
             return status;
         }

@@ -1,10 +1,11 @@
 package io.moldau.cli.records;
 
 import io.moldau.broker.admin.model.OffsetTarget;
-import io.moldau.cli.common.AdminCommand;
+import io.moldau.cli.common.ByteClients;
 import io.moldau.cli.common.CliException;
 import io.moldau.cli.common.ClientOptions;
 import io.moldau.cli.common.ExitStatus;
+import io.moldau.cli.common.FormattedCommand;
 import io.moldau.cli.common.MoldauCommand;
 import io.moldau.cli.common.OffsetArguments;
 import io.moldau.cli.text.RecordFormat;
@@ -22,7 +23,6 @@ import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.WakeupException;
-import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -96,7 +96,7 @@ public final class ConsumeCommand extends MoldauCommand {
             paramLabel = "table|json",
             defaultValue = "table",
             description = "json prints each record as an object on its own line")
-    private AdminCommand.Format outputFormat;
+    private FormattedCommand.Format outputFormat;
 
     private final ConsumerShutdown shutdown = new ConsumerShutdown();
 
@@ -107,7 +107,7 @@ public final class ConsumeCommand extends MoldauCommand {
                     "--group cannot be combined with --offset or --partition. To change the group's"
                             + " offsets, use: moldau groups reset-offsets");
         }
-        if (format != null && outputFormat == AdminCommand.Format.JSON) {
+        if (format != null && outputFormat == FormattedCommand.Format.JSON) {
             throw CliException.usage("Use either --record-format or --format json.");
         }
         var printer = printer();
@@ -137,11 +137,7 @@ public final class ConsumeCommand extends MoldauCommand {
         properties.put("enable.auto.commit", "false");
         client.checkConnection(properties);
         try (shutdown;
-                var consumer =
-                        new KafkaConsumer<>(
-                                properties,
-                                new ByteArrayDeserializer(),
-                                new ByteArrayDeserializer())) {
+                var consumer = ByteClients.consumer(properties)) {
             shutdown.watch(consumer);
             var out = new RecordOutput(session().rawOut(), session().unread());
             var progress = commits ? new PrintedOffsetTracker(consumer) : null;
@@ -164,7 +160,7 @@ public final class ConsumeCommand extends MoldauCommand {
     }
 
     private Printer printer() {
-        if (outputFormat == AdminCommand.Format.JSON) {
+        if (outputFormat == FormattedCommand.Format.JSON) {
             return (record, out) ->
                     out.write((RecordJson.of(record) + "\n").getBytes(StandardCharsets.UTF_8));
         }

@@ -1,5 +1,6 @@
 package io.moldau.cli.records;
 
+import io.moldau.cli.common.ByteClients;
 import io.moldau.cli.common.CliErrors;
 import io.moldau.cli.common.CliException;
 import io.moldau.cli.common.ClientOptions;
@@ -19,7 +20,6 @@ import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.header.internals.RecordHeader;
-import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -89,13 +89,11 @@ public final class ProduceCommand extends MoldauCommand {
         var recordHeaders = parsedHeaders();
         client.checkConnection(properties);
         long sent;
-        try (var producer =
-                new KafkaProducer<>(
-                        properties, new ByteArraySerializer(), new ByteArraySerializer())) {
+        try (var producer = ByteClients.producer(properties)) {
             sent = sendLines(producer, recordHeaders);
         }
         if (session().terminal()) {
-            session().err().println(session().dim("%s records sent to %s".formatted(sent, topic)));
+            printNotice(session().dim("%s records sent to %s".formatted(sent, topic)));
         }
         return ExitStatus.OK;
     }

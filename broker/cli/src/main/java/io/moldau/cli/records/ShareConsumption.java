@@ -1,5 +1,6 @@
 package io.moldau.cli.records;
 
+import io.moldau.cli.common.ByteClients;
 import io.moldau.cli.common.CliSession;
 import io.moldau.cli.common.ClientOptions;
 import io.moldau.cli.common.OffsetLookups;
@@ -13,28 +14,14 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ListShareGroupOffsetsSpec;
 import org.apache.kafka.clients.consumer.AcknowledgeType;
 import org.apache.kafka.clients.consumer.ConsumerRecords;
-import org.apache.kafka.clients.consumer.KafkaShareConsumer;
 import org.apache.kafka.clients.consumer.ShareConsumer;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 
 /// `moldau consume --share`. A record is accepted once it has been printed, and released if the
 /// reading process exits before it has read the record.
-final class ShareConsumption {
+record ShareConsumption(ClientOptions client, String group, String topic, CliSession session) {
     private static final Duration POLL_TIMEOUT = Duration.ofMillis(500);
     private static final int RECORDS_PER_POLL = 500;
-
-    private final ClientOptions client;
-    private final String group;
-    private final String topic;
-    private final CliSession session;
-
-    ShareConsumption(ClientOptions client, String group, String topic, CliSession session) {
-        this.client = client;
-        this.group = group;
-        this.topic = topic;
-        this.session = session;
-    }
 
     /// @param exitAtEnd whether to return once the group has no lag in the topic
     void run(ConsumeCommand.Printer printer, long count, boolean exitAtEnd) throws Exception {
@@ -52,11 +39,7 @@ final class ShareConsumption {
         try (var admin = client.admin()) {
             var partitions = OffsetLookups.selectPartitions(admin, List.of(topic));
             try (var shutdown = new ConsumerShutdown();
-                    var consumer =
-                            new KafkaShareConsumer<>(
-                                    properties,
-                                    new ByteArrayDeserializer(),
-                                    new ByteArrayDeserializer())) {
+                    var consumer = ByteClients.shareConsumer(properties)) {
                 shutdown.watch(() -> {});
                 consumer.subscribe(List.of(topic));
                 var out = new RecordOutput(session.rawOut(), session.unread());

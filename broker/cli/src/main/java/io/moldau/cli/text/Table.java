@@ -7,6 +7,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -15,7 +16,6 @@ import org.jspecify.annotations.Nullable;
 /// Columns are named as in JSON (`currentOffset`); the text header is `CURRENT-OFFSET`. A missing
 /// value is `-` in text and `null` in JSON. Numbers are right-aligned.
 public final class Table {
-
     private final List<String> columns;
     private final List<List<Object>> rows = new ArrayList<>();
     private final List<LegacyField> legacyFields = new ArrayList<>();
@@ -24,6 +24,34 @@ public final class Table {
 
     public Table(String... columns) {
         this.columns = List.of(columns);
+    }
+
+    /// Begins a table with one row for each item.
+    public static <T> Builder<T> of(List<T> items) {
+        return new Builder<>(items);
+    }
+
+    /// Defines each column's name together with its value.
+    public static final class Builder<T> {
+        private final List<T> items;
+        private final Map<String, Function<T, ?>> columns = new LinkedHashMap<>();
+
+        private Builder(List<T> items) {
+            this.items = items;
+        }
+
+        public Builder<T> column(String name, Function<T, ?> value) {
+            columns.put(name, value);
+            return this;
+        }
+
+        public Table build() {
+            var table = new Table(columns.keySet().toArray(String[]::new));
+            for (var item : items) {
+                table.row(columns.values().stream().map(value -> value.apply(item)).toArray());
+            }
+            return table;
+        }
     }
 
     /// Repeats a column in the JSON output under the name that earlier releases used.

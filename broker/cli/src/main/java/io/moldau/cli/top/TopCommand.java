@@ -57,7 +57,7 @@ public final class TopCommand extends DiagnosticsCommand {
             } else if (asJson()) {
                 printJson(snapshot.asObject());
                 if (!snapshot.omission().isEmpty()) {
-                    session().err().println("moldau: " + snapshot.omission());
+                    printNotice("moldau: " + snapshot.omission());
                 }
             } else {
                 session().out().print(TopScreen.text(snapshot));

@@ -2,17 +2,14 @@ package io.moldau.cli.node;
 
 import io.moldau.broker.app.PortAccess;
 import io.moldau.broker.config.ClassifiedSetting;
-import io.moldau.broker.text.Json;
-import io.moldau.cli.common.AdminCommand;
 import io.moldau.cli.common.CliException;
 import io.moldau.cli.common.ExitStatus;
-import io.moldau.cli.common.MoldauCommand;
+import io.moldau.cli.common.FormattedCommand;
 import io.moldau.cli.text.Table;
 import java.util.LinkedHashMap;
 import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Option;
 
 @Command(
         name = "check",
@@ -20,23 +17,16 @@ import picocli.CommandLine.Option;
             "Show what start would do with the same options, without starting or writing anything:",
             "the effect of each setting, the cluster that the node joins, and access to each port."
         })
-public final class ConfigCheckCommand extends MoldauCommand {
+public final class ConfigCheckCommand extends FormattedCommand {
     @Mixin private SettingsOptions settings;
-
-    @Option(
-            names = "--format",
-            paramLabel = "table|json",
-            defaultValue = "table",
-            description = "output format")
-    private AdminCommand.Format format;
 
     @Override
     protected int run() {
         var report = ConfigCheckReport.of(settings.sources(System.getenv()));
-        if (format == AdminCommand.Format.JSON) {
-            printJson(report);
+        if (asJson()) {
+            printAsJson(report);
         } else {
-            printText(report);
+            printAsText(report);
         }
         if (report.failure().isPresent()) {
             throw report.failure().get();
@@ -44,7 +34,7 @@ public final class ConfigCheckCommand extends MoldauCommand {
         return ExitStatus.OK;
     }
 
-    private void printJson(ConfigCheckReport report) {
+    private void printAsJson(ConfigCheckReport report) {
         var lines = new Table("setting", "effect", "source", "value", "reason");
         for (var line : report.settings()) {
             lines.row(
@@ -59,10 +49,10 @@ public final class ConfigCheckCommand extends MoldauCommand {
         json.put("cluster", report.cluster());
         json.put("ports", ports(report.ports()).asObjects());
         json.put("error", report.failure().map(CliException::getMessage).orElse(null));
-        session().out().println(Json.of(json));
+        printJson(json);
     }
 
-    private void printText(ConfigCheckReport report) {
+    private void printAsText(ConfigCheckReport report) {
         var out = session().out();
         var lines = new Table("setting", "effect", "detail");
         report.settings()
@@ -87,14 +77,11 @@ public final class ConfigCheckCommand extends MoldauCommand {
     }
 
     private static Table ports(List<PortAccess> ports) {
-        var table = new Table("port", "address", "reachableFrom", "access");
-        for (var port : ports) {
-            table.row(
-                    port.name(),
-                    port.address(),
-                    port.isLoopback() ? "this machine" : "the network",
-                    port.access());
-        }
-        return table;
+        return Table.of(ports)
+                .column("port", PortAccess::name)
+                .column("address", PortAccess::address)
+                .column("reachableFrom", port -> port.isLoopback() ? "this machine" : "the network")
+                .column("access", PortAccess::access)
+                .build();
     }
 }

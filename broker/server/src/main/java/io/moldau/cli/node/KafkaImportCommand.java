@@ -7,11 +7,9 @@ import io.moldau.broker.kafkaimport.ImportPlanner;
 import io.moldau.broker.kafkaimport.ImportTargets;
 import io.moldau.broker.kafkaimport.ImportWriter;
 import io.moldau.broker.kafkaimport.KafkaNode;
-import io.moldau.broker.text.Json;
-import io.moldau.cli.common.AdminCommand;
 import io.moldau.cli.common.CliException;
 import io.moldau.cli.common.ExitStatus;
-import io.moldau.cli.common.MoldauCommand;
+import io.moldau.cli.common.FormattedCommand;
 import io.moldau.log.explain.UnitFormat;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -32,7 +30,7 @@ import picocli.CommandLine.Option;
             "Run it on each node, and then moldau start with Kafka's settings and the new directory.",
             "Kafka's directories are never changed. An interrupted import can be repeated."
         })
-public final class KafkaImportCommand extends MoldauCommand {
+public final class KafkaImportCommand extends FormattedCommand {
     private static final long PROGRESS_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(2);
 
     @Option(
@@ -83,13 +81,6 @@ public final class KafkaImportCommand extends MoldauCommand {
             description = "dynamic config to leave out, even if it protects data or access")
     private List<String> ignoredSettings = List.of();
 
-    @Option(
-            names = "--format",
-            paramLabel = "table|json",
-            defaultValue = "table",
-            description = "output format")
-    private AdminCommand.Format format;
-
     @Override
     protected int run() {
         if (from.isEmpty()
@@ -124,8 +115,8 @@ public final class KafkaImportCommand extends MoldauCommand {
             totals = writer.write(progress(totals.linkedBytes() + totals.copiedBytes()));
         }
         var report = new KafkaImportReport(plan, targets, totals, writes);
-        if (format == AdminCommand.Format.JSON) {
-            session().out().println(Json.of(report.asObject()));
+        if (asJson()) {
+            printJson(report.asObject());
         } else {
             report.print(session());
         }
@@ -151,14 +142,12 @@ public final class KafkaImportCommand extends MoldauCommand {
             long due = dueNanos.get();
             long now = System.nanoTime();
             if (now - due >= 0 && dueNanos.compareAndSet(due, now + PROGRESS_INTERVAL_NANOS)) {
-                session()
-                        .err()
-                        .println(
-                                "Imported %s of %s (%s %%)."
-                                        .formatted(
-                                                UnitFormat.size(bytes),
-                                                UnitFormat.size(totalBytes),
-                                                100 * bytes / Math.max(1, totalBytes)));
+                printNotice(
+                        "Imported %s of %s (%s %%)."
+                                .formatted(
+                                        UnitFormat.size(bytes),
+                                        UnitFormat.size(totalBytes),
+                                        100 * bytes / Math.max(1, totalBytes)));
             }
         };
     }

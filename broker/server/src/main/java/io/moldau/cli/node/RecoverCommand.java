@@ -4,11 +4,9 @@ import io.moldau.broker.app.NodeRecovery;
 import io.moldau.broker.app.StartupException;
 import io.moldau.broker.config.BrokerConfig;
 import io.moldau.broker.config.InvalidSettingException;
-import io.moldau.broker.text.Json;
-import io.moldau.cli.common.AdminCommand;
 import io.moldau.cli.common.CliException;
 import io.moldau.cli.common.ExitStatus;
-import io.moldau.cli.common.MoldauCommand;
+import io.moldau.cli.common.FormattedCommand;
 import io.moldau.metadata.decision.FeatureLevelException;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -29,7 +27,7 @@ import picocli.CommandLine.Option;
             "It shows what may be lost, and asks before it changes anything.",
             "Give it the options of moldau start."
         })
-public final class RecoverCommand extends MoldauCommand {
+public final class RecoverCommand extends FormattedCommand {
     private static final String CONFIRMATION = "recover";
 
     @Mixin private SettingsOptions settings;
@@ -54,13 +52,6 @@ public final class RecoverCommand extends MoldauCommand {
             names = {"-y", "--yes"},
             description = "do not ask")
     private boolean yes;
-
-    @Option(
-            names = "--format",
-            paramLabel = "table|json",
-            defaultValue = "table",
-            description = "output format")
-    private AdminCommand.Format format;
 
     @Override
     protected int run() {
@@ -138,7 +129,7 @@ public final class RecoverCommand extends MoldauCommand {
     /// @throws CliException if the operator does not confirm
     private boolean isConfirmed(String consequences) throws IOException {
         boolean asks = !dryRun && !yes;
-        if (format == AdminCommand.Format.TABLE) {
+        if (!asJson()) {
             session().out().print(consequences + "\n");
             session().out().flush();
         } else if (asks) {
@@ -161,8 +152,8 @@ public final class RecoverCommand extends MoldauCommand {
 
     private void finish(Map<String, Object> json, String nextSteps) {
         json.put("changed", !dryRun);
-        if (format == AdminCommand.Format.JSON) {
-            session().out().println(Json.of(json));
+        if (asJson()) {
+            printJson(json);
         } else {
             session().out().print((dryRun ? "Nothing was changed." : nextSteps) + "\n");
         }

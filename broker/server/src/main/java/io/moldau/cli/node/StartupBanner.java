@@ -19,16 +19,8 @@ import org.slf4j.Logger;
 
 /// The summary that a node prints when it is ready: data directories, advertised addresses,
 /// durability of acknowledged records, and two example commands.
-final class StartupBanner {
+record StartupBanner(BrokerConfig config, BrokerNode node) {
     private static final long BYTES_PER_MB = 1 << 20;
-
-    private final BrokerConfig config;
-    private final BrokerNode node;
-
-    StartupBanner(BrokerConfig config, BrokerNode node) {
-        this.config = config;
-        this.node = node;
-    }
 
     String text(CliSession session) {
         var lines = new ArrayList<String>();

@@ -2,12 +2,12 @@ package io.moldau.cli.node;
 
 import io.moldau.broker.config.BrokerConfig;
 import io.moldau.broker.config.InvalidSettingException;
-import io.moldau.broker.text.Json;
-import io.moldau.cli.common.AdminCommand;
+import io.moldau.cli.common.ByteClients;
 import io.moldau.cli.common.CliException;
 import io.moldau.cli.common.ClientOptions;
 import io.moldau.cli.common.CommandGroup;
 import io.moldau.cli.common.ExitStatus;
+import io.moldau.cli.common.FormattedCommand;
 import io.moldau.cli.common.MoldauCommand;
 import io.moldau.cli.text.Table;
 import io.moldau.env.Disk;
@@ -28,7 +28,6 @@ import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.record.internal.Record;
-import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.apache.kafka.common.utils.Utils;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -63,7 +62,7 @@ public final class StraysCommand extends CommandGroup {
     }
 
     /// Finds the log directories as `moldau start` does, and prints strays.
-    abstract static class LocalCommand extends MoldauCommand {
+    abstract static class LocalCommand extends FormattedCommand {
         @Option(
                 names = {"-c", "--config"},
                 paramLabel = "FILE",
@@ -76,13 +75,6 @@ public final class StraysCommand extends CommandGroup {
                 split = ",",
                 description = "the node's data directories")
         private List<Path> data;
-
-        @Option(
-                names = "--format",
-                paramLabel = "table|json",
-                defaultValue = "table",
-                description = "output format")
-        private AdminCommand.Format format;
 
         private List<Path> logDirs() {
             if (data != null) {
@@ -116,10 +108,6 @@ public final class StraysCommand extends CommandGroup {
             return strays;
         }
 
-        final boolean asJson() {
-            return format == AdminCommand.Format.JSON;
-        }
-
         final void print(List<StrayLog> strays) {
             var table =
                     new Table(
@@ -138,13 +126,7 @@ public final class StraysCommand extends CommandGroup {
                                 .toString(),
                         stray.path().toString());
             }
-            if (asJson()) {
-                session().out().println(Json.of(table.asObjects()));
-            } else if (table.isEmpty()) {
-                session().err().println("There are no stray partition directories.");
-            } else {
-                session().out().print(table.asText(session()::bold));
-            }
+            print(table, "There are no stray partition directories.");
         }
     }
 
@@ -190,9 +172,7 @@ public final class StraysCommand extends CommandGroup {
             var settings = client.properties(Map.of());
             client.checkConnection(settings);
             List<Path> corrupt;
-            try (var producer =
-                    new KafkaProducer<>(
-                            settings, new ByteArraySerializer(), new ByteArraySerializer())) {
+            try (var producer = ByteClients.producer(settings)) {
                 corrupt = StrayRecords.forEach(stray, record -> send(producer, record));
             }
             checkDelivered();
@@ -267,9 +247,7 @@ public final class StraysCommand extends CommandGroup {
                         "Cannot remove %s (%s). Run this as the node's user."
                                 .formatted(stray.path(), e.getCause()));
             }
-            if (!asJson()) {
-                session().out().println("Removed %s.".formatted(stray.path()));
-            }
+            printStatus("Removed %s.".formatted(stray.path()));
         }
     }
 }

@@ -1,0 +1,15 @@
+package io.moldau.cli.text;
+
+/// Formats parts of messages.
+public final class Words {
+    private Words() {}
+
+    public static String count(long count, String noun) {
+        return count + " " + noun + (count == 1 ? "" : "s");
+    }
+
+    /// Quotes the text for a shell if necessary.
+    public static String shellQuote(String text) {
+        return text.matches("[\\w.:@%+=/,-]+") ? text : "'" + text.replace("'", "'\\''") + "'";
+    }
+}
