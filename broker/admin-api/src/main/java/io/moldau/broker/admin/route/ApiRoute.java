@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.moldau.broker.admin.json.JsonReader;
 import io.moldau.broker.admin.json.JsonType;
-import io.moldau.broker.admin.model.Page;
 import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -27,38 +26,6 @@ public record ApiRoute<Q, S>(
         Permission permission,
         String summary) {
 
-    /// @param line the method and the path, such as `GET /topics`
-    static <Q, S> ApiRoute<Q, S> of(
-            String line,
-            Class<Q> request,
-            Class<S> response,
-            Permission permission,
-            String summary) {
-        return create(
-                line,
-                request,
-                response == Download.class ? null : JsonType.of(response),
-                permission,
-                summary);
-    }
-
-    /// Returns a route that responds with a [Page].
-    static <Q, T> ApiRoute<Q, Page<T>> list(
-            String line, Class<Q> request, Class<T> item, Permission permission, String summary) {
-        return create(line, request, JsonType.pageOf(item), permission, summary);
-    }
-
-    private static <Q, S> ApiRoute<Q, S> create(
-            String line,
-            Class<Q> request,
-            JsonType.@Nullable Struct response,
-            Permission permission,
-            String summary) {
-        var parts = line.split(" ", 2);
-        return new ApiRoute<>(
-                parts[0], parts[1], request, JsonType.of(request), response, permission, summary);
-    }
-
     public boolean hasBody() {
         return !method.equals("GET") && !method.equals("DELETE");
     }
@@ -74,7 +41,7 @@ public record ApiRoute<Q, S>(
     }
 
     /// Parses the body of a successful response.
-    @SuppressWarnings("unchecked") // The factory methods derive `response` from S.
+    @SuppressWarnings("unchecked") // ApiRoutes derives `response` from S.
     public S readResponse(byte[] body) {
         return (S)
                 (response == null

@@ -1,5 +1,17 @@
 package io.moldau.broker.admin.route;
 
+import static io.moldau.broker.admin.route.Permission.onCluster;
+import static io.moldau.broker.admin.route.Permission.onGroup;
+import static io.moldau.broker.admin.route.Permission.onTopic;
+import static org.apache.kafka.common.acl.AclOperation.ALTER;
+import static org.apache.kafka.common.acl.AclOperation.ALTER_CONFIGS;
+import static org.apache.kafka.common.acl.AclOperation.DELETE;
+import static org.apache.kafka.common.acl.AclOperation.DESCRIBE;
+import static org.apache.kafka.common.acl.AclOperation.DESCRIBE_CONFIGS;
+import static org.apache.kafka.common.acl.AclOperation.READ;
+import static org.apache.kafka.common.acl.AclOperation.WRITE;
+
+import io.moldau.broker.admin.json.JsonType;
 import io.moldau.broker.admin.model.AccessModel.AclDecision;
 import io.moldau.broker.admin.model.AccessModel.AclEntry;
 import io.moldau.broker.admin.model.AccessModel.AlterQuotaRequest;
@@ -57,9 +69,9 @@ import io.moldau.broker.admin.model.TrashModel.TrashRetention;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.resource.ResourceType;
+import org.jspecify.annotations.Nullable;
 
 /// The route table of the admin API. `ApiDispatcher` has a handler for each route.
 public final class ApiRoutes {
@@ -70,352 +82,208 @@ public final class ApiRoutes {
 
     private static final List<ApiRoute<?, ?>> ALL = new ArrayList<>();
     private static final Permission DESCRIBE_CLUSTER =
-            Permission.onCluster(AclOperation.DESCRIBE, ApiKeys.DESCRIBE_CLUSTER);
+            onCluster(DESCRIBE, ApiKeys.DESCRIBE_CLUSTER);
 
     public static final ApiRoute<Empty, Download> OPEN_API =
-            route(
-                    "GET /openapi.json",
-                    Empty.class,
-                    Download.class,
-                    new Permission.None(),
-                    "Returns the OpenAPI description");
+            route("GET /openapi.json", Empty.class, Download.class)
+                    .summary("Returns the OpenAPI description")
+                    .requires(new Permission.None());
     public static final ApiRoute<Empty, Session> SESSION =
-            route(
-                    "GET /session",
-                    Empty.class,
-                    Session.class,
-                    new Permission.None(),
-                    "Returns the client's principal and token");
+            route("GET /session", Empty.class, Session.class)
+                    .summary("Returns the client's principal and token")
+                    .requires(new Permission.None());
     public static final ApiRoute<LoginRequest, Session> LOGIN =
-            route(
-                    "POST /session",
-                    LoginRequest.class,
-                    Session.class,
-                    new Permission.None(),
-                    "Authenticates and sets the session cookie");
+            route("POST /session", LoginRequest.class, Session.class)
+                    .summary("Authenticates and sets the session cookie")
+                    .requires(new Permission.None());
     public static final ApiRoute<Empty, Empty> LOGOUT =
-            route(
-                    "DELETE /session",
-                    Empty.class,
-                    Empty.class,
-                    new Permission.ByHandler("Any user"),
-                    "Ends the session");
+            route("DELETE /session", Empty.class, Empty.class)
+                    .summary("Ends the session")
+                    .requires(new Permission.ByHandler("Any user"));
     public static final ApiRoute<Empty, Overview> OVERVIEW =
-            route(
-                    "GET /cluster",
-                    Empty.class,
-                    Overview.class,
-                    DESCRIBE_CLUSTER,
-                    "Returns the problems, nodes, disks and traffic");
+            route("GET /cluster", Empty.class, Overview.class)
+                    .summary("Returns the problems, nodes, disks and traffic")
+                    .requires(DESCRIBE_CLUSTER);
     public static final ApiRoute<NodeRequest, Download> NODE_METRICS =
-            route(
-                    "GET /nodes/{node}/metrics",
-                    NodeRequest.class,
-                    Download.class,
-                    DESCRIBE_CLUSTER,
-                    "Returns a node's metrics in the Prometheus format");
+            route("GET /nodes/{node}/metrics", NodeRequest.class, Download.class)
+                    .summary("Returns a node's metrics in the Prometheus format")
+                    .requires(DESCRIBE_CLUSTER);
     public static final ApiRoute<PageQuery, Page<Move>> MOVES =
-            list(
-                    "GET /moves",
-                    PageQuery.class,
-                    Move.class,
-                    Permission.onCluster(
-                            AclOperation.DESCRIBE, ApiKeys.LIST_PARTITION_REASSIGNMENTS),
-                    "Lists the partitions that are being reassigned");
+            list("GET /moves", PageQuery.class, Move.class)
+                    .summary("Lists the partitions that are being reassigned")
+                    .requires(onCluster(DESCRIBE, ApiKeys.LIST_PARTITION_REASSIGNMENTS));
     public static final ApiRoute<Empty, BalancerSummary> BALANCER =
-            route(
-                    "GET /balancer",
-                    Empty.class,
-                    BalancerSummary.class,
-                    DESCRIBE_CLUSTER,
-                    "Returns the balancer's state and progress");
+            route("GET /balancer", Empty.class, BalancerSummary.class)
+                    .summary("Returns the balancer's state and progress")
+                    .requires(DESCRIBE_CLUSTER);
     public static final ApiRoute<PauseBalancerRequest, Empty> PAUSE_BALANCER =
-            route(
-                    "PUT /balancer",
-                    PauseBalancerRequest.class,
-                    Empty.class,
-                    Permission.onCluster(AclOperation.ALTER, ApiKeys.ENVELOPE),
-                    "Pauses or resumes the balancer");
+            route("PUT /balancer", PauseBalancerRequest.class, Empty.class)
+                    .summary("Pauses or resumes the balancer")
+                    .requires(onCluster(ALTER, ApiKeys.ENVELOPE));
     public static final ApiRoute<PageQuery, Page<LinkSummary>> LINKS =
-            list(
-                    "GET /links",
-                    PageQuery.class,
-                    LinkSummary.class,
-                    DESCRIBE_CLUSTER,
-                    "Lists the cluster links");
+            list("GET /links", PageQuery.class, LinkSummary.class)
+                    .summary("Lists the cluster links")
+                    .requires(DESCRIBE_CLUSTER);
     public static final ApiRoute<PageQuery, Page<Client>> CLIENTS =
-            list(
-                    "GET /clients",
-                    PageQuery.class,
-                    Client.class,
-                    DESCRIBE_CLUSTER,
-                    "Lists the client connections");
+            list("GET /clients", PageQuery.class, Client.class)
+                    .summary("Lists the client connections")
+                    .requires(DESCRIBE_CLUSTER);
     public static final ApiRoute<TopicsRequest, Page<TopicSummary>> TOPICS =
-            list(
-                    "GET /topics",
-                    TopicsRequest.class,
-                    TopicSummary.class,
-                    new Permission.ByHandler("DESCRIBE on each topic"),
-                    "Lists the topics");
+            list("GET /topics", TopicsRequest.class, TopicSummary.class)
+                    .summary("Lists the topics")
+                    .requires(new Permission.ByHandler("DESCRIBE on each topic"));
     public static final ApiRoute<CreateTopicRequest, Empty> CREATE_TOPIC =
-            route(
-                    "POST /topics",
-                    CreateTopicRequest.class,
-                    Empty.class,
-                    new Permission.ByHandler("CREATE on the topic or the cluster"),
-                    "Creates a topic");
+            route("POST /topics", CreateTopicRequest.class, Empty.class)
+                    .summary("Creates a topic")
+                    .requires(new Permission.ByHandler("CREATE on the topic or the cluster"));
     public static final ApiRoute<TopicRequest, TopicSummary> TOPIC =
-            route(
-                    "GET /topics/{topic}",
-                    TopicRequest.class,
-                    TopicSummary.class,
-                    Permission.onTopic(AclOperation.DESCRIBE, ApiKeys.METADATA),
-                    "Describes a topic");
+            route("GET /topics/{topic}", TopicRequest.class, TopicSummary.class)
+                    .summary("Describes a topic")
+                    .requires(onTopic(DESCRIBE, ApiKeys.METADATA));
     public static final ApiRoute<TopicRequest, Empty> DELETE_TOPIC =
-            route(
-                    "DELETE /topics/{topic}",
-                    TopicRequest.class,
-                    Empty.class,
-                    new Permission.ByHandler("DELETE on the topic"),
-                    "Deletes a topic");
+            route("DELETE /topics/{topic}", TopicRequest.class, Empty.class)
+                    .summary("Deletes a topic")
+                    .requires(new Permission.ByHandler("DELETE on the topic"));
     public static final ApiRoute<PageQuery, Page<DeletedTopic>> TRASH =
-            list(
-                    "GET /trash",
-                    PageQuery.class,
-                    DeletedTopic.class,
-                    new Permission.ByHandler("DESCRIBE on each topic"),
-                    "Lists the deleted topics that can be restored, newest first");
+            list("GET /trash", PageQuery.class, DeletedTopic.class)
+                    .summary("Lists the deleted topics that can be restored, newest first")
+                    .requires(new Permission.ByHandler("DESCRIBE on each topic"));
     public static final ApiRoute<TopicRequest, TrashRetention> TRASH_RETENTION =
-            route(
-                    "GET /trash/{topic}/retention",
-                    TopicRequest.class,
-                    TrashRetention.class,
-                    Permission.onTopic(AclOperation.DESCRIBE, ApiKeys.METADATA),
-                    "Returns how long the topic stays in the trash if it is deleted now");
+            route("GET /trash/{topic}/retention", TopicRequest.class, TrashRetention.class)
+                    .summary("Returns how long the topic stays in the trash if it is deleted now")
+                    .requires(onTopic(DESCRIBE, ApiKeys.METADATA));
     public static final ApiRoute<DeletedTopicRequest, Empty> RESTORE_TOPIC =
-            route(
-                    "POST /trash/{topic}/restore",
-                    DeletedTopicRequest.class,
-                    Empty.class,
-                    new Permission.ByHandler("CREATE on the topic or the cluster"),
-                    "Restores a deleted topic");
+            route("POST /trash/{topic}/restore", DeletedTopicRequest.class, Empty.class)
+                    .summary("Restores a deleted topic")
+                    .requires(new Permission.ByHandler("CREATE on the topic or the cluster"));
     public static final ApiRoute<DeletedTopicRequest, Empty> PURGE_TOPIC =
-            route(
-                    "DELETE /trash/{topic}",
-                    DeletedTopicRequest.class,
-                    Empty.class,
-                    Permission.onTopic(AclOperation.DELETE, ApiKeys.DELETE_TOPICS),
-                    "Removes a topic from the trash and deletes its records");
+            route("DELETE /trash/{topic}", DeletedTopicRequest.class, Empty.class)
+                    .summary("Removes a topic from the trash and deletes its records")
+                    .requires(onTopic(DELETE, ApiKeys.DELETE_TOPICS));
     public static final ApiRoute<TopicListRequest, Page<TopicPartitionState>> PARTITIONS =
             list(
-                    "GET /topics/{topic}/partitions",
-                    TopicListRequest.class,
-                    TopicPartitionState.class,
-                    Permission.onTopic(AclOperation.DESCRIBE, ApiKeys.METADATA),
-                    "Lists the partitions");
+                            "GET /topics/{topic}/partitions",
+                            TopicListRequest.class,
+                            TopicPartitionState.class)
+                    .summary("Lists the partitions")
+                    .requires(onTopic(DESCRIBE, ApiKeys.METADATA));
     public static final ApiRoute<CreatePartitionsRequest, Empty> CREATE_PARTITIONS =
-            route(
-                    "POST /topics/{topic}/partitions",
-                    CreatePartitionsRequest.class,
-                    Empty.class,
-                    Permission.onTopic(AclOperation.ALTER, ApiKeys.CREATE_PARTITIONS),
-                    "Adds partitions");
+            route("POST /topics/{topic}/partitions", CreatePartitionsRequest.class, Empty.class)
+                    .summary("Adds partitions")
+                    .requires(onTopic(ALTER, ApiKeys.CREATE_PARTITIONS));
     public static final ApiRoute<TopicListRequest, Page<TopicConfig>> TOPIC_CONFIGS =
-            list(
-                    "GET /topics/{topic}/configs",
-                    TopicListRequest.class,
-                    TopicConfig.class,
-                    Permission.onTopic(AclOperation.DESCRIBE_CONFIGS, ApiKeys.DESCRIBE_CONFIGS),
-                    "Lists the settings with their sources");
+            list("GET /topics/{topic}/configs", TopicListRequest.class, TopicConfig.class)
+                    .summary("Lists the settings with their sources")
+                    .requires(onTopic(DESCRIBE_CONFIGS, ApiKeys.DESCRIBE_CONFIGS));
     public static final ApiRoute<AlterTopicConfigsRequest, Empty> ALTER_TOPIC_CONFIGS =
-            route(
-                    "PATCH /topics/{topic}/configs",
-                    AlterTopicConfigsRequest.class,
-                    Empty.class,
-                    Permission.onTopic(
-                            AclOperation.ALTER_CONFIGS, ApiKeys.INCREMENTAL_ALTER_CONFIGS),
-                    "Changes settings");
+            route("PATCH /topics/{topic}/configs", AlterTopicConfigsRequest.class, Empty.class)
+                    .summary("Changes settings")
+                    .requires(onTopic(ALTER_CONFIGS, ApiKeys.INCREMENTAL_ALTER_CONFIGS));
     public static final ApiRoute<TopicListRequest, Page<TopicProducer>> PRODUCERS =
-            list(
-                    "GET /topics/{topic}/producers",
-                    TopicListRequest.class,
-                    TopicProducer.class,
-                    Permission.onTopic(AclOperation.READ, ApiKeys.DESCRIBE_PRODUCERS),
-                    "Lists the idempotent and transactional producers");
+            list("GET /topics/{topic}/producers", TopicListRequest.class, TopicProducer.class)
+                    .summary("Lists the idempotent and transactional producers")
+                    .requires(onTopic(READ, ApiKeys.DESCRIBE_PRODUCERS));
     public static final ApiRoute<SegmentsRequest, Page<TopicSegment>> SEGMENTS =
-            list(
-                    "GET /topics/{topic}/segments",
-                    SegmentsRequest.class,
-                    TopicSegment.class,
-                    Permission.onTopic(AclOperation.DESCRIBE, ApiKeys.METADATA),
-                    "Lists the segments, and when each is deleted or compacted");
+            list("GET /topics/{topic}/segments", SegmentsRequest.class, TopicSegment.class)
+                    .summary("Lists the segments, and when each is deleted or compacted")
+                    .requires(onTopic(DESCRIBE, ApiKeys.METADATA));
     public static final ApiRoute<ReadRecordsRequest, RecordPage> RECORDS =
-            route(
-                    "GET /topics/{topic}/records",
-                    ReadRecordsRequest.class,
-                    RecordPage.class,
-                    Permission.onTopic(AclOperation.READ, ApiKeys.FETCH),
-                    "Reads, searches or waits for records");
+            route("GET /topics/{topic}/records", ReadRecordsRequest.class, RecordPage.class)
+                    .summary("Reads, searches or waits for records")
+                    .requires(onTopic(READ, ApiKeys.FETCH));
     public static final ApiRoute<ExportRequest, Download> EXPORT =
-            route(
-                    "GET /topics/{topic}/export",
-                    ExportRequest.class,
-                    Download.class,
-                    Permission.onTopic(AclOperation.READ, ApiKeys.FETCH),
-                    "Returns records as JSON Lines or CSV");
+            route("GET /topics/{topic}/export", ExportRequest.class, Download.class)
+                    .summary("Returns records as JSON Lines or CSV")
+                    .requires(onTopic(READ, ApiKeys.FETCH));
     public static final ApiRoute<ProduceRecordRequest, Produced> PRODUCE =
-            route(
-                    "POST /topics/{topic}/records",
-                    ProduceRecordRequest.class,
-                    Produced.class,
-                    Permission.onTopic(AclOperation.WRITE, ApiKeys.PRODUCE),
-                    "Produces a record");
+            route("POST /topics/{topic}/records", ProduceRecordRequest.class, Produced.class)
+                    .summary("Produces a record")
+                    .requires(onTopic(WRITE, ApiKeys.PRODUCE));
     public static final ApiRoute<ResendRequest, Produced> RESEND =
-            route(
-                    "POST /topics/{topic}/resend",
-                    ResendRequest.class,
-                    Produced.class,
-                    Permission.onTopic(AclOperation.READ, ApiKeys.FETCH),
-                    "Produces a stored record again; needs WRITE on the target");
+            route("POST /topics/{topic}/resend", ResendRequest.class, Produced.class)
+                    .summary("Produces a stored record again; needs WRITE on the target")
+                    .requires(onTopic(READ, ApiKeys.FETCH));
     public static final ApiRoute<GroupsRequest, Page<GroupSummary>> GROUPS =
-            list(
-                    "GET /groups",
-                    GroupsRequest.class,
-                    GroupSummary.class,
-                    new Permission.ByHandler("DESCRIBE on each group"),
-                    "Lists the groups with their lag");
+            list("GET /groups", GroupsRequest.class, GroupSummary.class)
+                    .summary("Lists the groups with their lag")
+                    .requires(new Permission.ByHandler("DESCRIBE on each group"));
     public static final ApiRoute<GroupRequest, GroupDetail> GROUP =
-            route(
-                    "GET /groups/{group}",
-                    GroupRequest.class,
-                    GroupDetail.class,
-                    Permission.onGroup(AclOperation.DESCRIBE, ApiKeys.DESCRIBE_GROUPS),
-                    "Describes a group and its members");
+            route("GET /groups/{group}", GroupRequest.class, GroupDetail.class)
+                    .summary("Describes a group and its members")
+                    .requires(onGroup(DESCRIBE, ApiKeys.DESCRIBE_GROUPS));
     public static final ApiRoute<GroupRequest, Empty> DELETE_GROUP =
-            route(
-                    "DELETE /groups/{group}",
-                    GroupRequest.class,
-                    Empty.class,
-                    Permission.onGroup(AclOperation.DELETE, ApiKeys.DELETE_GROUPS),
-                    "Deletes an empty group");
+            route("DELETE /groups/{group}", GroupRequest.class, Empty.class)
+                    .summary("Deletes an empty group")
+                    .requires(onGroup(DELETE, ApiKeys.DELETE_GROUPS));
     public static final ApiRoute<GroupListRequest, Page<GroupOffset>> GROUP_OFFSETS =
-            list(
-                    "GET /groups/{group}/offsets",
-                    GroupListRequest.class,
-                    GroupOffset.class,
-                    Permission.onGroup(AclOperation.DESCRIBE, ApiKeys.OFFSET_FETCH),
-                    "Lists the offset and lag of each partition");
+            list("GET /groups/{group}/offsets", GroupListRequest.class, GroupOffset.class)
+                    .summary("Lists the offset and lag of each partition")
+                    .requires(onGroup(DESCRIBE, ApiKeys.OFFSET_FETCH));
     public static final ApiRoute<GroupListRequest, Page<Rebalance>> REBALANCES =
-            list(
-                    "GET /groups/{group}/rebalances",
-                    GroupListRequest.class,
-                    Rebalance.class,
-                    Permission.onGroup(AclOperation.DESCRIBE, ApiKeys.DESCRIBE_GROUPS),
-                    "Lists the rebalances with their causes, oldest first");
+            list("GET /groups/{group}/rebalances", GroupListRequest.class, Rebalance.class)
+                    .summary("Lists the rebalances with their causes, oldest first")
+                    .requires(onGroup(DESCRIBE, ApiKeys.DESCRIBE_GROUPS));
     public static final ApiRoute<GroupListRequest, Page<OffsetSnapshot>> OFFSET_HISTORY =
-            list(
-                    "GET /groups/{group}/offset-history",
-                    GroupListRequest.class,
-                    OffsetSnapshot.class,
-                    Permission.onGroup(AclOperation.DESCRIBE, ApiKeys.OFFSET_FETCH),
-                    "Lists the earlier offsets, oldest first");
+            list("GET /groups/{group}/offset-history", GroupListRequest.class, OffsetSnapshot.class)
+                    .summary("Lists the earlier offsets, oldest first")
+                    .requires(onGroup(DESCRIBE, ApiKeys.OFFSET_FETCH));
     public static final ApiRoute<ResetOffsetsRequest, OffsetReset> RESET_OFFSETS =
-            route(
-                    "POST /groups/{group}/offset-reset",
-                    ResetOffsetsRequest.class,
-                    OffsetReset.class,
-                    Permission.onGroup(AclOperation.READ, ApiKeys.OFFSET_COMMIT),
-                    "Previews or executes a reset; executing needs READ on the topics");
+            route("POST /groups/{group}/offset-reset", ResetOffsetsRequest.class, OffsetReset.class)
+                    .summary("Previews or executes a reset; executing needs READ on the topics")
+                    .requires(onGroup(READ, ApiKeys.OFFSET_COMMIT));
     public static final ApiRoute<PageQuery, Page<Transaction>> TRANSACTIONS =
-            list(
-                    "GET /transactions",
-                    PageQuery.class,
-                    Transaction.class,
-                    new Permission.ByHandler("DESCRIBE on each transactional id"),
-                    "Lists the open transactions, oldest first");
+            list("GET /transactions", PageQuery.class, Transaction.class)
+                    .summary("Lists the open transactions, oldest first")
+                    .requires(new Permission.ByHandler("DESCRIBE on each transactional id"));
     public static final ApiRoute<TransactionRequest, Empty> ABORT_TRANSACTION =
-            route(
-                    "DELETE /transactions/{transactionalId}",
-                    TransactionRequest.class,
-                    Empty.class,
-                    new Permission.Operation(
-                            AclOperation.WRITE,
-                            ResourceType.TRANSACTIONAL_ID,
-                            "transactionalId",
-                            ApiKeys.INIT_PRODUCER_ID),
-                    "Aborts the open transaction and fences its producer");
+            route("DELETE /transactions/{transactionalId}", TransactionRequest.class, Empty.class)
+                    .summary("Aborts the open transaction and fences its producer")
+                    .requires(
+                            new Permission.Operation(
+                                    WRITE,
+                                    ResourceType.TRANSACTIONAL_ID,
+                                    "transactionalId",
+                                    ApiKeys.INIT_PRODUCER_ID));
     public static final ApiRoute<PageQuery, Page<UserSummary>> USERS =
-            list(
-                    "GET /users",
-                    PageQuery.class,
-                    UserSummary.class,
-                    Permission.onCluster(
-                            AclOperation.DESCRIBE, ApiKeys.DESCRIBE_USER_SCRAM_CREDENTIALS),
-                    "Lists the SCRAM users");
+            list("GET /users", PageQuery.class, UserSummary.class)
+                    .summary("Lists the SCRAM users")
+                    .requires(onCluster(DESCRIBE, ApiKeys.DESCRIBE_USER_SCRAM_CREDENTIALS));
     public static final ApiRoute<SetPasswordRequest, Empty> SET_PASSWORD =
-            route(
-                    "PUT /users/{user}",
-                    SetPasswordRequest.class,
-                    Empty.class,
-                    Permission.onCluster(AclOperation.ALTER, ApiKeys.ALTER_USER_SCRAM_CREDENTIALS),
-                    "Creates a user or changes the password");
+            route("PUT /users/{user}", SetPasswordRequest.class, Empty.class)
+                    .summary("Creates a user or changes the password")
+                    .requires(onCluster(ALTER, ApiKeys.ALTER_USER_SCRAM_CREDENTIALS));
     public static final ApiRoute<UserRequest, Empty> DELETE_USER =
-            route(
-                    "DELETE /users/{user}",
-                    UserRequest.class,
-                    Empty.class,
-                    Permission.onCluster(AclOperation.ALTER, ApiKeys.ALTER_USER_SCRAM_CREDENTIALS),
-                    "Deletes a user");
+            route("DELETE /users/{user}", UserRequest.class, Empty.class)
+                    .summary("Deletes a user")
+                    .requires(onCluster(ALTER, ApiKeys.ALTER_USER_SCRAM_CREDENTIALS));
     public static final ApiRoute<PageQuery, Page<AclEntry>> ACLS =
-            list(
-                    "GET /acls",
-                    PageQuery.class,
-                    AclEntry.class,
-                    Permission.onCluster(AclOperation.DESCRIBE, ApiKeys.DESCRIBE_ACLS),
-                    "Lists the ACLs");
+            list("GET /acls", PageQuery.class, AclEntry.class)
+                    .summary("Lists the ACLs")
+                    .requires(onCluster(DESCRIBE, ApiKeys.DESCRIBE_ACLS));
     public static final ApiRoute<AclEntry, Empty> CREATE_ACL =
-            route(
-                    "POST /acls",
-                    AclEntry.class,
-                    Empty.class,
-                    Permission.onCluster(AclOperation.ALTER, ApiKeys.CREATE_ACLS),
-                    "Creates an ACL");
+            route("POST /acls", AclEntry.class, Empty.class)
+                    .summary("Creates an ACL")
+                    .requires(onCluster(ALTER, ApiKeys.CREATE_ACLS));
     public static final ApiRoute<AclEntry, Empty> DELETE_ACL =
-            route(
-                    "DELETE /acls",
-                    AclEntry.class,
-                    Empty.class,
-                    Permission.onCluster(AclOperation.ALTER, ApiKeys.DELETE_ACLS),
-                    "Deletes an ACL");
+            route("DELETE /acls", AclEntry.class, Empty.class)
+                    .summary("Deletes an ACL")
+                    .requires(onCluster(ALTER, ApiKeys.DELETE_ACLS));
     public static final ApiRoute<ExplainAclRequest, AclDecision> EXPLAIN_ACL =
-            route(
-                    "GET /acls/explain",
-                    ExplainAclRequest.class,
-                    AclDecision.class,
-                    Permission.onCluster(AclOperation.DESCRIBE, ApiKeys.DESCRIBE_ACLS),
-                    "Explains whether an operation is allowed");
+            route("GET /acls/explain", ExplainAclRequest.class, AclDecision.class)
+                    .summary("Explains whether an operation is allowed")
+                    .requires(onCluster(DESCRIBE, ApiKeys.DESCRIBE_ACLS));
     public static final ApiRoute<PageQuery, Page<Denial>> DENIALS =
-            list(
-                    "GET /acls/denials",
-                    PageQuery.class,
-                    Denial.class,
-                    Permission.onCluster(AclOperation.DESCRIBE, ApiKeys.DESCRIBE_ACLS),
-                    "Lists the recent denials, newest first");
+            list("GET /acls/denials", PageQuery.class, Denial.class)
+                    .summary("Lists the recent denials, newest first")
+                    .requires(onCluster(DESCRIBE, ApiKeys.DESCRIBE_ACLS));
     public static final ApiRoute<PageQuery, Page<Quota>> QUOTAS =
-            list(
-                    "GET /quotas",
-                    PageQuery.class,
-                    Quota.class,
-                    Permission.onCluster(
-                            AclOperation.DESCRIBE_CONFIGS, ApiKeys.DESCRIBE_CLIENT_QUOTAS),
-                    "Lists the client quotas");
+            list("GET /quotas", PageQuery.class, Quota.class)
+                    .summary("Lists the client quotas")
+                    .requires(onCluster(DESCRIBE_CONFIGS, ApiKeys.DESCRIBE_CLIENT_QUOTAS));
     public static final ApiRoute<AlterQuotaRequest, Empty> ALTER_QUOTA =
-            route(
-                    "PATCH /quotas",
-                    AlterQuotaRequest.class,
-                    Empty.class,
-                    Permission.onCluster(AclOperation.ALTER_CONFIGS, ApiKeys.ALTER_CLIENT_QUOTAS),
-                    "Changes the quotas of an entity");
+            route("PATCH /quotas", AlterQuotaRequest.class, Empty.class)
+                    .summary("Changes the quotas of an entity")
+                    .requires(onCluster(ALTER_CONFIGS, ApiKeys.ALTER_CLIENT_QUOTAS));
 
     private ApiRoutes() {}
 
@@ -423,22 +291,32 @@ public final class ApiRoutes {
         return Collections.unmodifiableList(ALL);
     }
 
-    private static <Q, S> ApiRoute<Q, S> route(
-            String line,
-            Class<Q> request,
-            Class<S> response,
-            Permission permission,
-            String summary) {
-        return add(ApiRoute.of(line, request, response, permission, summary));
+    /// @param line the method and the path, such as `GET /topics`
+    private static <Q, S> Draft<Q, S> route(String line, Class<Q> request, Class<S> response) {
+        var type = response == Download.class ? null : JsonType.of(response);
+        return new Draft<>(line, request, type, "");
     }
 
-    private static <Q, T> ApiRoute<Q, Page<T>> list(
-            String line, Class<Q> request, Class<T> item, Permission permission, String summary) {
-        return add(ApiRoute.list(line, request, item, permission, summary));
+    /// Begins a route that responds with a [Page].
+    private static <Q, T> Draft<Q, Page<T>> list(String line, Class<Q> request, Class<T> item) {
+        return new Draft<>(line, request, JsonType.pageOf(item), "");
     }
 
-    private static <Q, S> ApiRoute<Q, S> add(ApiRoute<Q, S> route) {
-        ALL.add(route);
-        return route;
+    /// Only [#requires] returns the route and adds it to the table, so none lacks a permission.
+    private record Draft<Q, S>(
+            String line, Class<Q> request, JsonType.@Nullable Struct response, String text) {
+        Draft<Q, S> summary(String summary) {
+            return new Draft<>(line, request, response, summary);
+        }
+
+        ApiRoute<Q, S> requires(Permission permission) {
+            var parts = line.split(" ", 2);
+            var fields = JsonType.of(request);
+            var route =
+                    new ApiRoute<Q, S>(
+                            parts[0], parts[1], request, fields, response, permission, text);
+            ALL.add(route);
+            return route;
+        }
     }
 }
