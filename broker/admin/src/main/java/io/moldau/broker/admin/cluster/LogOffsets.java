@@ -11,6 +11,8 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.message.ListOffsetsRequestData;
+import org.apache.kafka.common.message.ListOffsetsRequestData.ListOffsetsPartition;
+import org.apache.kafka.common.message.ListOffsetsRequestData.ListOffsetsTopic;
 import org.apache.kafka.common.message.ListOffsetsResponseData;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.ListOffsetsRequest;
@@ -77,14 +79,12 @@ public record LogOffsets(Map<TopicPartition, Long> offsets, List<UnavailableNode
     }
 
     private static ListOffsetsRequestData request(List<TopicPartition> partitions, long timestamp) {
-        var topics = new HashMap<String, ListOffsetsRequestData.ListOffsetsTopic>();
+        var topics = new HashMap<String, ListOffsetsTopic>();
         for (var partition : partitions) {
-            topics.computeIfAbsent(
-                            partition.topic(),
-                            name -> new ListOffsetsRequestData.ListOffsetsTopic().setName(name))
+            topics.computeIfAbsent(partition.topic(), name -> new ListOffsetsTopic().setName(name))
                     .partitions()
                     .add(
-                            new ListOffsetsRequestData.ListOffsetsPartition()
+                            new ListOffsetsPartition()
                                     .setPartitionIndex(partition.partition())
                                     .setTimestamp(timestamp));
         }

@@ -42,14 +42,9 @@ record GroupDescription(
     }
 
     private static GroupDescription classic(ApiCall call, int coordinator, String id) {
-        var group =
-                call.send(
-                                coordinator,
-                                new DescribeGroupsRequestData().setGroups(List.of(id)),
-                                6,
-                                DescribeGroupsResponseData.class)
-                        .groups()
-                        .getFirst();
+        var request = new DescribeGroupsRequestData().setGroups(List.of(id));
+        var response = call.send(coordinator, request, 6, DescribeGroupsResponseData.class);
+        var group = response.groups().getFirst();
         ApiException.check(group.errorCode(), group.errorMessage());
         boolean hasPartitions = group.protocolType().equals(ConsumerProtocol.PROTOCOL_TYPE);
         var assignments =
@@ -99,14 +94,9 @@ record GroupDescription(
     }
 
     private static GroupDescription consumer(ApiCall call, int coordinator, String id) {
-        var group =
-                call.send(
-                                coordinator,
-                                new ConsumerGroupDescribeRequestData().setGroupIds(List.of(id)),
-                                1,
-                                ConsumerGroupDescribeResponseData.class)
-                        .groups()
-                        .getFirst();
+        var request = new ConsumerGroupDescribeRequestData().setGroupIds(List.of(id));
+        var response = call.send(coordinator, request, 1, ConsumerGroupDescribeResponseData.class);
+        var group = response.groups().getFirst();
         ApiException.check(group.errorCode(), group.errorMessage());
         var members = group.members().stream().map(GroupDescription::member).toList();
         return new GroupDescription(
@@ -114,14 +104,9 @@ record GroupDescription(
     }
 
     private static GroupDescription share(ApiCall call, int coordinator, String id) {
-        var group =
-                call.send(
-                                coordinator,
-                                new ShareGroupDescribeRequestData().setGroupIds(List.of(id)),
-                                1,
-                                ShareGroupDescribeResponseData.class)
-                        .groups()
-                        .getFirst();
+        var request = new ShareGroupDescribeRequestData().setGroupIds(List.of(id));
+        var response = call.send(coordinator, request, 1, ShareGroupDescribeResponseData.class);
+        var group = response.groups().getFirst();
         ApiException.check(group.errorCode(), group.errorMessage());
         var members = group.members().stream().map(GroupDescription::member).toList();
         return new GroupDescription(
@@ -129,14 +114,9 @@ record GroupDescription(
     }
 
     private static GroupDescription streams(ApiCall call, int coordinator, String id) {
-        var group =
-                call.send(
-                                coordinator,
-                                new StreamsGroupDescribeRequestData().setGroupIds(List.of(id)),
-                                0,
-                                StreamsGroupDescribeResponseData.class)
-                        .groups()
-                        .getFirst();
+        var request = new StreamsGroupDescribeRequestData().setGroupIds(List.of(id));
+        var response = call.send(coordinator, request, 0, StreamsGroupDescribeResponseData.class);
+        var group = response.groups().getFirst();
         ApiException.check(group.errorCode(), group.errorMessage());
         var sources = new HashMap<String, List<String>>();
         if (group.topology() != null && group.topology().subtopologies() != null) {

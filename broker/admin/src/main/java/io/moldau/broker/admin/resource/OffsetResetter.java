@@ -149,16 +149,13 @@ final class OffsetResetter {
             }
             commit.topics().add(topic);
         });
-        var response =
-                call.send(
-                        StoredGroups.requireCoordinator(call, group),
-                        commit,
-                        9,
-                        OffsetCommitResponseData.class);
-        response.topics()
-                .forEach(topic ->
-                        topic.partitions()
-                                .forEach(partition -> check(group, partition.errorCode(), null)));
+        int coordinator = StoredGroups.requireCoordinator(call, group);
+        var response = call.send(coordinator, commit, 9, OffsetCommitResponseData.class);
+        for (var topic : response.topics()) {
+            for (var partition : topic.partitions()) {
+                check(group, partition.errorCode(), null);
+            }
+        }
     }
 
     private static void alterStartOffsets(
@@ -175,21 +172,14 @@ final class OffsetResetter {
             }
             alter.topics().add(topic);
         });
-        var response =
-                call.send(
-                        StoredGroups.requireCoordinator(call, group),
-                        alter,
-                        0,
-                        AlterShareGroupOffsetsResponseData.class);
+        int coordinator = StoredGroups.requireCoordinator(call, group);
+        var response = call.send(coordinator, alter, 0, AlterShareGroupOffsetsResponseData.class);
         check(group, response.errorCode(), response.errorMessage());
-        response.responses()
-                .forEach(topic ->
-                        topic.partitions()
-                                .forEach(partition ->
-                                        check(
-                                                group,
-                                                partition.errorCode(),
-                                                partition.errorMessage())));
+        for (var topic : response.responses()) {
+            for (var partition : topic.partitions()) {
+                check(group, partition.errorCode(), partition.errorMessage());
+            }
+        }
     }
 
     private static void check(String group, short errorCode, @Nullable String message) {

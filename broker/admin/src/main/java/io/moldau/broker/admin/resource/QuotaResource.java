@@ -14,6 +14,9 @@ import java.util.List;
 import java.util.Objects;
 import java.util.TreeMap;
 import org.apache.kafka.common.message.AlterClientQuotasRequestData;
+import org.apache.kafka.common.message.AlterClientQuotasRequestData.EntityData;
+import org.apache.kafka.common.message.AlterClientQuotasRequestData.EntryData;
+import org.apache.kafka.common.message.AlterClientQuotasRequestData.OpData;
 import org.apache.kafka.common.message.AlterClientQuotasResponseData;
 import org.apache.kafka.common.quota.ClientQuotaEntity;
 import org.jspecify.annotations.Nullable;
@@ -56,24 +59,13 @@ final class QuotaResource {
     }
 
     private static void alter(ApiCall call, AlterQuotaRequest request) {
-        var entry = new AlterClientQuotasRequestData.EntryData();
+        var entry = new EntryData();
         addComponent(entry, ClientQuotaEntity.USER, request.user());
         addComponent(entry, ClientQuotaEntity.CLIENT_ID, request.clientId());
         addComponent(entry, ClientQuotaEntity.IP, request.ip());
         request.set()
-                .forEach((key, value) ->
-                        entry.ops()
-                                .add(
-                                        new AlterClientQuotasRequestData.OpData()
-                                                .setKey(key)
-                                                .setValue(value)));
-        request.reset()
-                .forEach(key ->
-                        entry.ops()
-                                .add(
-                                        new AlterClientQuotasRequestData.OpData()
-                                                .setKey(key)
-                                                .setRemove(true)));
+                .forEach((key, value) -> entry.ops().add(new OpData().setKey(key).setValue(value)));
+        request.reset().forEach(key -> entry.ops().add(new OpData().setKey(key).setRemove(true)));
         var result =
                 call.send(
                                 new AlterClientQuotasRequestData().setEntries(List.of(entry)),
@@ -84,12 +76,11 @@ final class QuotaResource {
         ApiException.check(result.errorCode(), result.errorMessage());
     }
 
-    private static void addComponent(
-            AlterClientQuotasRequestData.EntryData entry, String type, @Nullable String name) {
+    private static void addComponent(EntryData entry, String type, @Nullable String name) {
         if (name != null) {
             entry.entity()
                     .add(
-                            new AlterClientQuotasRequestData.EntityData()
+                            new EntityData()
                                     .setEntityType(type)
                                     .setEntityName(name.isEmpty() ? null : name));
         }

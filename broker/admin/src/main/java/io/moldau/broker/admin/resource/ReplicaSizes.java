@@ -2,7 +2,6 @@ package io.moldau.broker.admin.resource;
 
 import io.moldau.broker.admin.cluster.ApiCall;
 import io.moldau.broker.admin.cluster.NodeQueries;
-import io.moldau.broker.admin.cluster.NodeQueries.ReplicaSize;
 import io.moldau.broker.admin.cluster.NodeQueries.TopicNames;
 import io.moldau.broker.admin.model.UnavailableNode;
 import io.moldau.metadata.TopicImage;
@@ -26,19 +25,13 @@ record ReplicaSizes(
                                 NodeQueries.SIZES,
                                 new TopicNames(topics.stream().map(TopicImage::name).toList()));
         var byNode = new HashMap<Integer, Map<TopicPartition, Long>>();
-        reports.byNode()
-                .forEach((id, report) ->
-                        byNode.put(
-                                id,
-                                report.replicas().stream()
-                                        .collect(
-                                                Collectors.toMap(
-                                                        size ->
-                                                                new TopicPartition(
-                                                                        size.topic(),
-                                                                        size.partition()),
-                                                        ReplicaSize::bytes,
-                                                        Math::max))));
+        for (var report : reports.byNode().entrySet()) {
+            var sizes = byNode.computeIfAbsent(report.getKey(), _ -> new HashMap<>());
+            for (var size : report.getValue().replicas()) {
+                var name = new TopicPartition(size.topic(), size.partition());
+                sizes.merge(name, size.bytes(), Math::max);
+            }
+        }
         return new ReplicaSizes(byNode, reports.unavailable());
     }
 

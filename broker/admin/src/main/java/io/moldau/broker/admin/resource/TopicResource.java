@@ -39,10 +39,14 @@ import java.util.stream.IntStream;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.message.CreatePartitionsRequestData;
+import org.apache.kafka.common.message.CreatePartitionsRequestData.CreatePartitionsTopic;
 import org.apache.kafka.common.message.CreatePartitionsResponseData;
 import org.apache.kafka.common.message.CreateTopicsRequestData;
+import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopic;
+import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopicConfig;
 import org.apache.kafka.common.message.CreateTopicsResponseData;
 import org.apache.kafka.common.message.DeleteTopicsRequestData;
+import org.apache.kafka.common.message.DeleteTopicsRequestData.DeleteTopicState;
 import org.apache.kafka.common.message.DeleteTopicsResponseData;
 import org.apache.kafka.common.message.DescribeProducersRequestData;
 import org.apache.kafka.common.message.DescribeProducersResponseData;
@@ -279,7 +283,7 @@ record TopicResource(ReportCache<TopicsReport> reports, Supplier<BrokerConfig> s
 
     static void create(ApiCall call, CreateTopicRequest request) {
         var topic =
-                new CreateTopicsRequestData.CreatableTopic()
+                new CreatableTopic()
                         .setName(request.name())
                         .setNumPartitions(
                                 ApiException.inRange(
@@ -299,10 +303,7 @@ record TopicResource(ReportCache<TopicsReport> reports, Supplier<BrokerConfig> s
         request.configs()
                 .forEach((name, value) ->
                         topic.configs()
-                                .add(
-                                        new CreateTopicsRequestData.CreatableTopicConfig()
-                                                .setName(name)
-                                                .setValue(value)));
+                                .add(new CreatableTopicConfig().setName(name).setValue(value)));
         var create = new CreateTopicsRequestData().setTimeoutMs(TIMEOUT_MS);
         create.topics().add(topic);
         var result =
@@ -314,10 +315,7 @@ record TopicResource(ReportCache<TopicsReport> reports, Supplier<BrokerConfig> s
         var delete =
                 new DeleteTopicsRequestData()
                         .setTimeoutMs(TIMEOUT_MS)
-                        .setTopics(
-                                List.of(
-                                        new DeleteTopicsRequestData.DeleteTopicState()
-                                                .setName(request.topic())));
+                        .setTopics(List.of(new DeleteTopicState().setName(request.topic())));
         var result =
                 call.send(delete, 6, DeleteTopicsResponseData.class).responses().iterator().next();
         ApiException.check(result.errorCode(), result.errorMessage());
@@ -327,7 +325,7 @@ record TopicResource(ReportCache<TopicsReport> reports, Supplier<BrokerConfig> s
         var create = new CreatePartitionsRequestData().setTimeoutMs(TIMEOUT_MS);
         create.topics()
                 .add(
-                        new CreatePartitionsRequestData.CreatePartitionsTopic()
+                        new CreatePartitionsTopic()
                                 .setName(request.topic())
                                 .setCount(request.count())
                                 .setAssignments(null));

@@ -15,6 +15,8 @@ import java.util.Comparator;
 import java.util.List;
 import org.apache.kafka.clients.admin.ScramMechanism;
 import org.apache.kafka.common.message.AlterUserScramCredentialsRequestData;
+import org.apache.kafka.common.message.AlterUserScramCredentialsRequestData.ScramCredentialDeletion;
+import org.apache.kafka.common.message.AlterUserScramCredentialsRequestData.ScramCredentialUpsertion;
 import org.apache.kafka.common.message.AlterUserScramCredentialsResponseData;
 import org.apache.kafka.common.protocol.Errors;
 
@@ -59,13 +61,13 @@ final class UserResource {
         }
     }
 
-    private static AlterUserScramCredentialsRequestData.ScramCredentialUpsertion upsertion(
+    private static ScramCredentialUpsertion upsertion(
             SetPasswordRequest request, ScramMechanism mechanism) {
         try {
             var formatter = SaltedPasswords.formatter(mechanism);
             var salt = formatter.secureRandomBytes();
             int iterations = SaltedCredential.ITERATIONS_DEFAULT;
-            return new AlterUserScramCredentialsRequestData.ScramCredentialUpsertion()
+            return new ScramCredentialUpsertion()
                     .setName(request.user())
                     .setMechanism(mechanism.type())
                     .setIterations(iterations)
@@ -89,8 +91,7 @@ final class UserResource {
                     new AlterUserScramCredentialsRequestData()
                             .setDeletions(
                                     List.of(
-                                            new AlterUserScramCredentialsRequestData
-                                                            .ScramCredentialDeletion()
+                                            new ScramCredentialDeletion()
                                                     .setName(user.name())
                                                     .setMechanism(mechanism.type()))));
         }
