@@ -28,14 +28,8 @@ import java.util.function.Predicate;
 
 /// The requests that promote and reverse the topics of a link. They only begin a cutover, which the
 /// controller then completes or rolls back even if the client is gone.
-final class CutoverOperations {
+record CutoverOperations(LinkContext link) {
     private static final long TIMEOUT_MS_MAX = 24 * 60 * 60 * 1000;
-
-    private final LinkContext link;
-
-    CutoverOperations(LinkContext link) {
-        this.link = link;
-    }
 
     static Pattern compile(String regex) throws LinkException {
         try {

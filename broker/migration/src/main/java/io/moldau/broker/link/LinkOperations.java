@@ -29,15 +29,9 @@ import java.util.regex.Pattern;
 import org.apache.kafka.common.Uuid;
 
 /// The requests that create, describe, alter and delete a link. They block.
-final class LinkOperations {
+record LinkOperations(LinkContext link) {
     private static final Pattern NAME = Pattern.compile("[a-zA-Z0-9._-]{1,64}");
     private static final int SETTINGS_BYTES_MAX = 1024 * 1024;
-
-    private final LinkContext link;
-
-    LinkOperations(LinkContext link) {
-        this.link = link;
-    }
 
     static Link require(LinkContext link) throws LinkException {
         var current = link.link();

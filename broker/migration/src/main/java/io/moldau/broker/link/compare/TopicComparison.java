@@ -23,7 +23,6 @@ import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 
 /// Compares which topics and partitions the clusters have, and their effective settings.
 final class TopicComparison {
-
     private final Scope scope;
     private final SourceCluster source;
     private final ClusterImage image;
@@ -36,10 +35,7 @@ final class TopicComparison {
         this.image = scope.link().image();
         var names = scope.topics().keySet();
         this.descriptions = source.admin().describeTopics(names).topicNameValues();
-        this.configs =
-                source.admin()
-                        .describeConfigs(names.stream().map(TopicConfigs::resourceOf).toList())
-                        .values();
+        this.configs = source.topicConfigs(names);
     }
 
     void compareTopics(Findings findings) throws LinkException {

@@ -54,9 +54,7 @@ public final class PartitionVerifier {
             return SourceConfig.isSameTopic(topic.getSourceTopicId(), leader.topicId())
                     ? new PartitionVerifier(link, client, leader, partition)
                             .verifyWithEnds(from, to)
-                    : VerifiedRange.newBuilder()
-                            .setFromOffset(from)
-                            .setToOffset(from)
+                    : emptyAt(from)
                             .setDifference("the source's topic was deleted and created again")
                             .build();
         }

@@ -1,8 +1,8 @@
 package io.moldau.broker.link.copy;
 
 import io.moldau.broker.link.client.ClusterClient;
-import io.moldau.broker.link.client.RemoteMetadata.Leader;
 import io.moldau.broker.link.client.SourceConfig;
+import io.moldau.broker.link.copy.SourcePartition.Located;
 import io.moldau.env.HostPort;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -21,8 +21,6 @@ public record SourceLogs(Map<TopicPartition, Bounds> bounds, Map<TopicPartition,
     /// @param end the log end offset, which includes records that were written with `acks=1` and
     ///   are not replicated yet
     public record Bounds(long start, long stable, long highWatermark, long end) {}
-
-    private record Located(TopicPartition name, Leader leader) implements SourcePartition {}
 
     public static SourceLogs read(SourceConfig source, Collection<TopicPartition> partitions) {
         var logs = new SourceLogs(new HashMap<>(), new HashMap<>());

@@ -80,12 +80,7 @@ final class SourceOffsets {
             }
             request.topics().add(query);
         }
-        return send(client, broker, request);
-    }
 
-    private static SourceOffsets send(
-            ClusterClient client, HostPort broker, ListOffsetsRequestData request)
-            throws IOException {
         var response =
                 client.send(broker, request, LIST_OFFSETS_VERSION, ListOffsetsResponseData.class);
         var offsets = new SourceOffsets();
@@ -116,16 +111,9 @@ final class SourceOffsets {
     /// Returns the log start offset of one partition.
     static long logStart(ClusterClient client, Leader leader, TopicPartition name)
             throws IOException {
-        var query =
-                new ListOffsetsPartition()
-                        .setPartitionIndex(name.partition())
-                        .setCurrentLeaderEpoch(leader.epoch())
-                        .setTimestamp(ListOffsetsRequest.EARLIEST_TIMESTAMP);
-        var request = new ListOffsetsRequestData().setReplicaId(CONSUMER_REPLICA_ID);
-        request.topics()
-                .add(new ListOffsetsTopic().setName(name.topic()).setPartitions(List.of(query)));
-        var result =
-                send(client, leader.address(), request).results.getOrDefault(name, Result.MISSING);
+        var partition = new SourcePartition.Located(name, leader);
+        long earliest = ListOffsetsRequest.EARLIEST_TIMESTAMP;
+        var result = list(client, leader.address(), List.of(partition), earliest).of(partition);
         if (result.isError()) {
             throw new IOException(
                     "the source responded with " + ClusterClient.describe(result.errorCode()));

@@ -8,4 +8,6 @@ interface SourcePartition {
     TopicPartition name();
 
     Leader leader();
+
+    record Located(TopicPartition name, Leader leader) implements SourcePartition {}
 }

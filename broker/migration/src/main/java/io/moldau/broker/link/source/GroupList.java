@@ -60,7 +60,7 @@ public record GroupList(Collection<GroupListing> groups, List<GroupGap> gaps, in
     /// Returns the leaders of a coordinator's topic by partition.
     static Map<Integer, Integer> coordinators(
             SourceCluster source, String topic, Set<GroupGap> gaps) throws LinkException {
-        var described = source.admin().describeTopics(List.of(topic)).topicNameValues().get(topic);
+        var described = source.describeTopic(topic);
         var failure = SourceCluster.attempt(described).failure();
         var leaders = new HashMap<Integer, Integer>();
         if (failure instanceof TopicAuthorizationException) {

@@ -13,11 +13,14 @@ import java.util.Objects;
 import java.util.concurrent.ExecutionException;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.clients.admin.ListOffsetsOptions;
 import org.apache.kafka.clients.admin.OffsetSpec;
+import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.AuthorizationException;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.protocol.Errors;
@@ -100,6 +103,15 @@ public final class SourceCluster implements AutoCloseable {
                 .filter(name -> !name.equals(REMOTE_LOG_METADATA) && config.selects(name))
                 .sorted()
                 .toList();
+    }
+
+    public KafkaFuture<TopicDescription> describeTopic(String name) {
+        return admin.describeTopics(List.of(name)).topicNameValues().get(name);
+    }
+
+    public Map<ConfigResource, KafkaFuture<Config>> topicConfigs(Collection<String> names) {
+        var resources = names.stream().map(TopicConfigs::resourceOf).toList();
+        return admin.describeConfigs(resources).values();
     }
 
     /// Returns the high watermarks or the last stable offsets.

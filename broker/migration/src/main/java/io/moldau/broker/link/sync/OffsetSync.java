@@ -176,13 +176,7 @@ final class OffsetSync {
     /// The source also omits the offsets of a topic that was deleted or may not be described. Its
     /// copy keeps them, like its records.
     private boolean isIntactCopy(String name) {
-        var there =
-                SourceCluster.attempt(
-                                source.admin()
-                                        .describeTopics(List.of(name))
-                                        .topicNameValues()
-                                        .get(name))
-                        .value();
+        var there = SourceCluster.attempt(source.describeTopic(name)).value();
         var linked = link.image().links().topic(name);
         return there != null
                 && linked != null

@@ -95,10 +95,7 @@ public final class SourceCheck {
                 source.get(
                         source.admin().describeTopics(names, options).allTopicNames(),
                         "describe the source's topics");
-        var configs =
-                source.admin()
-                        .describeConfigs(names.stream().map(TopicConfigs::resourceOf).toList())
-                        .values();
+        var configs = source.topicConfigs(names);
         var partitionCounts = new TreeMap<String, Integer>();
         var denied = new TreeSet<String>();
         var unsupported = new TreeSet<String>();

@@ -62,10 +62,7 @@ final class TopicSync {
             source.selectedTopics().stream().filter(this::isNew).forEach(names::add);
         }
         var descriptions = source.admin().describeTopics(names).topicNameValues();
-        var configs =
-                source.admin()
-                        .describeConfigs(names.stream().map(TopicConfigs::resourceOf).toList())
-                        .values();
+        var configs = source.topicConfigs(names);
         var skipped = new TreeMap<String, String>();
         var unsupported = new TreeSet<String>();
         for (var name : names) {
