@@ -57,7 +57,7 @@ final class DataLossFaults {
             var _ = node.broker() != null && node.broker().flush(partition);
         }
         activeDiskFaults[node.id()]++;
-        cluster.scheduler().schedule(random.between(20, 90), () -> endSyncFailure(node, random));
+        cluster.schedule(random.between(20, 90), () -> endSyncFailure(node, random));
     }
 
     private boolean canFailSyncs(SimNode node) {
@@ -74,15 +74,14 @@ final class DataLossFaults {
     private void endSyncFailure(SimNode node, SimRandom random) {
         node.disk().repair();
         long incarnation = node.incarnation();
-        cluster.scheduler()
-                .schedule(
-                        random.between(100, 1500),
-                        () -> {
-                            activeDiskFaults[node.id()]--;
-                            if (node.isRunning(incarnation)) {
-                                processFaults.kill(node, random);
-                            }
-                        });
+        cluster.schedule(
+                random.between(100, 1500),
+                () -> {
+                    activeDiskFaults[node.id()]--;
+                    if (node.isRunning(incarnation)) {
+                        processFaults.kill(node, random);
+                    }
+                });
     }
 
     /// Swaps the node's log directory for long enough that a failed log is opened again. The
@@ -97,18 +96,17 @@ final class DataLossFaults {
         long incarnation = node.incarnation();
         long ms = random.chance(0.3) ? random.between(20, 1000) : random.between(1500, 3000);
         if (random.chance(0.2)) {
-            cluster.scheduler().schedule(random.between(0, ms), node.disk()::endSwap);
+            cluster.schedule(random.between(0, ms), node.disk()::endSwap);
         }
         Runnable end = () -> endSwap(node, incarnation, random);
         swapEnds.add(end);
-        cluster.scheduler()
-                .schedule(
-                        ms,
-                        () -> {
-                            if (swapEnds.remove(end)) {
-                                end.run();
-                            }
-                        });
+        cluster.schedule(
+                ms,
+                () -> {
+                    if (swapEnds.remove(end)) {
+                        end.run();
+                    }
+                });
     }
 
     /// Kills the node. It remains eligible for election if the other nodes have left the ISR first.
@@ -150,13 +148,12 @@ final class DataLossFaults {
         Arrays.fill(mayLackData[node.id()], true);
         activeDiskFaults[node.id()]++;
         node.disk().fill(random.between(0, 400));
-        cluster.scheduler()
-                .schedule(
-                        random.between(20, 800),
-                        () -> {
-                            activeDiskFaults[node.id()]--;
-                            node.disk().repair();
-                        });
+        cluster.schedule(
+                random.between(20, 800),
+                () -> {
+                    activeDiskFaults[node.id()]--;
+                    node.disk().repair();
+                });
     }
 
     void loseData(SimNode node, SimRandom random, SimFault fault) {

@@ -17,34 +17,30 @@ record ProcessFaults(SimCluster cluster, BooleanSupplier isHealed) {
     }
 
     void restartIn(SimNode node, long ms) {
-        cluster.scheduler()
-                .schedule(
-                        ms,
-                        () -> {
-                            if (!node.isAlive()) {
-                                node.start();
-                            }
-                        });
+        cluster.schedule(
+                ms,
+                () -> {
+                    if (!node.isAlive()) {
+                        node.start();
+                    }
+                });
     }
 
     void crashLoop(SimNode node, SimRandom random, long times) {
         if (node.isAlive()) {
             node.kill();
         }
-        cluster.scheduler()
-                .schedule(
-                        random.between(1, 40),
-                        () -> {
-                            if (!node.isAlive()) {
-                                node.start();
-                            }
-                            if (times > 1 && !isHealed.getAsBoolean()) {
-                                cluster.scheduler()
-                                        .schedule(
-                                                random.between(1, 80),
-                                                () -> crashLoop(node, random, times - 1));
-                            }
-                        });
+        cluster.schedule(
+                random.between(1, 40),
+                () -> {
+                    if (!node.isAlive()) {
+                        node.start();
+                    }
+                    if (times > 1 && !isHealed.getAsBoolean()) {
+                        cluster.schedule(
+                                random.between(1, 80), () -> crashLoop(node, random, times - 1));
+                    }
+                });
     }
 
     void loseRack(SimNode member, SimRandom random) {
@@ -71,8 +67,7 @@ record ProcessFaults(SimCluster cluster, BooleanSupplier isHealed) {
                     };
             node.beginShutdown(stop);
             // The controlled shutdown times out.
-            cluster.scheduler()
-                    .schedule(random.between(20, 600), () -> node.deliver(incarnation, stop));
+            cluster.schedule(random.between(20, 600), () -> node.deliver(incarnation, stop));
         }
     }
 }

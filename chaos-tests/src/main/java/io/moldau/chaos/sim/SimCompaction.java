@@ -62,24 +62,22 @@ final class SimCompaction {
 
     /// The next job is scheduled when the previous one has ended, so a log has one at a time.
     private void schedule(SimNode node, long intervalMs) {
-        cluster.scheduler()
-                .schedule(
-                        random.between(intervalMs / 2, intervalMs * 2),
-                        () -> {
-                            if (stopped) {
-                                return;
-                            }
-                            var work = node.shardsBlockedForMs() > 0 ? null : begin(node);
-                            cluster.scheduler()
-                                    .schedule(
-                                            random.between(0, intervalMs / 2),
-                                            () -> {
-                                                if (work != null) {
-                                                    work.run();
-                                                }
-                                                schedule(node, intervalMs);
-                                            });
-                        });
+        cluster.schedule(
+                random.between(intervalMs / 2, intervalMs * 2),
+                () -> {
+                    if (stopped) {
+                        return;
+                    }
+                    var work = node.shardsBlockedForMs() > 0 ? null : begin(node);
+                    cluster.schedule(
+                            random.between(0, intervalMs / 2),
+                            () -> {
+                                if (work != null) {
+                                    work.run();
+                                }
+                                schedule(node, intervalMs);
+                            });
+                });
     }
 
     /// Begins a job and returns its remaining work, or null if there is nothing to compact.

@@ -57,15 +57,14 @@ final class SimNemesis {
 
     private void schedule(SimFault fault, long intervalMs) {
         var random = randomByFault.get(fault);
-        cluster.scheduler()
-                .schedule(
-                        random.between(intervalMs / 3, intervalMs * 2),
-                        () -> {
-                            if (!healed) {
-                                inject(fault, random);
-                                schedule(fault, intervalMs);
-                            }
-                        });
+        cluster.schedule(
+                random.between(intervalMs / 3, intervalMs * 2),
+                () -> {
+                    if (!healed) {
+                        inject(fault, random);
+                        schedule(fault, intervalMs);
+                    }
+                });
     }
 
     private void inject(SimFault fault, SimRandom random) {
@@ -141,14 +140,13 @@ final class SimNemesis {
     /// Isolates the node from the quorum for a while, and then lets it catch up from a snapshot.
     private void installSnapshot(SimNode node, SimRandom random) {
         node.setIsolated(true);
-        cluster.scheduler()
-                .schedule(
-                        random.between(50, 800),
-                        () -> {
-                            long incarnation = node.incarnation();
-                            node.deliver(incarnation, () -> groups.installSnapshot(node));
-                            node.setIsolated(false);
-                        });
+        cluster.schedule(
+                random.between(50, 800),
+                () -> {
+                    long incarnation = node.incarnation();
+                    node.deliver(incarnation, () -> groups.installSnapshot(node));
+                    node.setIsolated(false);
+                });
     }
 
     private void injectCoordinatorFault(SimNode coordinator, SimRandom random) {
@@ -177,13 +175,12 @@ final class SimNemesis {
         if (bothWays) {
             cluster.network().cut(target, source);
         }
-        cluster.scheduler()
-                .schedule(
-                        ms,
-                        () -> {
-                            cluster.network().restore(source, target);
-                            cluster.network().restore(target, source);
-                        });
+        cluster.schedule(
+                ms,
+                () -> {
+                    cluster.network().restore(source, target);
+                    cluster.network().restore(target, source);
+                });
         for (var stream : List.copyOf(cluster.streams())) {
             int follower = stream.source().id();
             int leader = stream.target().id();
@@ -198,7 +195,7 @@ final class SimNemesis {
 
     private void isolate(SimNode node, SimRandom random) {
         node.setIsolated(true);
-        cluster.scheduler().schedule(random.between(20, 1500), () -> node.setIsolated(false));
+        cluster.schedule(random.between(20, 1500), () -> node.setIsolated(false));
     }
 
     private void breakStream(SimRandom random) {

@@ -15,18 +15,8 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /// Formats the result of one seed or of a range of seeds as text or JSON.
-final class SimReport {
+record SimReport(SeedRunner runner, long firstSeed, long startNanos) {
     private static final int TRACE_LINES = 40;
-
-    private final SeedRunner runner;
-    private final long firstSeed;
-    private final long startNanos;
-
-    SimReport(SeedRunner runner, long firstSeed, long startNanos) {
-        this.runner = runner;
-        this.firstSeed = firstSeed;
-        this.startNanos = startNanos;
-    }
 
     private double seconds() {
         return (System.nanoTime() - startNanos) / 1e9;

@@ -85,10 +85,8 @@ final class TimedFaults {
         long remainingMs = endMs - cluster.scheduler().nowMs();
         if (remainingMs > 0 && !ended) {
             stop.accept(Math.min(stopMs, remainingMs));
-            cluster.scheduler()
-                    .schedule(
-                            stopMs + Math.max(1, stopMs / SLOWDOWN),
-                            () -> slowDown(stop, stopMs, endMs));
+            cluster.schedule(
+                    stopMs + Math.max(1, stopMs / SLOWDOWN), () -> slowDown(stop, stopMs, endMs));
         }
     }
 
@@ -98,10 +96,9 @@ final class TimedFaults {
         long stopMs = stopMs(random);
         boolean inStep = random.chance(0.3);
         for (var node : cluster.nodes()) {
-            cluster.scheduler()
-                    .schedule(
-                            inStep ? 0 : random.between(0, stopMs),
-                            () -> slowDown(node::pause, stopMs, endMs));
+            cluster.schedule(
+                    inStep ? 0 : random.between(0, stopMs),
+                    () -> slowDown(node::pause, stopMs, endMs));
         }
     }
 
@@ -121,14 +118,13 @@ final class TimedFaults {
 
     private void endIn(long ms, Runnable ending) {
         endings.add(ending);
-        cluster.scheduler()
-                .schedule(
-                        ms,
-                        () -> {
-                            if (endings.remove(ending)) {
-                                ending.run();
-                            }
-                        });
+        cluster.schedule(
+                ms,
+                () -> {
+                    if (endings.remove(ending)) {
+                        ending.run();
+                    }
+                });
     }
 
     /// Ends the active faults early. The caller resumes the nodes.

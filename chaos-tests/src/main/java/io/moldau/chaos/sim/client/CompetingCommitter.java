@@ -43,7 +43,7 @@ public final class CompetingCommitter {
     /// Returns whether clients may write the group's offsets. The order of competing writes is
     /// defined only from feature level 5.
     boolean isActive() {
-        return cluster.metadata().latestImage().supports(FeatureLevel.ORDERED_TRANSACTIONS);
+        return cluster.latestImage().supports(FeatureLevel.ORDERED_TRANSACTIONS);
     }
 
     /// Returns an offset that no other write uses.
@@ -62,7 +62,7 @@ public final class CompetingCommitter {
                 fetch();
             }
         }
-        cluster.scheduler().schedule(random.between(20, 150), this::step);
+        cluster.schedule(random.between(20, 150), this::step);
     }
 
     private MetadataCommand command() {
@@ -79,7 +79,7 @@ public final class CompetingCommitter {
     }
 
     private CommitBlock commit(int partition) {
-        var topicId = cluster.metadata().latestImage().topic(Scenario.TOPIC).id();
+        var topicId = cluster.latestImage().topic(Scenario.TOPIC).id();
         var rows = List.of(new PartitionCommit(partition, nextOffset(), -1, ""));
         var topics = List.of(new TopicCommits(topicId, Scenario.TOPIC, rows));
         long nowMs = cluster.node(1).nowMs();
@@ -100,6 +100,6 @@ public final class CompetingCommitter {
 
     /// Runs the check as a separate event, because the caller's future would swallow a violation.
     private void onOffsetsFetched(FetchedOffsets fetched) {
-        cluster.scheduler().schedule(0, () -> checker.onOffsetsFetched(fetched));
+        cluster.schedule(0, () -> checker.onOffsetsFetched(fetched));
     }
 }

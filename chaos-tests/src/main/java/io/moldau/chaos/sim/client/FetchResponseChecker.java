@@ -24,13 +24,7 @@ import org.apache.kafka.common.requests.FetchRequest;
 /// - Only the first batch of a response may exceed a size limit.
 /// - If any partition has readable records, the response contains records.
 /// - Only committed records are returned, and none is skipped.
-final class FetchResponseChecker {
-    private final SimCluster cluster;
-
-    FetchResponseChecker(SimCluster cluster) {
-        this.cluster = cluster;
-    }
-
+record FetchResponseChecker(SimCluster cluster) {
     /// @param sessionPartitions the current state of each partition in the fetch session
     void onResponse(
             FetchResponseData response,

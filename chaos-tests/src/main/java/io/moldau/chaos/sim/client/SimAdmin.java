@@ -130,6 +130,6 @@ public final class SimAdmin {
     }
 
     private @Nullable String valueOf(ConfigResource resource, String name) {
-        return cluster.metadata().latestImage().configs(resource).get(name);
+        return cluster.latestImage().configs(resource).get(name);
     }
 }

@@ -28,21 +28,20 @@ public final class SimBalancerOperator {
     }
 
     private void schedule() {
-        cluster.scheduler()
-                .schedule(
-                        random.between(intervalMs / 3, intervalMs),
-                        () -> {
-                            if (!stopped) {
-                                act();
-                                schedule();
-                            }
-                        });
+        cluster.schedule(
+                random.between(intervalMs / 3, intervalMs),
+                () -> {
+                    if (!stopped) {
+                        act();
+                        schedule();
+                    }
+                });
     }
 
     private void act() {
         var scenario = cluster.scenario();
         int nodeId = 1 + random.below(scenario.nodes());
-        var topicId = cluster.metadata().latestImage().topic(Scenario.TOPIC).id();
+        var topicId = cluster.latestImage().topic(Scenario.TOPIC).id();
         if (scenario.hasNearlyFullDisks() && random.chance(0.5)) {
             cluster.nodes().forEach(node -> node.reportedDisk().shrinkTo(60 + random.below(25)));
         }
@@ -57,7 +56,7 @@ public final class SimBalancerOperator {
                                             false,
                                             false)));
             case 3 ->
-                    cluster.metadata().latestImage().balancer().drains().keySet().stream()
+                    cluster.latestImage().balancer().drains().keySet().stream()
                             .sorted()
                             .limit(1)
                             .forEach(id -> submit(new BalancerCommand.CancelDrain(id)));
@@ -89,7 +88,7 @@ public final class SimBalancerOperator {
     public void stop() {
         stopped = true;
         if (cluster.scenario().hasBalancer()) {
-            cluster.scheduler().schedule(5, () -> submit(new BalancerCommand.SetPaused(false)));
+            cluster.schedule(5, () -> submit(new BalancerCommand.SetPaused(false)));
             cluster.nodes().forEach(node -> node.reportedDisk().setOtherFilesPercent(0));
         }
     }

@@ -75,8 +75,7 @@ public final class SimProducer {
             inFlight = acksAll;
             send();
             if (!acksAll) {
-                cluster.scheduler()
-                        .schedule(random.between(1, intervalMs * 2), this::sendNextBatch);
+                cluster.schedule(random.between(1, intervalMs * 2), this::sendNextBatch);
             }
         }
     }
@@ -89,20 +88,12 @@ public final class SimProducer {
         var node =
                 cluster.node(
                         picksRandomNode ? 1 + random.below(cluster.scenario().nodes()) : leader);
-        if (!cluster.network().shouldInject(SimFault.DROP, 0.03)) {
-            cluster.scheduler()
-                    .schedule(
-                            cluster.network().delayMs(),
-                            () -> deliverRequest(node, record, attemptId));
-        }
+        cluster.transmit(() -> deliverRequest(node, record, attemptId));
         if (acksAll && cluster.network().shouldInject(SimFault.DUPLICATE, 0.05)) {
-            cluster.scheduler()
-                    .schedule(
-                            random.between(1, 600), () -> deliverRequest(node, record, attemptId));
+            cluster.schedule(random.between(1, 600), () -> deliverRequest(node, record, attemptId));
         }
         if (acksAll) {
-            cluster.scheduler()
-                    .schedule(random.between(TIMEOUT_MS / 2, TIMEOUT_MS), () -> retry(attemptId));
+            cluster.schedule(random.between(TIMEOUT_MS / 2, TIMEOUT_MS), () -> retry(attemptId));
         }
     }
 
@@ -146,22 +137,15 @@ public final class SimProducer {
     }
 
     private void sendResponse(SimNode node, Uuid topic, long record, int attemptId, long offset) {
-        if (cluster.network().shouldInject(SimFault.DROP, 0.03)) {
-            return;
-        }
-        cluster.scheduler()
-                .schedule(
-                        cluster.network().delayMs(),
-                        () -> {
-                            if (acksAll && offset >= 0) {
-                                onAcknowledged(topic, record, attemptId, offset);
-                            } else if (offset == OUT_OF_ORDER && attemptId == attempt) {
-                                onOutOfOrder(node);
-                            } else if (acksAll && attemptId == attempt) {
-                                cluster.scheduler()
-                                        .schedule(random.between(5, 40), () -> retry(attemptId));
-                            }
-                        });
+        cluster.transmit(() -> {
+            if (acksAll && offset >= 0) {
+                onAcknowledged(topic, record, attemptId, offset);
+            } else if (offset == OUT_OF_ORDER && attemptId == attempt) {
+                onOutOfOrder(node);
+            } else if (acksAll && attemptId == attempt) {
+                cluster.schedule(random.between(5, 40), () -> retry(attemptId));
+            }
+        });
     }
 
     /// Handles `OUT_OF_ORDER_SEQUENCE_NUMBER`. A deposed leader may lack the last batch. The
@@ -182,7 +166,7 @@ public final class SimProducer {
                     SimBatches.recordCountFor(SimRecords.of(id + 1, epoch, sequence, acksAll));
         }
         int attemptId = attempt;
-        cluster.scheduler().schedule(random.between(5, 40), () -> retry(attemptId));
+        cluster.schedule(random.between(5, 40), () -> retry(attemptId));
     }
 
     /// Handles an acknowledgement, which may belong to an earlier attempt.
@@ -198,7 +182,7 @@ public final class SimProducer {
             inFlight = false;
             acknowledgedAtMs = cluster.scheduler().nowMs();
             attempt++;
-            cluster.scheduler().schedule(random.between(1, intervalMs * 2), this::sendNextBatch);
+            cluster.schedule(random.between(1, intervalMs * 2), this::sendNextBatch);
         }
     }
 

@@ -4,7 +4,6 @@ import io.moldau.chaos.sim.cluster.SimCluster;
 import io.moldau.chaos.sim.cluster.SimNode;
 import io.moldau.chaos.sim.world.InvariantViolation;
 import io.moldau.chaos.sim.world.Scenario;
-import io.moldau.chaos.sim.world.SimFault;
 import io.moldau.chaos.sim.world.SimRandom;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -92,25 +91,24 @@ public final class SimStandaloneConsumer {
     }
 
     private boolean hasCurrentTopicId() {
-        var topicImage = cluster.metadata().latestImage().topic(Scenario.TOPIC);
+        var topicImage = cluster.latestImage().topic(Scenario.TOPIC);
         return topicImage != null && topicImage.id().equals(topicId);
     }
 
     private void schedulePoll() {
         int attemptId = ++attempt;
-        cluster.scheduler()
-                .schedule(
-                        random.between(1, 60),
-                        () -> {
-                            if (attemptId == attempt) {
-                                poll();
-                            }
-                        });
+        cluster.schedule(
+                random.between(1, 60),
+                () -> {
+                    if (attemptId == attempt) {
+                        poll();
+                    }
+                });
     }
 
     /// Sends one node a fetch for all partitions that are read from it.
     private void poll() {
-        var topicImage = cluster.metadata().latestImage().topic(Scenario.TOPIC);
+        var topicImage = cluster.latestImage().topic(Scenario.TOPIC);
         if (topicImage == null) {
             schedulePoll();
             return;
@@ -194,27 +192,23 @@ public final class SimStandaloneConsumer {
                         .data();
         int attemptId = ++attempt;
         Consumer<FetchResponseData> reply =
-                response -> {
-                    checker.onResponse(response, limits, fetchData.sessionPartitions());
-                    onResponse(session, response, fetchData);
-                };
-        send(
-                node,
-                () ->
-                        serve(
-                                node,
-                                request,
-                                response -> deliver(attemptId, () -> reply.accept(response))));
-        cluster.scheduler()
-                .schedule(
-                        waitMs + random.between(400, 900),
-                        () -> {
+                response ->
+                        cluster.transmit(() -> {
                             if (attemptId == attempt) {
-                                session.handleError(DisconnectException.INSTANCE);
-                                Arrays.fill(preferredReplicas, LEADER);
-                                schedulePoll();
+                                checker.onResponse(response, limits, fetchData.sessionPartitions());
+                                onResponse(session, response, fetchData);
                             }
                         });
+        send(node, () -> serve(node, request, reply));
+        cluster.schedule(
+                waitMs + random.between(400, 900),
+                () -> {
+                    if (attemptId == attempt) {
+                        session.handleError(DisconnectException.INSTANCE);
+                        Arrays.fill(preferredReplicas, LEADER);
+                        schedulePoll();
+                    }
+                });
     }
 
     /// Serves the fetch, and drops the response if a bit flipped on the node's disk in the
@@ -235,33 +229,15 @@ public final class SimStandaloneConsumer {
     }
 
     private void send(SimNode node, Runnable request) {
-        if (!cluster.network().shouldInject(SimFault.DROP, 0.03)) {
-            cluster.scheduler()
-                    .schedule(
-                            cluster.network().delayMs(),
-                            () ->
-                                    node.deliver(
-                                            node.incarnation(),
-                                            () -> {
-                                                if (node.endpoint() != null) {
-                                                    request.run();
-                                                    node.drive();
-                                                }
-                                            }));
-        }
-    }
-
-    private void deliver(int attemptId, Runnable onResponse) {
-        if (!cluster.network().shouldInject(SimFault.DROP, 0.03)) {
-            cluster.scheduler()
-                    .schedule(
-                            cluster.network().delayMs(),
-                            () -> {
-                                if (attemptId == attempt) {
-                                    onResponse.run();
-                                }
-                            });
-        }
+        cluster.transmit(() ->
+                node.deliver(
+                        node.incarnation(),
+                        () -> {
+                            if (node.endpoint() != null) {
+                                request.run();
+                                node.drive();
+                            }
+                        }));
     }
 
     private void onResponse(
@@ -337,34 +313,21 @@ public final class SimStandaloneConsumer {
                 new ListOffsetsPartition()
                         .setPartitionIndex(partition)
                         .setTimestamp(ListOffsetsRequest.EARLIEST_TIMESTAMP);
-        var request =
-                new ListOffsetsRequestData()
-                        .setTopics(
-                                List.of(
-                                        new ListOffsetsTopic()
-                                                .setName(Scenario.TOPIC)
-                                                .setPartitions(List.of(query))));
+        var topic = new ListOffsetsTopic().setName(Scenario.TOPIC).setPartitions(List.of(query));
+        var request = new ListOffsetsRequestData().setTopics(List.of(topic));
         var requestedTopicId = topicId;
         long position = positions[partition];
-        send(
-                node,
-                () ->
-                        node.endpoint()
-                                .listOffsets(
-                                        request,
-                                        LIST_OFFSETS_VERSION,
-                                        response ->
-                                                cluster.scheduler()
-                                                        .schedule(
-                                                                cluster.network().delayMs(),
-                                                                () -> {
-                                                                    if (requestedTopicId.equals(
-                                                                                    topicId)
-                                                                            && positions[partition]
-                                                                                    == position) {
-                                                                        onEarliestOffset(response);
-                                                                    }
-                                                                })));
+        Consumer<ListOffsetsResponseData> reply =
+                response ->
+                        cluster.schedule(
+                                cluster.network().delayMs(),
+                                () -> {
+                                    if (requestedTopicId.equals(topicId)
+                                            && positions[partition] == position) {
+                                        onEarliestOffset(response);
+                                    }
+                                });
+        send(node, () -> node.endpoint().listOffsets(request, LIST_OFFSETS_VERSION, reply));
     }
 
     private void onEarliestOffset(ListOffsetsResponseData response) {

@@ -185,7 +185,7 @@ public final class SimTransactionalProducer {
     /// Returns false if a duplicate of this producer's `InitProducerId` request has bumped the
     /// epoch and aborted its transaction.
     private boolean hasCurrentEpoch() {
-        var transactionImage = cluster.metadata().latestImage().transactions().get(transactionalId);
+        var transactionImage = cluster.latestImage().transactions().get(transactionalId);
         return transactionImage != null && transactionImage.producer().equals(producer);
     }
 
@@ -221,7 +221,7 @@ public final class SimTransactionalProducer {
             initProducerId();
             return;
         }
-        var shortLived = cluster.metadata().latestImage().topic(Scenario.SHORT_LIVED_TOPIC);
+        var shortLived = cluster.latestImage().topic(Scenario.SHORT_LIVED_TOPIC);
         if (cluster.scenario().hasCompaction() && batchRandom.chance(0.7)) {
             appendToCompactedTopic();
         } else if (shortLived != null && random.chance(shortLivedProbability)) {
@@ -243,7 +243,7 @@ public final class SimTransactionalProducer {
     }
 
     private void appendToCompactedTopic() {
-        var topic = cluster.metadata().latestImage().topic(Scenario.COMPACTED_TOPIC);
+        var topic = cluster.latestImage().topic(Scenario.COMPACTED_TOPIC);
         long first = SimRecords.of(200 + id, 0, compactedRecords + 1, true);
         int sequence = compactedSequence;
         compactedRecords += SimBatches.recordCountFor(first);
@@ -269,20 +269,18 @@ public final class SimTransactionalProducer {
                                 "a batch of %s with sequence %s was appended before the batch with sequence 0",
                                 transactionalId,
                                 sequence));
-        cluster.scheduler()
-                .schedule(
-                        batchRandom.between(10, 100),
-                        () ->
-                                append(
-                                        partition,
-                                        first,
-                                        0,
-                                        () -> append(partition, second, sequence, this::send)));
+        cluster.schedule(
+                batchRandom.between(10, 100),
+                () ->
+                        append(
+                                partition,
+                                first,
+                                0,
+                                () -> append(partition, second, sequence, this::send)));
     }
 
     private PartitionId idOf(int partition) {
-        return new PartitionId(
-                cluster.metadata().latestImage().topic(Scenario.TOPIC).id(), partition);
+        return new PartitionId(cluster.latestImage().topic(Scenario.TOPIC).id(), partition);
     }
 
     /// Returns the first record of a new batch.
@@ -319,21 +317,20 @@ public final class SimTransactionalProducer {
     }
 
     private void awaitAbort() {
-        cluster.scheduler()
-                .schedule(
-                        TIMEOUT_MS,
-                        () -> {
-                            if (timeoutChecker.hasEnded(producer)) {
-                                initProducerId();
-                            } else {
-                                awaitAbort();
-                            }
-                        });
+        cluster.schedule(
+                TIMEOUT_MS,
+                () -> {
+                    if (timeoutChecker.hasEnded(producer)) {
+                        initProducerId();
+                    } else {
+                        awaitAbort();
+                    }
+                });
     }
 
     /// @param next the step after the batch is acknowledged
     private void append(PartitionId partition, long first, int sequence, Runnable next) {
-        if (cluster.metadata().latestImage().topic(partition.topicId()) == null) {
+        if (cluster.latestImage().topic(partition.topicId()) == null) {
             scheduleStep(next);
             return;
         }
@@ -343,20 +340,21 @@ public final class SimTransactionalProducer {
                 partition,
                 first,
                 sequence,
-                error -> sendResponse(() -> onAppended(attemptId, partition, error, next, retry)));
-        cluster.scheduler()
-                .schedule(
-                        random.between(TIMEOUT_MS, 2 * TIMEOUT_MS),
-                        () -> {
-                            if (attemptId == attempt) {
-                                retry.run();
-                            }
-                        });
+                error ->
+                        cluster.transmit(
+                                () -> onAppended(attemptId, partition, error, next, retry)));
+        cluster.schedule(
+                random.between(TIMEOUT_MS, 2 * TIMEOUT_MS),
+                () -> {
+                    if (attemptId == attempt) {
+                        retry.run();
+                    }
+                });
     }
 
     private void sendBatch(
             PartitionId partition, long first, int sequence, Consumer<Errors> reply) {
-        var topic = cluster.metadata().latestImage().topic(partition.topicId());
+        var topic = cluster.latestImage().topic(partition.topicId());
         var current = producer;
         int leader = topic.partitions().get(partition.partition()).leader();
         int node = leader < 0 || random.chance(0.1) ? anyNode() : leader;
@@ -449,8 +447,10 @@ public final class SimTransactionalProducer {
                 };
         sendTo(
                 anyNode(),
-                node -> request.accept(node, outcome -> sendResponse(() -> once.accept(outcome))));
-        cluster.scheduler().schedule(random.between(1_200, 2_500), () -> once.accept(null));
+                node ->
+                        request.accept(
+                                node, outcome -> cluster.transmit(() -> once.accept(outcome))));
+        cluster.schedule(random.between(1_200, 2_500), () -> once.accept(null));
     }
 
     private int anyNode() {
@@ -471,27 +471,20 @@ public final class SimTransactionalProducer {
                                         request.accept(node.broker().transactions());
                                     }
                                 });
-        cluster.scheduler().schedule(cluster.network().delayMs(), onArrival);
+        cluster.schedule(cluster.network().delayMs(), onArrival);
         if (cluster.network().shouldInject(SimFault.DUPLICATE, 0.15)) {
-            cluster.scheduler().schedule(random.between(1, 1_500), onArrival);
-        }
-    }
-
-    private void sendResponse(Runnable onResponse) {
-        if (!cluster.network().shouldInject(SimFault.DROP, 0.03)) {
-            cluster.scheduler().schedule(cluster.network().delayMs(), onResponse);
+            cluster.schedule(random.between(1, 1_500), onArrival);
         }
     }
 
     private void scheduleStep(Runnable step) {
         int attemptId = ++attempt;
-        cluster.scheduler()
-                .schedule(
-                        random.between(1, 30),
-                        () -> {
-                            if (attemptId == attempt) {
-                                step.run();
-                            }
-                        });
+        cluster.schedule(
+                random.between(1, 30),
+                () -> {
+                    if (attemptId == attempt) {
+                        step.run();
+                    }
+                });
     }
 }

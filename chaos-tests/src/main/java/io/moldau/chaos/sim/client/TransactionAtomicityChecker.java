@@ -70,7 +70,7 @@ public final class TransactionAtomicityChecker {
 
     /// Describes a transaction that is open or lacks markers, or returns null if there is none.
     public @Nullable String unmetCondition() {
-        var transactions = cluster.metadata().latestImage().transactions();
+        var transactions = cluster.latestImage().transactions();
         if (!transactions.decided().isEmpty()) {
             return "transaction markers are missing: " + transactions.decided().iterator().next();
         }

@@ -50,7 +50,7 @@ public final class TransactionTimeoutChecker {
     }
 
     void onAcknowledged(ProducerEpoch producer, PartitionId partition) {
-        var image = cluster.metadata().latestImage();
+        var image = cluster.latestImage();
         var transaction = image.transactions().byProducerId(producer.producerId());
         boolean hasEnded = !transaction.producer().equals(producer);
         require(
@@ -89,11 +89,11 @@ public final class TransactionTimeoutChecker {
                     nowMs - sinceMs);
         }
         checkListed();
-        cluster.scheduler().schedule(CHECK_INTERVAL_MS, this::check);
+        cluster.schedule(CHECK_INTERVAL_MS, this::check);
     }
 
     private void checkListed() {
-        var image = cluster.metadata().latestImage();
+        var image = cluster.latestImage();
         var live =
                 cluster.nodes().stream().filter(node -> !image.node(node.id()).fenced()).toList();
         if (live.isEmpty() || !live.stream().allMatch(this::isUpToDate)) {
@@ -118,7 +118,7 @@ public final class TransactionTimeoutChecker {
 
     private Set<ProducerEpoch> openTransactions() {
         var open = new LinkedHashSet<ProducerEpoch>();
-        for (var transaction : cluster.metadata().latestImage().transactions().all()) {
+        for (var transaction : cluster.latestImage().transactions().all()) {
             if (transaction.open() != null) {
                 open.add(transaction.producer());
             }
@@ -138,7 +138,7 @@ public final class TransactionTimeoutChecker {
     }
 
     private boolean isAvailable() {
-        var image = cluster.metadata().latestImage();
+        var image = cluster.latestImage();
         return cluster.nodes().stream()
                         .allMatch(node -> node.broker() != null && !image.node(node.id()).fenced())
                 && IntStream.range(0, cluster.scenario().partitions()).allMatch(this::hasLeader);

@@ -34,17 +34,13 @@ import io.moldau.log.ScrubTicket;
 import io.moldau.log.segment.CorruptLogException;
 import io.moldau.log.segment.LogCorruption;
 import io.moldau.metadata.ClusterImage;
-import io.moldau.metadata.CommittedOffsets;
-import io.moldau.metadata.MetadataCommand;
 import io.moldau.metadata.MetadataStore;
-import io.moldau.metadata.Outcome;
 import io.moldau.proto.replication.FollowerFrame;
 import io.moldau.proto.replication.Hello;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import org.apache.kafka.common.TopicPartition;
@@ -108,15 +104,11 @@ public final class SimBroker implements ClusterAccess, ReplicationTransport {
         partitions.start(image);
         endpoint =
                 new SimConsumerEndpoint(
-                        partitions,
-                        clock,
-                        this::schedule,
-                        new NodeMetadataStore(),
-                        context.hooks());
+                        partitions, clock, this::schedule, metadataStore(), context.hooks());
         transactions =
                 new SimTransactionApis(
                         partitions,
-                        context.hooks().transactionStore(new NodeMetadataStore()),
+                        context.hooks().transactionStore(metadataStore()),
                         TransactionLimits.read(DEFAULTS),
                         shards.all().getFirst(),
                         clock,
@@ -126,27 +118,14 @@ public final class SimBroker implements ClusterAccess, ReplicationTransport {
         drive();
     }
 
-    /// This incarnation's access to the metadata quorum.
-    private final class NodeMetadataStore implements MetadataStore {
-        @Override
-        public ClusterImage image() {
-            return partitions.image();
-        }
-
-        @Override
-        public CommittedOffsets offsets() {
-            return node.offsets();
-        }
-
-        @Override
-        public CompletableFuture<?> barrier() {
-            return awaitLatestMetadata();
-        }
-
-        @Override
-        public CompletableFuture<Outcome> submit(MetadataCommand command) {
-            return SimBroker.this.submit(command);
-        }
+    /// Returns this incarnation's access to the metadata quorum.
+    private MetadataStore metadataStore() {
+        return new SimMetadataStore(
+                partitions::image,
+                node::offsets,
+                node::catchUp,
+                (command, reply) -> environment.metadata().submit(node, command, reply),
+                this::drive);
     }
 
     public ReplicaManager replicaManager() {
@@ -172,23 +151,6 @@ public final class SimBroker implements ClusterAccess, ReplicationTransport {
         context.scheduler()
                 .schedule(node.toSimulationMs(delayMs), () -> node.deliver(incarnation, due));
         return () -> pending.set(null);
-    }
-
-    /// Returns a future that completes when the node has applied every command that was
-    /// acknowledged before this call.
-    private CompletableFuture<?> awaitLatestMetadata() {
-        var reached = new CompletableFuture<Outcome>();
-        node.catchUp(outcome -> {
-            if (outcome == null) {
-                reached.completeExceptionally(
-                        new IllegalStateException(
-                                "metadata request timed out; the outcome is unknown"));
-            } else {
-                reached.complete(outcome);
-            }
-            drive();
-        });
-        return reached;
     }
 
     SimConsumerEndpoint endpoint() {
@@ -246,10 +208,7 @@ public final class SimBroker implements ClusterAccess, ReplicationTransport {
         if (replication == null) {
             replication =
                     ReplicationService.start(
-                            partitions,
-                            new NodeMetadataStore(),
-                            this,
-                            context.scenario().settings());
+                            partitions, metadataStore(), this, context.scenario().settings());
             drive();
         }
     }
@@ -283,27 +242,6 @@ public final class SimBroker implements ClusterAccess, ReplicationTransport {
     public StreamConnection<FollowerFrame> connect(
             HostPort leader, Hello hello, StreamListener<IncomingFrame> listener) {
         return environment.streams().open(node, environment.peers().apply(leader), hello, listener);
-    }
-
-    private CompletableFuture<Outcome> submit(MetadataCommand command) {
-        var future = new CompletableFuture<Outcome>();
-        environment
-                .metadata()
-                .submit(
-                        node,
-                        command,
-                        outcome -> {
-                            if (outcome == null) {
-                                future.completeExceptionally(
-                                        new IllegalStateException(
-                                                "metadata request timed out; the outcome is"
-                                                        + " unknown"));
-                            } else {
-                                future.complete(outcome);
-                            }
-                            drive();
-                        });
-        return future;
     }
 
     @Override

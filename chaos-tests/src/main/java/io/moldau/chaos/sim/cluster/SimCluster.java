@@ -272,6 +272,21 @@ public final class SimCluster {
         return context.scheduler();
     }
 
+    public void schedule(long delayMs, Runnable action) {
+        scheduler().schedule(delayMs, action);
+    }
+
+    /// Delivers a client's request or a response to it after a delay, unless the network drops it.
+    public void transmit(Runnable onArrival) {
+        if (!network.shouldInject(SimFault.DROP, 0.03)) {
+            schedule(network.delayMs(), onArrival);
+        }
+    }
+
+    public ClusterImage latestImage() {
+        return metadata.latestImage();
+    }
+
     public SimNetwork network() {
         return network;
     }

@@ -17,10 +17,7 @@ import io.moldau.broker.partition.ReplicaManager;
 import io.moldau.chaos.sim.world.MutationHooks;
 import io.moldau.env.Clock;
 import io.moldau.metadata.MetadataStore;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
-import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchResponseData;
@@ -36,8 +33,6 @@ import org.apache.kafka.common.record.internal.MemoryRecords;
 public final class SimConsumerEndpoint {
     private static final int SESSIONS_MAX = 1_000;
     private static final int RESPONSE_BYTES_MAX = 55 << 20;
-    private static final InetSocketAddress ADDRESS =
-            new InetSocketAddress(InetAddress.getLoopbackAddress(), 9092);
 
     private final RequestHandler<FetchRequestData, FetchResponseData> fetchHandler;
     private final ListOffsetsHandler listOffsetsHandler;
@@ -111,35 +106,11 @@ public final class SimConsumerEndpoint {
 
     /// A connection that never closes. A client ignores the response to a request that has timed
     /// out.
-    private record OpenConnection(FetchJob.Scheduler scheduler) implements ClientConnection {
-        @Override
-        public String listener() {
-            return "PLAINTEXT";
-        }
-
-        @Override
-        public InetSocketAddress clientAddress() {
-            return ADDRESS;
-        }
-
-        @Override
-        public InetSocketAddress localAddress() {
-            return ADDRESS;
-        }
-
-        @Override
-        public Executor eventLoop() {
-            return Runnable::run;
-        }
+    private record OpenConnection(FetchJob.Scheduler scheduler) implements SimConnection {
 
         @Override
         public Runnable schedule(long delayMs, Runnable task) {
             return scheduler.schedule(delayMs, task);
-        }
-
-        @Override
-        public void clientSoftware(String name, String version) {
-            // Not used in the simulation.
         }
 
         @Override

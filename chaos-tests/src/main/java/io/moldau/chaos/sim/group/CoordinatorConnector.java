@@ -38,18 +38,20 @@ final class CoordinatorConnector {
 
     private boolean connect() {
         close();
+        connection = open(group, cluster, random);
+        return connection != null;
+    }
+
+    /// Connects to the coordinator that a random node reports. Returns null if either is down.
+    static @Nullable SimClientConnection open(String group, SimCluster cluster, SimRandom random) {
         var bootstrapNode = cluster.node(1 + random.below(cluster.scenario().nodes()));
         if (!bootstrapNode.isAlive()) {
-            return false;
+            return null;
         }
-        var coordinatorPartition =
-                CoordinatorPartition.of(group, bootstrapNode.image()).orElseThrow();
-        if (coordinatorPartition.node() < 1
-                || !cluster.node(coordinatorPartition.node()).isAlive()) {
-            return false;
-        }
-        connection = new SimClientConnection(cluster, cluster.node(coordinatorPartition.node()));
-        return true;
+        int nodeId = CoordinatorPartition.of(group, bootstrapNode.image()).orElseThrow().node();
+        return nodeId >= 1 && cluster.node(nodeId).isAlive()
+                ? new SimClientConnection(cluster, cluster.node(nodeId))
+                : null;
     }
 
     void close() {
@@ -91,10 +93,9 @@ final class CoordinatorConnector {
 
     PendingRequest trackRequest(SimClientConnection requestConnection, long timeoutMs) {
         var pending = new PendingRequest();
-        cluster.scheduler()
-                .schedule(
-                        timeoutMs,
-                        () -> member.runWhenResumed(() -> onTimeout(requestConnection, pending)));
+        cluster.schedule(
+                timeoutMs,
+                () -> member.runWhenResumed(() -> onTimeout(requestConnection, pending)));
         return pending;
     }
 

@@ -1,11 +1,11 @@
 package io.moldau.chaos.sim.group;
 
-import com.google.errorprone.annotations.FormatMethod;
+import static io.moldau.chaos.sim.world.InvariantViolation.require;
+
 import io.moldau.broker.coordinator.CoordinatorPartition;
 import io.moldau.chaos.sim.cluster.SimCluster;
 import io.moldau.chaos.sim.cluster.SimNode;
 import io.moldau.chaos.sim.metadata.SimMetadataQuorum.CommandListener;
-import io.moldau.chaos.sim.world.InvariantViolation;
 import io.moldau.chaos.sim.world.Scenario;
 import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.CommittedOffsets;
@@ -19,7 +19,6 @@ import io.moldau.metadata.MetadataCommand.SaveGroup;
 import io.moldau.metadata.Outcome;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 
@@ -101,14 +100,14 @@ final class GroupInvariantChecker implements CommandListener {
             for (var partition : topic.partitions()) {
                 var commit = CommitOrigin.of(partition.metadata());
                 var last = history.last[partition.partition()];
-                check(
+                require(
                         last == null || commit.generation() >= last.generation(),
                         "group %s: partition %s has a commit from stale generation %s after %s",
                         command.group(),
                         partition.partition(),
                         commit.generation(),
                         last);
-                check(
+                require(
                         last == null
                                 || (commit.generation() > last.generation() && !isConsumerGroup)
                                 || partition.offset() >= last.offset(),
@@ -123,7 +122,7 @@ final class GroupInvariantChecker implements CommandListener {
     }
 
     private static void onSave(GroupImage group, GroupImage before) {
-        check(
+        require(
                 before == null || before.generation() <= group.generation(),
                 "group %s: the generation decreased from %s to %s",
                 group.groupId(),
@@ -135,7 +134,7 @@ final class GroupInvariantChecker implements CommandListener {
         var saved = image.group(group);
         var consumerGroup = image.consumerGroup(group);
         var streamsGroup = image.streamsGroup(group);
-        check(
+        require(
                 (saved == null || saved.members().isEmpty())
                         && (consumerGroup == null || consumerGroup.members().isEmpty())
                         && (streamsGroup == null || streamsGroup.members().isEmpty()),
@@ -150,7 +149,7 @@ final class GroupInvariantChecker implements CommandListener {
             String group, int partition, CommitOrigin commit, boolean isTopicDeleted) {
         acknowledged++;
         var history = histories.get(group);
-        check(
+        require(
                 isTopicDeleted || history.orderOf(commit) >= 0,
                 "group %s: commit %s of partition %s was acknowledged, but is not in the metadata",
                 group,
@@ -179,7 +178,7 @@ final class GroupInvariantChecker implements CommandListener {
             var fetched = offsets.get(group, Scenario.TOPIC, partition);
             long order =
                     fetched == null ? -1 : history.orderOf(CommitOrigin.of(fetched.metadata()));
-            check(
+            require(
                     order >= minOrder,
                     "group %s: the offset fetch returned %s for partition %s, but a later commit"
                             + " was acknowledged",
@@ -196,14 +195,14 @@ final class GroupInvariantChecker implements CommandListener {
     void onAssigned(
             SimNode node, int epoch, String group, int generation, String owner, byte[] assigned) {
         var coordinatorPartition =
-                CoordinatorPartition.of(group, cluster.metadata().latestImage()).orElseThrow();
+                CoordinatorPartition.of(group, cluster.latestImage()).orElseThrow();
         if (coordinatorPartition.node() != node.id() || coordinatorPartition.epoch() != epoch) {
             return; // The coordinator has been replaced, so the assignment is stale.
         }
         for (byte partition : assigned) {
             var before =
                     histories.get(group).owners.putIfAbsent(generation * 1000L + partition, owner);
-            check(
+            require(
                     before == null || before.equals(owner),
                     "group %s, generation %s: partition %s is assigned to both %s and %s",
                     group,
@@ -241,7 +240,7 @@ final class GroupInvariantChecker implements CommandListener {
             String group,
             String member,
             int generation) {
-        var saved = cluster.metadata().latestImage().group(group);
+        var saved = cluster.latestImage().group(group);
         boolean isSavedMember =
                 saved != null
                         && saved.generation() == generation
@@ -250,7 +249,7 @@ final class GroupInvariantChecker implements CommandListener {
                 epochState != null
                         && epochState.membershipUnchanged
                         && nowMs - epochState.sinceMs < shortestSessionMs;
-        check(
+        require(
                 !(isSavedMember && tooSoon),
                 "group %s: the coordinator of epoch %s rejected member %s of generation %s before"
                         + " its session could expire",
@@ -258,13 +257,6 @@ final class GroupInvariantChecker implements CommandListener {
                 epochState == null ? -1 : epochState.epoch,
                 member,
                 generation);
-    }
-
-    @FormatMethod
-    private static void check(boolean condition, String message, Object... args) {
-        if (!condition) {
-            throw new InvariantViolation(String.format(Locale.ROOT, message, args));
-        }
     }
 
     /// The last commit of a partition.

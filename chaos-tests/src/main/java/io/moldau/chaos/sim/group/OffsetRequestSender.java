@@ -17,16 +17,8 @@ import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
 /// Sends the `OffsetFetch` and `OffsetCommit` requests of a member of either protocol.
-final class OffsetRequestSender {
+record OffsetRequestSender(SimGroup<?> group, SimGroupMember member) {
     private static final long TIMEOUT_MS = 2 * CoordinatorConnector.TIMEOUT_MS;
-
-    private final SimGroup<?> group;
-    private final SimGroupMember member;
-
-    OffsetRequestSender(SimGroup<?> group, SimGroupMember member) {
-        this.group = group;
-        this.member = member;
-    }
 
     /// @param callback receives the offsets by partition, or null if the member must rediscover the
     ///   coordinator

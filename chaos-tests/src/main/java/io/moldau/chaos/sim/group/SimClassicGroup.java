@@ -1,7 +1,6 @@
 package io.moldau.chaos.sim.group;
 
 import io.moldau.broker.group.classic.GroupResponse;
-import io.moldau.broker.group.classic.GroupResponse.HeartbeatResult;
 import io.moldau.broker.group.classic.GroupResponse.JoinGroupResult;
 import io.moldau.broker.group.classic.GroupResponse.LeaveGroupResult;
 import io.moldau.broker.group.classic.GroupResponse.SyncGroupResult;
@@ -68,14 +67,7 @@ final class SimClassicGroup extends SimGroup<SimClassicGroupMember> {
                             member.instanceId().orElse(requestInfo.memberId()),
                             synced.assignment().toByteArray());
         }
-        if (response instanceof HeartbeatResult(var error)) {
-            onMemberResponse(
-                    coordinator,
-                    epochState,
-                    requestInfo.memberId(),
-                    requestInfo.generation(),
-                    error);
-        }
+        super.onClassicResponse(coordinator, epochState, member, requestInfo, response);
     }
 
     @Override
@@ -101,7 +93,7 @@ final class SimClassicGroup extends SimGroup<SimClassicGroupMember> {
 
     @Override
     @Nullable String unmetCondition(long sinceMs) {
-        var saved = cluster().metadata().latestImage().group(name());
+        var saved = cluster().latestImage().group(name());
         if (saved == null) {
             return "group %s does not exist".formatted(name());
         }

@@ -221,7 +221,7 @@ final class SimClassicGroupMember extends SimGroupMember {
     }
 
     private void commit() {
-        var topic = cluster.metadata().latestImage().topic(Scenario.TOPIC);
+        var topic = cluster.latestImage().topic(Scenario.TOPIC);
         if (topic == null) {
             return; // The topic is being recreated.
         }

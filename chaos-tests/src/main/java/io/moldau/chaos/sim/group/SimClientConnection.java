@@ -39,10 +39,9 @@ final class SimClientConnection {
         }
         long nowMs = cluster.scheduler().nowMs();
         lastRequestArrivalMs = Math.max(lastRequestArrivalMs, nowMs + cluster.network().delayMs());
-        cluster.scheduler()
-                .schedule(
-                        lastRequestArrivalMs - nowMs,
-                        () -> node.deliver(incarnation, () -> ifOpen(arrival)));
+        cluster.schedule(
+                lastRequestArrivalMs - nowMs,
+                () -> node.deliver(incarnation, () -> ifOpen(arrival)));
     }
 
     void sendResponse(Runnable arrival) {
@@ -53,7 +52,7 @@ final class SimClientConnection {
         long nowMs = cluster.scheduler().nowMs();
         lastResponseArrivalMs =
                 Math.max(lastResponseArrivalMs, nowMs + cluster.network().delayMs());
-        cluster.scheduler().schedule(lastResponseArrivalMs - nowMs, () -> ifOpen(arrival));
+        cluster.schedule(lastResponseArrivalMs - nowMs, () -> ifOpen(arrival));
     }
 
     private void ifOpen(Runnable arrival) {

@@ -1,7 +1,5 @@
 package io.moldau.chaos.sim.group;
 
-import io.moldau.broker.group.classic.GroupResponse;
-import io.moldau.broker.group.classic.GroupResponse.HeartbeatResult;
 import io.moldau.chaos.sim.group.SimGroupCoordinator.EpochState;
 import io.moldau.chaos.sim.world.MutationHooks.Committer;
 import io.moldau.chaos.sim.world.SimRandom;
@@ -79,23 +77,6 @@ final class SimConsumerGroup extends SimGroup<SimConsumerGroupMember> {
     }
 
     @Override
-    void onClassicResponse(
-            SimGroupCoordinator coordinator,
-            @Nullable EpochState epochState,
-            SimGroupMember member,
-            ClassicRequestInfo<?> requestInfo,
-            GroupResponse response) {
-        if (response instanceof HeartbeatResult(var error)) {
-            onMemberResponse(
-                    coordinator,
-                    epochState,
-                    requestInfo.memberId(),
-                    requestInfo.generation(),
-                    error);
-        }
-    }
-
-    @Override
     void onLeaving(String memberId) {
         ownershipChecker.onLeaving(memberId);
     }
@@ -123,7 +104,7 @@ final class SimConsumerGroup extends SimGroup<SimConsumerGroupMember> {
 
     @Override
     @Nullable String unmetCondition(long sinceMs) {
-        var image = cluster().metadata().latestImage();
+        var image = cluster().latestImage();
         var saved = SavedGroup.of(image, name());
         var runningIds = new TreeSet<String>();
         Map<PartitionId, Integer> counts = new HashMap<>();

@@ -118,7 +118,7 @@ abstract class SimConsumerGroupMember extends SimGroupMember {
     }
 
     private Uuid topicId() {
-        var topic = cluster.metadata().latestImage().topic(Scenario.TOPIC);
+        var topic = cluster.latestImage().topic(Scenario.TOPIC);
         return topic == null ? Uuid.ZERO_UUID : topic.id();
     }
 

@@ -20,21 +20,15 @@ import org.apache.kafka.common.protocol.MessageUtil;
 
 /// A cooperative round-robin assignor for classic protocol members. It encodes subscriptions and
 /// assignments in Kafka's consumer protocol format.
-final class SimCooperativeAssignor {
+record SimCooperativeAssignor(SimCluster cluster) {
     /// The subscribed topics. There are two so that more partitions move. Offsets are committed
     /// only for the first.
     static final List<String> TOPICS = List.of(Scenario.TOPIC, Scenario.OFFSETS_TOPIC);
 
     private static final short VERSION = 1;
 
-    private final SimCluster cluster;
-
-    SimCooperativeAssignor(SimCluster cluster) {
-        this.cluster = cluster;
-    }
-
     private ClusterImage image() {
-        return cluster.metadata().latestImage();
+        return cluster.latestImage();
     }
 
     Protocol subscription(Set<PartitionId> owned) {

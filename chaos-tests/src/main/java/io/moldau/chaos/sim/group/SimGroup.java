@@ -1,6 +1,7 @@
 package io.moldau.chaos.sim.group;
 
 import io.moldau.broker.group.classic.GroupResponse;
+import io.moldau.broker.group.classic.GroupResponse.HeartbeatResult;
 import io.moldau.chaos.sim.cluster.SimCluster;
 import io.moldau.chaos.sim.cluster.SimNode;
 import io.moldau.chaos.sim.group.SimGroupCoordinator.EpochState;
@@ -79,7 +80,7 @@ abstract class SimGroup<M extends SimGroupMember> {
                 members.set(slot, newProcess(slot));
             }
         }
-        cluster.scheduler().schedule(random.between(20, 400), this::replaceStoppedMembers);
+        cluster.schedule(random.between(20, 400), this::replaceStoppedMembers);
     }
 
     // ---- protocol-specific behavior ----
@@ -96,12 +97,21 @@ abstract class SimGroup<M extends SimGroupMember> {
     ///
     /// @param epochState the state of the responding coordinator, or null if the node is not the
     ///   coordinator
-    abstract void onClassicResponse(
+    void onClassicResponse(
             SimGroupCoordinator coordinator,
             @Nullable EpochState epochState,
             SimGroupMember member,
             ClassicRequestInfo<?> requestInfo,
-            GroupResponse response);
+            GroupResponse response) {
+        if (response instanceof HeartbeatResult(var error)) {
+            onMemberResponse(
+                    coordinator,
+                    epochState,
+                    requestInfo.memberId(),
+                    requestInfo.generation(),
+                    error);
+        }
+    }
 
     /// Called with the error code of a heartbeat or commit response.
     ///

@@ -7,10 +7,10 @@ import io.moldau.broker.shard.Shards;
 import io.moldau.chaos.sim.cluster.NodeComponent;
 import io.moldau.chaos.sim.cluster.ShardDriver;
 import io.moldau.chaos.sim.cluster.SimCluster;
+import io.moldau.chaos.sim.cluster.SimMetadataStore;
 import io.moldau.chaos.sim.cluster.SimNode;
 import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.CommittedOffsets;
-import io.moldau.metadata.MetadataCommand;
 import io.moldau.metadata.MetadataStore;
 import io.moldau.metadata.Outcome;
 import io.moldau.metadata.decision.MetadataState;
@@ -21,6 +21,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /// Runs the production group coordinator on one node, on shards without threads. It uses its own
@@ -75,7 +76,7 @@ final class SimGroupCoordinator implements NodeComponent {
         var clock = ShardDriver.clockOf(node);
         var shards = Shards.driven(SHARDS, "groups", clock);
         driver = new ShardDriver(node, cluster.scheduler(), shards, () -> {});
-        store = cluster.hooks().groupStore(new Store());
+        store = cluster.hooks().groupStore(newStore());
         coordinator = new GroupCoordinator(node.id(), shards, store, settings, clock);
     }
 
@@ -162,7 +163,7 @@ final class SimGroupCoordinator implements NodeComponent {
                                     error == null
                                             ? () -> reply.accept(response, epochState)
                                             : () -> onFailure.accept(error);
-                            cluster.scheduler().schedule(0, () -> ifAlive(incarnation, callback));
+                            cluster.schedule(0, () -> ifAlive(incarnation, callback));
                         });
         drive();
     }
@@ -187,24 +188,17 @@ final class SimGroupCoordinator implements NodeComponent {
         }
         long incarnation = node.incarnation();
         var current = coordinator;
+        Consumer<Throwable> respond =
+                error -> {
+                    if (node.isRunning(incarnation)) {
+                        boolean isCoordinator = error == null && current.coordinates(group);
+                        reply.accept(isCoordinator ? store.offsets() : null);
+                    }
+                };
         var _ =
                 store.barrier()
-                        .whenComplete((_, error) ->
-                                cluster.scheduler()
-                                        .schedule(
-                                                0,
-                                                () -> {
-                                                    if (node.isRunning(incarnation)) {
-                                                        boolean isCoordinator =
-                                                                error == null
-                                                                        && current.coordinates(
-                                                                                group);
-                                                        reply.accept(
-                                                                isCoordinator
-                                                                        ? store.offsets()
-                                                                        : null);
-                                                    }
-                                                }));
+                        .whenComplete(
+                                (_, error) -> cluster.schedule(0, () -> respond.accept(error)));
     }
 
     /// Describes the group for a failure message, if this node is its coordinator.
@@ -254,47 +248,17 @@ final class SimGroupCoordinator implements NodeComponent {
         return epochStates.get(group);
     }
 
-    /// The metadata store that the production coordinator uses.
-    private final class Store implements MetadataStore {
-        private final long incarnation = node.incarnation();
-
-        @Override
-        public ClusterImage image() {
-            return state.image();
-        }
-
-        @Override
-        public CommittedOffsets offsets() {
-            return state.offsets();
-        }
-
-        @Override
-        public CompletableFuture<?> barrier() {
-            var reached = new CompletableFuture<Outcome>();
-            node.catchUp(outcome -> complete(reached, outcome));
-            return reached;
-        }
-
-        @Override
-        public CompletableFuture<Outcome> submit(MetadataCommand command) {
-            var future = new CompletableFuture<Outcome>();
-            node.submitInOrder(command, outcome -> complete(future, outcome));
-            return future;
-        }
-
-        private void complete(CompletableFuture<Outcome> future, Outcome outcome) {
-            if (!node.isRunning(incarnation)) {
-                return;
-            }
-            if (outcome == null) {
-                future.completeExceptionally(
-                        new IllegalStateException(
-                                "metadata request timed out; the outcome is unknown"));
-            } else {
-                future.complete(outcome);
-            }
-            drive();
-        }
+    /// Returns the store for the production coordinator. Its futures do not complete after a crash.
+    private MetadataStore newStore() {
+        long incarnation = node.incarnation();
+        UnaryOperator<Consumer<Outcome>> whileAlive =
+                reply -> outcome -> ifAlive(incarnation, () -> reply.accept(outcome));
+        return new SimMetadataStore(
+                () -> state.image(),
+                () -> state.offsets(),
+                reply -> node.catchUp(whileAlive.apply(reply)),
+                (command, reply) -> node.submitInOrder(command, whileAlive.apply(reply)),
+                this::drive);
     }
 
     /// Creates a coordinator on each node, and returns them in node ID order.

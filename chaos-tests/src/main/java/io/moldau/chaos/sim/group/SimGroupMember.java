@@ -28,7 +28,7 @@ abstract class SimGroupMember implements CoordinatorConnector.Client {
         this.random = random;
         this.pollIntervalMs = context.timeouts().heartbeatMs();
         connector = new CoordinatorConnector(context.group(), this, cluster, random);
-        cluster.scheduler().schedule(random.between(0, 100), this::tick);
+        cluster.schedule(random.between(0, 100), this::tick);
     }
 
     /// Runs one iteration of the poll loop. Called only while connected to a coordinator.
@@ -67,7 +67,7 @@ abstract class SimGroupMember implements CoordinatorConnector.Client {
                     poll();
                 }
             });
-            cluster.scheduler().schedule(pollIntervalMs + random.below(10), this::tick);
+            cluster.schedule(pollIntervalMs + random.below(10), this::tick);
         }
     }
 
@@ -86,7 +86,7 @@ abstract class SimGroupMember implements CoordinatorConnector.Client {
             return;
         }
         if (waitMs > 0) {
-            cluster.scheduler().schedule(waitMs, () -> runWhenResumed(action));
+            cluster.schedule(waitMs, () -> runWhenResumed(action));
         } else {
             action.run();
         }

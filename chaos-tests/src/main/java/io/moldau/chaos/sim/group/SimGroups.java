@@ -148,8 +148,7 @@ public final class SimGroups {
     public @Nullable SimNode coordinator(SimRandom random) {
         var group = groups.get(random.below(groups.size()));
         var coordinatorPartition =
-                CoordinatorPartition.of(group.name(), cluster.metadata().latestImage())
-                        .orElseThrow();
+                CoordinatorPartition.of(group.name(), cluster.latestImage()).orElseThrow();
         return coordinatorPartition.node() < 1 ? null : cluster.node(coordinatorPartition.node());
     }
 

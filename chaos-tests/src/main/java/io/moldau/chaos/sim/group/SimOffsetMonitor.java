@@ -1,8 +1,9 @@
 package io.moldau.chaos.sim.group;
 
-import io.moldau.broker.coordinator.CoordinatorPartition;
 import io.moldau.chaos.sim.cluster.SimCluster;
 import io.moldau.chaos.sim.world.SimRandom;
+import io.moldau.metadata.CommittedOffsets;
+import java.util.function.Consumer;
 
 /// A client outside the group that fetches its committed offsets repeatedly, as an admin tool does.
 /// It uses the coordinator that a random node reports, which may be a deposed one.
@@ -19,35 +20,27 @@ final class SimOffsetMonitor {
 
     /// Fetches the offsets at random intervals, without waiting for the responses.
     void scheduleFetch() {
-        cluster.scheduler()
-                .schedule(
-                        random.between(20, 200),
-                        () -> {
-                            fetchOffsets();
-                            scheduleFetch();
-                        });
+        cluster.schedule(
+                random.between(20, 200),
+                () -> {
+                    fetchOffsets();
+                    scheduleFetch();
+                });
     }
 
     private void fetchOffsets() {
-        var bootstrapNode = cluster.node(1 + random.below(cluster.scenario().nodes()));
-        var coordinatorPartition =
-                CoordinatorPartition.of(group.name(), bootstrapNode.image()).orElseThrow();
-        if (!bootstrapNode.isAlive()
-                || coordinatorPartition.node() < 1
-                || !cluster.node(coordinatorPartition.node()).isAlive()) {
+        var connection = CoordinatorConnector.open(group.name(), cluster, random);
+        if (connection == null) {
             return;
         }
-        var node = cluster.node(coordinatorPartition.node());
         var minOrders = group.checker().acknowledgedOrders(group.name());
-        new SimClientConnection(cluster, node)
-                .sendRequest(() ->
-                        group.coordinator(node)
-                                .fetchOffsets(
-                                        group.name(),
-                                        offsets -> {
-                                            if (offsets != null) {
-                                                group.checkFetchedOffsets(offsets, minOrders);
-                                            }
-                                        }));
+        Consumer<CommittedOffsets> check =
+                offsets -> {
+                    if (offsets != null) {
+                        group.checkFetchedOffsets(offsets, minOrders);
+                    }
+                };
+        connection.sendRequest(
+                () -> group.coordinator(connection.node()).fetchOffsets(group.name(), check));
     }
 }

@@ -1,6 +1,5 @@
 package io.moldau.chaos.sim.group;
 
-import io.moldau.broker.api.ClientConnection;
 import io.moldau.broker.api.NodeAddresses;
 import io.moldau.broker.api.ReadableTopics;
 import io.moldau.broker.api.RecordPayload;
@@ -15,23 +14,18 @@ import io.moldau.broker.share.SharePartitionManager;
 import io.moldau.broker.share.ShareSessions;
 import io.moldau.chaos.sim.cluster.ShardDriver;
 import io.moldau.chaos.sim.cluster.SimBroker;
+import io.moldau.chaos.sim.cluster.SimConnection;
+import io.moldau.chaos.sim.cluster.SimMetadataStore;
 import io.moldau.chaos.sim.cluster.SimNode;
+import io.moldau.chaos.sim.group.ShareDeliveryChecker.Position;
 import io.moldau.chaos.sim.world.InvariantViolation;
-import io.moldau.metadata.ClusterImage;
-import io.moldau.metadata.CommittedOffsets;
-import io.moldau.metadata.MetadataCommand;
-import io.moldau.metadata.MetadataStore;
-import io.moldau.metadata.Outcome;
 import io.moldau.metadata.PartitionId;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import org.apache.kafka.common.header.internals.RecordHeaders;
 import org.apache.kafka.common.message.ShareAcknowledgeRequestData;
@@ -45,8 +39,6 @@ import org.apache.kafka.common.record.internal.MemoryRecords;
 /// The dead-letter topic is a model whose appends are delayed and may fail.
 final class SimShareBroker {
     private static final int LIMIT = 1_000_000;
-    private static final InetSocketAddress ADDRESS =
-            new InetSocketAddress(InetAddress.getLoopbackAddress(), 9092);
 
     private final SimShareGroup group;
     private final SimNode node;
@@ -64,7 +56,12 @@ final class SimShareBroker {
         var manager =
                 new SharePartitionManager(
                         partitions,
-                        new Store(),
+                        new SimMetadataStore(
+                                node::image,
+                                node::offsets,
+                                node::catchUp,
+                                node::submitInOrder,
+                                broker::drive),
                         group.settings(),
                         new DeadLetters(),
                         Runnable::run,
@@ -125,7 +122,6 @@ final class SimShareBroker {
                 handler.handle(context, request)
                         .whenComplete((response, failure) ->
                                 group.cluster()
-                                        .scheduler()
                                         .schedule(
                                                 0,
                                                 () -> {
@@ -144,7 +140,7 @@ final class SimShareBroker {
     }
 
     /// The node's side of a member's connection.
-    final class Connection implements ClientConnection {
+    final class Connection implements SimConnection {
         private final List<Runnable> endTasks = new ArrayList<>();
 
         /// Called when the node has noticed that the connection is closed.
@@ -161,70 +157,8 @@ final class SimShareBroker {
         }
 
         @Override
-        public String listener() {
-            return "PLAINTEXT";
-        }
-
-        @Override
-        public InetSocketAddress clientAddress() {
-            return ADDRESS;
-        }
-
-        @Override
-        public InetSocketAddress localAddress() {
-            return ADDRESS;
-        }
-
-        @Override
-        public Executor eventLoop() {
-            return Runnable::run;
-        }
-
-        @Override
         public Runnable schedule(long delayMs, Runnable task) {
             return broker.schedule(delayMs, task);
-        }
-
-        @Override
-        public void clientSoftware(String name, String version) {
-            // Not used in the simulation.
-        }
-    }
-
-    private final class Store implements MetadataStore {
-        @Override
-        public ClusterImage image() {
-            return node.image();
-        }
-
-        @Override
-        public CommittedOffsets offsets() {
-            return node.offsets();
-        }
-
-        @Override
-        public CompletableFuture<?> barrier() {
-            return outcomeOf(node::catchUp);
-        }
-
-        @Override
-        public CompletableFuture<Outcome> submit(MetadataCommand command) {
-            return outcomeOf(reply -> node.submitInOrder(command, reply));
-        }
-
-        private CompletableFuture<Outcome> outcomeOf(Consumer<Consumer<Outcome>> request) {
-            var future = new CompletableFuture<Outcome>();
-            request.accept(outcome -> {
-                if (outcome == null) {
-                    future.completeExceptionally(
-                            new IllegalStateException(
-                                    "metadata request timed out; the outcome is unknown"));
-                } else {
-                    future.complete(outcome);
-                }
-                broker.drive();
-            });
-            return future;
         }
     }
 
@@ -251,43 +185,27 @@ final class SimShareBroker {
             var random = group.random();
             boolean fails = !group.isHealed() && random.chance(0.2);
             boolean isCommitted = !fails || random.chance(0.5);
-            group.cluster()
-                    .scheduler()
-                    .schedule(
-                            random.below(group.isHealed() ? 5 : 60),
-                            () ->
-                                    node.deliver(
-                                            incarnation,
-                                            () -> {
-                                                if (isCommitted) {
-                                                    for (var letter :
-                                                            MemoryRecords.readableRecords(batch)
-                                                                    .records()) {
-                                                        var headers =
-                                                                new RecordHeaders(letter.headers());
-                                                        group.checker()
-                                                                .onDeadLetter(
-                                                                        new ShareDeliveryChecker
-                                                                                .Position(
-                                                                                partition,
-                                                                                number(
-                                                                                        headers,
-                                                                                        DeadLetterHeaders
-                                                                                                .OFFSET)),
-                                                                        number(
-                                                                                headers,
-                                                                                DeadLetterHeaders
-                                                                                        .DELIVERY_COUNT));
-                                                    }
-                                                }
-                                                result.complete(
-                                                        fails
-                                                                ? Optional.of(
-                                                                        "The append timed out.")
-                                                                : Optional.empty());
-                                                broker.drive();
-                                            }));
+            Runnable complete =
+                    () -> {
+                        if (isCommitted) {
+                            report(partition, batch);
+                        }
+                        result.complete(
+                                fails ? Optional.of("The append timed out.") : Optional.empty());
+                        broker.drive();
+                    };
+            long delayMs = random.below(group.isHealed() ? 5 : 60);
+            group.cluster().schedule(delayMs, () -> node.deliver(incarnation, complete));
             return result;
+        }
+
+        private void report(PartitionId partition, ByteBuffer batch) {
+            for (var letter : MemoryRecords.readableRecords(batch).records()) {
+                var headers = new RecordHeaders(letter.headers());
+                var position = new Position(partition, number(headers, DeadLetterHeaders.OFFSET));
+                int deliveries = number(headers, DeadLetterHeaders.DELIVERY_COUNT);
+                group.checker().onDeadLetter(position, deliveries);
+            }
         }
 
         private static int number(RecordHeaders headers, String name) {

@@ -68,7 +68,7 @@ final class SimShareGroup {
         for (int count = 1 + random.below(4); count > 0; count--) {
             members.add(newMember());
         }
-        cluster.scheduler().schedule(STEP_MS, this::step);
+        cluster.schedule(STEP_MS, this::step);
     }
 
     private SimShareMember newMember() {
@@ -122,7 +122,7 @@ final class SimShareGroup {
         if (leaves || injects(SimFault.MEMBER_CRASH)) {
             members.set(index, newMember()).stop(leaves);
         }
-        cluster.scheduler().schedule(STEP_MS, this::step);
+        cluster.schedule(STEP_MS, this::step);
     }
 
     private boolean injects(SimFault fault) {
@@ -139,7 +139,7 @@ final class SimShareGroup {
 
     /// Returns null once the saved group has exactly the live members and has finished all records.
     @Nullable String unmetCondition() {
-        var image = cluster.metadata().latestImage();
+        var image = cluster.latestImage();
         var saved = image.shareGroups().group(NAME);
         var live = members.stream().map(SimShareMember::id).collect(Collectors.toSet());
         if (saved == null

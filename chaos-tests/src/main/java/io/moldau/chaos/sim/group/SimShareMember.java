@@ -39,7 +39,7 @@ final class SimShareMember implements CoordinatorConnector.Client {
         this.id = id;
         this.coordinator =
                 new CoordinatorConnector(SimShareGroup.NAME, this, cluster, group.random());
-        this.metadata = cluster.metadata().latestImage();
+        this.metadata = cluster.latestImage();
         schedule(group.random().below(200), this::step);
     }
 
@@ -152,7 +152,7 @@ final class SimShareMember implements CoordinatorConnector.Client {
     }
 
     void schedule(long delayMs, Runnable action) {
-        cluster.scheduler().schedule(delayMs, () -> runWhenResumed(action));
+        cluster.schedule(delayMs, () -> runWhenResumed(action));
     }
 
     @Override

@@ -218,16 +218,12 @@ final class SimShareSession {
                     accepted,
                     request,
                     response -> {
-                        response.responses()
-                                .forEach(topic ->
-                                        topic.partitions()
-                                                .forEach(data ->
-                                                        onAcknowledged(
-                                                                new PartitionId(
-                                                                        topic.topicId(),
-                                                                        data.partitionIndex()),
-                                                                data.errorCode(),
-                                                                acknowledgements)));
+                        for (var topic : response.responses()) {
+                            for (var data : topic.partitions()) {
+                                var id = new PartitionId(topic.topicId(), data.partitionIndex());
+                                onAcknowledged(id, data.errorCode(), acknowledgements);
+                            }
+                        }
                         if (isClosing) {
                             group.checker().onRelease(member.id());
                         }
@@ -276,7 +272,6 @@ final class SimShareSession {
         var node = connection.node();
         long incarnation = node.incarnation();
         group.cluster()
-                .scheduler()
                 .schedule(
                         random.chance(0.2) ? random.between(100, 2_000) : random.below(10),
                         () ->

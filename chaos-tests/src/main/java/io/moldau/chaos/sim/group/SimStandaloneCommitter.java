@@ -33,7 +33,7 @@ public final class SimStandaloneCommitter {
     }
 
     private static String groupOf(int partition, SimCluster cluster) {
-        var image = cluster.metadata().latestImage();
+        var image = cluster.latestImage();
         for (int number = 0; ; number++) {
             var group = "standalone" + number;
             if (CoordinatorPartition.of(group, image).orElseThrow().partition() == partition) {
@@ -62,11 +62,11 @@ public final class SimStandaloneCommitter {
             new SimClientConnection(cluster, coordinator.node())
                     .sendRequest(() -> onRequest(coordinator));
         }
-        cluster.scheduler().schedule(INTERVAL_MS, this::commit);
+        cluster.schedule(INTERVAL_MS, this::commit);
     }
 
     private void onRequest(SimGroupCoordinator coordinator) {
-        var topicId = cluster.metadata().latestImage().topic(Scenario.TOPIC).id();
+        var topicId = cluster.latestImage().topic(Scenario.TOPIC).id();
         var partitions = List.of(new PartitionCommit(0, attempts, -1, ""));
         var command =
                 new CommitOffsets(

@@ -150,20 +150,17 @@ final class SimStreamsGroup extends SimGroup<SimStreamsMember> {
         var scenario = cluster().scenario();
         if (random.chance(0.3)) {
             cluster()
-                    .scheduler()
                     .schedule(
                             random.between(100, scenario.faultPhaseMs()),
                             () -> alterConfigs(Map.of(STANDBYS, random.below(3))));
         }
         if (scenario.has(SimFault.TOPIC_DELETION)) {
-            cluster()
-                    .scheduler()
-                    .schedule(random.between(100, scenario.faultPhaseMs()), this::deleteChangelog);
+            cluster().schedule(random.between(100, scenario.faultPhaseMs()), this::deleteChangelog);
         }
     }
 
     private void deleteChangelog() {
-        var topic = cluster().metadata().latestImage().topic(CHANGELOG_TOPIC);
+        var topic = cluster().latestImage().topic(CHANGELOG_TOPIC);
         if (topic != null) {
             cluster().metadata().submit(new DeleteTopic(topic.id()));
         }
@@ -287,7 +284,7 @@ final class SimStreamsGroup extends SimGroup<SimStreamsMember> {
     /// Every member must run its target, which must be complete and balanced.
     @Override
     @Nullable String unmetCondition(long sinceMs) {
-        var image = cluster().metadata().latestImage();
+        var image = cluster().latestImage();
         var saved = image.streamsGroup(NAME);
         if (saved == null || saved.members().size() != members.size()) {
             return "the streams group has %s running members, but is saved as %s"

@@ -67,8 +67,7 @@ final class SimStreamsMember extends SimHeartbeatMember {
         var before = tasks;
         tasks = running;
         streams.taskChecker().onStarted(this, before, streams.members);
-        var partitions =
-                SimStreamsGroup.partitionsOf(running.active(), cluster.metadata().latestImage());
+        var partitions = SimStreamsGroup.partitionsOf(running.active(), cluster.latestImage());
         if (!partitions.equals(owned())) {
             onAssignment(partitions);
             revokeUnassigned();
