@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Random;
 import java.util.Set;
 
 /// Injects faults into the disk of one node, in most cases while the node is stopped.
@@ -24,7 +25,7 @@ final class DiskFaultInjector {
     /// Modifies one directory of a stopped node and returns a description of the change.
     @FunctionalInterface
     interface Corruption {
-        String apply(Path data, ActiveFault fault) throws IOException;
+        String apply(Path data, Random random) throws IOException;
     }
 
     static void awaitPreconditions(ActiveFault fault) throws IOException, InterruptedException {
@@ -67,9 +68,6 @@ final class DiskFaultInjector {
         var context = fault.context();
         var cluster = context.managedCluster();
         var ids = context.reserve(context.resolveTarget(fault.planned().target(), fault.random()));
-        if (ids.isEmpty()) {
-            throw new FaultSkippedException("the node is in use by another fault");
-        }
         try {
             awaitPreconditions(fault);
             fault.start(ActiveFault.describeNodes(ids), ids);
@@ -80,9 +78,10 @@ final class DiskFaultInjector {
     }
 
     /// Stops a node, cleanly or with SIGKILL, corrupts its directories and restarts it.
-    static void corrupt(ActiveFault fault, boolean forceKill, Corruption corruption)
-            throws Exception {
-        onOneNode(fault, (cluster, id) -> corrupt(fault, cluster, id, forceKill, corruption));
+    static FaultInjector corrupting(boolean forceKill, Corruption corruption) {
+        return fault ->
+                onOneNode(
+                        fault, (cluster, id) -> corrupt(fault, cluster, id, forceKill, corruption));
     }
 
     private static void corrupt(
@@ -101,7 +100,7 @@ final class DiskFaultInjector {
             }
             for (var directory : cluster.directories(id)) {
                 boolean hasPartitions = LogCorruptor.hasPartitions(directory);
-                var change = corruption.apply(directory, fault);
+                var change = corruption.apply(directory, fault.random());
                 if (hasPartitions) {
                     fault.addDetail(change);
                 }
@@ -133,16 +132,11 @@ final class DiskFaultInjector {
                         }
                         awaitPreconditions(fault);
                         fault.awaitDuration();
-                        corrupt(
-                                fault,
-                                cluster,
-                                id,
-                                true,
-                                (data, _) ->
+                        Corruption restore =
+                                (data, random) ->
                                         LogCorruptor.restoreCopies(
-                                                copies.resolve(data.getFileName()),
-                                                data,
-                                                fault.random()));
+                                                copies.resolve(data.getFileName()), data, random);
+                        corrupt(fault, cluster, id, true, restore);
                     } finally {
                         ManagedCluster.delete(copies);
                     }
@@ -160,9 +154,6 @@ final class DiskFaultInjector {
                                                 + " machine"));
         int id = cluster.ids().getLast();
         var ids = context.reserve(Set.of(id));
-        if (ids.isEmpty()) {
-            throw new FaultSkippedException("the node is in use by another fault");
-        }
         try {
             awaitPreconditions(fault);
             fault.start(ActiveFault.describeNodes(ids), ids);

@@ -133,10 +133,15 @@ public final class FaultContext {
 
     /// Reserves and returns the nodes in `wanted` that no other fault has reserved. The caller must
     /// pass them to [#release].
+    ///
+    /// @throws FaultSkippedException if there is no such node
     Set<Integer> reserve(Collection<Integer> wanted) {
         synchronized (reserved) {
             var free = new TreeSet<>(wanted);
             free.removeAll(reserved);
+            if (free.isEmpty()) {
+                throw new FaultSkippedException("the node is in use by another fault");
+            }
             reserved.addAll(free);
             return free;
         }

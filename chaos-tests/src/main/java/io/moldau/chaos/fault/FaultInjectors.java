@@ -23,37 +23,13 @@ final class FaultInjectors {
             case ELECT -> AdminFaultInjector::elect;
             case BALANCE -> BalancerFaultInjector::changeReplicationFactor;
             case CLIENT_CRASH -> FaultInjectors::crashClient;
-            case TRUNCATE ->
-                    fault ->
-                            DiskFaultInjector.corrupt(
-                                    fault,
-                                    false,
-                                    (data, active) -> LogCorruptor.truncate(data, active.random()));
-            case FLIP_BITS ->
-                    fault ->
-                            DiskFaultInjector.corrupt(
-                                    fault,
-                                    false,
-                                    (data, active) -> LogCorruptor.flipBits(data, active.random()));
+            case TRUNCATE -> DiskFaultInjector.corrupting(false, LogCorruptor::truncate);
+            case FLIP_BITS -> DiskFaultInjector.corrupting(false, LogCorruptor::flipBits);
             case STALE_LOG -> DiskFaultInjector::staleLog;
-            case DELETE_INDEX ->
-                    fault ->
-                            DiskFaultInjector.corrupt(
-                                    fault,
-                                    false,
-                                    (data, active) ->
-                                            LogCorruptor.deleteIndexes(data, active.random()));
-            case POWER_LOSS ->
-                    fault ->
-                            DiskFaultInjector.corrupt(
-                                    fault,
-                                    true,
-                                    (data, active) ->
-                                            LogCorruptor.loseUnsynced(data, active.random()));
+            case DELETE_INDEX -> DiskFaultInjector.corrupting(false, LogCorruptor::deleteIndexes);
+            case POWER_LOSS -> DiskFaultInjector.corrupting(true, LogCorruptor::loseUnsynced);
             case DISK_LOSS ->
-                    fault ->
-                            DiskFaultInjector.corrupt(
-                                    fault, true, (data, _) -> LogCorruptor.deleteAll(data));
+                    DiskFaultInjector.corrupting(true, (data, _) -> LogCorruptor.deleteAll(data));
             case DISK_FULL -> DiskFaultInjector::diskFull;
             case DISK_HANG -> ImpairedDiskInjector::hangOnlyDirectory;
             case LOG_DIR_HANG -> ImpairedDiskInjector::hangLogDirectory;

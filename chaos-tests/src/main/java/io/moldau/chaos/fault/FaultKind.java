@@ -174,39 +174,8 @@ public enum FaultKind {
     /// Returns true if the fault can be injected into an external cluster, using only its address
     /// and control commands.
     public boolean supportsExternalCluster() {
-        return switch (this) {
-            case KILL, FAST_RESTART, TERM, ROLLING, PAUSE, REASSIGN, ELECT, CLIENT_CRASH -> true;
-            case CLOCK,
-                    PARTITION_ONE_WAY,
-                    PARTITION,
-                    ISOLATE,
-                    DELAY,
-                    THROTTLE,
-                    BLACKHOLE,
-                    RESET,
-                    VOTERS,
-                    BALANCE,
-                    TRUNCATE,
-                    FLIP_BITS,
-                    STALE_LOG,
-                    DELETE_INDEX,
-                    POWER_LOSS,
-                    DISK_LOSS,
-                    DISK_FULL,
-                    DISK_HANG,
-                    LOG_DIR_HANG,
-                    METADATA_HANG,
-                    DISK_SLOW,
-                    DISK_NEARLY_FULL,
-                    FULL_RESTORE,
-                    DISK_SWAP,
-                    LOG_DIR_SWAP,
-                    LOG_DIR_ROLLBACK,
-                    SLOW_NODE,
-                    VANISH,
-                    RACK_LOSS ->
-                    false;
-        };
+        return EnumSet.of(KILL, FAST_RESTART, TERM, ROLLING, PAUSE, REASSIGN, ELECT, CLIENT_CRASH)
+                .contains(this);
     }
 
     /// Returns true if the fault loads an agent into nodes.

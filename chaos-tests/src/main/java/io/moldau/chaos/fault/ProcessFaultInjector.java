@@ -22,9 +22,6 @@ final class ProcessFaultInjector {
     private static void onAvailableTargets(ActiveFault fault, NodeAction action) throws Exception {
         var context = fault.context();
         var ids = context.reserve(context.resolveTarget(fault.planned().target(), fault.random()));
-        if (ids.isEmpty()) {
-            throw new FaultSkippedException("the node is in use by another fault");
-        }
         try {
             fault.start(ActiveFault.describeNodes(ids) + role(fault.planned().target()), ids);
             action.run(ids);

@@ -65,6 +65,11 @@ public final class HistoryWriter implements AutoCloseable {
         return write(process, type, f, value, annotations);
     }
 
+    /// Records a successful completion without annotations.
+    public void succeed(int process, String f, OperationValue value) {
+        complete(process, Stage.OK, f, value, OperationAnnotations.NONE);
+    }
+
     /// Records that the client of a process crashed.
     public void crash(int process, OperationAnnotations annotations) {
         invoke(process, "crash", new OperationValue.None());

@@ -5,6 +5,7 @@ import static io.moldau.chaos.workload.ClientSettings.PROBE_TIMEOUT_MS;
 import io.moldau.chaos.timeline.Outage;
 import io.moldau.chaos.timeline.Outage.Service;
 import io.moldau.chaos.timeline.RunClock;
+import io.moldau.cli.common.ByteClients;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,7 +22,6 @@ import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.serialization.ByteArraySerializer;
 
 /// Measures when writes and offset commits are unavailable. It writes to each partition of its own
 /// topic and commits for each of its own groups twice per second, and has enough of both to use
@@ -57,11 +57,7 @@ public final class AvailabilityProbe implements AutoCloseable {
         this.clock = clock;
         this.failures = failures;
         partitions = PARTITIONS_PER_NODE * nodes;
-        producer =
-                new KafkaProducer<>(
-                        ClientSettings.probeProducer(config),
-                        new ByteArraySerializer(),
-                        new ByteArraySerializer());
+        producer = ByteClients.producer(ClientSettings.probeProducer(config));
         for (int i = 0; i < GROUPS_PER_NODE * nodes; i++) {
             committers.add(Admin.create(ClientSettings.probe(config, GROUP_PREFIX + i)));
         }

@@ -1,18 +1,14 @@
 package io.moldau.chaos.workload;
 
-import io.moldau.chaos.history.MicroOp.Poll;
-import io.moldau.chaos.history.Operation.Stage;
-import io.moldau.chaos.history.OperationAnnotations;
 import io.moldau.chaos.history.OperationValue;
+import io.moldau.cli.common.ByteClients;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.clients.consumer.CloseOptions;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
-import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 
 /// Reads a set of keys from the beginning to the last acknowledged record that is still in the log,
 /// after all producers have stopped.
@@ -41,9 +37,7 @@ final class FinalRead {
         while (!complete && System.nanoTime() < deadlineNanos) {
             var settings = ClientSettings.consumer(context.config(), name);
             settings.put("max.poll.records", "2000");
-            var consumer =
-                    new KafkaConsumer<>(
-                            settings, new ByteArrayDeserializer(), new ByteArrayDeserializer());
+            var consumer = ByteClients.consumer(settings);
             try {
                 read(consumer, context.history().newProcess());
             } finally {
@@ -62,32 +56,17 @@ final class FinalRead {
         consumer.assign(partitions);
         consumer.seekToBeginning(partitions);
         positions.clear();
-        context.history().complete(process, Stage.OK, "assign", value, OperationAnnotations.NONE);
+        context.history().succeed(process, "assign", value);
         while (!isComplete() && System.nanoTime() < deadlineNanos) {
-            if (!poll(consumer, process)) {
+            var records = context.poll(consumer, process, POLL_TIMEOUT);
+            if (records == null) {
                 return;
             }
-        }
-        complete = isComplete();
-    }
-
-    private boolean poll(KafkaConsumer<byte[], byte[]> consumer, int process) {
-        var request = OperationValue.of(new Poll());
-        context.history().invoke(process, "poll", request);
-        try {
-            var records = consumer.poll(POLL_TIMEOUT);
-            var result = PollResults.valueOf(context.keys(), records);
-            context.history()
-                    .complete(process, Stage.OK, "poll", result, OperationAnnotations.NONE);
-            context.meter().onPolled(records.count());
             for (var partition : records.partitions()) {
                 positions.put(partition, records.records(partition).getLast().offset() + 1);
             }
-            return true;
-        } catch (KafkaException e) {
-            context.history().complete(process, Stage.INFO, "poll", request, PollResults.failed(e));
-            return false;
         }
+        complete = isComplete();
     }
 
     private boolean isComplete() {

@@ -1,18 +1,13 @@
 package io.moldau.chaos.workload;
 
-import io.moldau.chaos.history.MicroOp.Poll;
-import io.moldau.chaos.history.Operation.Stage;
 import io.moldau.chaos.history.OperationAnnotations;
-import io.moldau.chaos.history.OperationValue;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.clients.consumer.CloseOptions;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
-import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 
 /// A consumer that periodically assigns itself a random set of partitions and reads them from near
 /// the log end.
@@ -37,7 +32,7 @@ final class ManualAssignmentConsumer extends ClientThread {
     private void run() {
         while (!isStopping()) {
             int process = context.history().newProcess();
-            var consumer = newConsumer();
+            var consumer = context.newConsumer(name());
             try {
                 consumeUntilStopped(consumer, process);
             } finally {
@@ -45,13 +40,6 @@ final class ManualAssignmentConsumer extends ClientThread {
             }
             Threads.pause(POLL_TIMEOUT);
         }
-    }
-
-    private KafkaConsumer<byte[], byte[]> newConsumer() {
-        return new KafkaConsumer<>(
-                ClientSettings.consumer(context.config(), name()),
-                new ByteArrayDeserializer(),
-                new ByteArrayDeserializer());
     }
 
     private void consumeUntilStopped(KafkaConsumer<byte[], byte[]> consumer, int process) {
@@ -62,7 +50,7 @@ final class ManualAssignmentConsumer extends ClientThread {
                             + random.nextInt(ASSIGNMENT_SECONDS_MAX - ASSIGNMENT_SECONDS_MIN + 1);
             long deadlineNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(assignmentSeconds);
             while (shouldContinue() && System.nanoTime() < deadlineNanos) {
-                if (!poll(consumer, process)) {
+                if (context.poll(consumer, process, POLL_TIMEOUT) == null) {
                     return; // The process number must not be used again.
                 }
             }
@@ -82,30 +70,6 @@ final class ManualAssignmentConsumer extends ClientThread {
         if (partitions.isEmpty()) {
             partitions.add(context.keys().partition(random.nextInt(context.keys().size())));
         }
-        var value = new OperationValue.Keys(context.keys().keysOf(partitions));
-        context.history().invoke(process, "assign", value);
-        consumer.assign(partitions);
-        for (var partition : partitions) {
-            long end = context.keys().acknowledgedEnd(context.keys().key(partition));
-            consumer.seek(partition, Math.max(0, end - random.nextInt(REWIND_MAX)));
-        }
-        context.history().complete(process, Stage.OK, "assign", value, OperationAnnotations.NONE);
-    }
-
-    private boolean poll(KafkaConsumer<byte[], byte[]> consumer, int process) {
-        var request = OperationValue.of(new Poll());
-        context.history().invoke(process, "poll", request);
-        try {
-            var records = consumer.poll(POLL_TIMEOUT);
-            var result = PollResults.valueOf(context.keys(), records);
-            context.history()
-                    .complete(process, Stage.OK, "poll", result, OperationAnnotations.NONE);
-            context.meter().onPolled(records.count());
-            return true;
-        } catch (KafkaException e) {
-            var annotations = PollResults.failed(e);
-            context.history().complete(process, Stage.INFO, "poll", request, annotations);
-            return false;
-        }
+        context.assignNearEnd(consumer, process, partitions, () -> random.nextInt(REWIND_MAX));
     }
 }

@@ -41,7 +41,7 @@ abstract class PythonClientThread extends ClientThread {
     private void run() {
         while (!isStopping()) {
             if (consumeCrashRequest()) {
-                crash(process);
+                crashClient();
             } else if (!runOperation(client)) {
                 process = context.history().newProcess();
                 replace();
@@ -50,16 +50,10 @@ abstract class PythonClientThread extends ClientThread {
         client.close();
     }
 
-    private void crash(int crashed) {
-        context.history().invoke(crashed, "crash", new OperationValue.None());
+    private void crashClient() {
+        context.history().invoke(process, "crash", new OperationValue.None());
         replace();
-        context.history()
-                .complete(
-                        crashed,
-                        Stage.INFO,
-                        "crash",
-                        new OperationValue.None(),
-                        OperationAnnotations.NONE);
+        complete(Stage.INFO, "crash", new OperationValue.None(), OperationAnnotations.NONE);
         process = context.history().newProcess();
         onReplaced();
     }
@@ -79,6 +73,12 @@ abstract class PythonClientThread extends ClientThread {
     /// Called after a crashed client was replaced. The new client has none of the previous state,
     /// such as its assignment.
     void onReplaced() {}
+
+    /// Records the completion of the current operation.
+    final void complete(
+            Stage type, String f, OperationValue value, OperationAnnotations annotations) {
+        context.history().complete(process, type, f, value, annotations);
+    }
 
     final WorkloadContext context() {
         return context;

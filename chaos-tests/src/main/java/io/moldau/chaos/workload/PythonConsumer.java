@@ -56,14 +56,11 @@ final class PythonConsumer extends PythonClientThread {
                         });
         var response = client.request("assign " + PythonClientProcess.joined(positions));
         boolean done = response.equals("assigned");
-        context()
-                .history()
-                .complete(
-                        process(),
-                        done ? Stage.OK : Stage.INFO,
-                        "assign",
-                        new OperationValue.Keys(keys),
-                        done ? OperationAnnotations.NONE : OperationAnnotations.ofError(response));
+        complete(
+                done ? Stage.OK : Stage.INFO,
+                "assign",
+                new OperationValue.Keys(keys),
+                done ? OperationAnnotations.NONE : OperationAnnotations.ofError(response));
         return done;
     }
 
@@ -72,26 +69,12 @@ final class PythonConsumer extends PythonClientThread {
         context().history().invoke(process(), "poll", request);
         var response = client.request("poll " + POLL_MS);
         if (!response.startsWith("polled")) {
-            context()
-                    .history()
-                    .complete(
-                            process(),
-                            Stage.INFO,
-                            "poll",
-                            request,
-                            OperationAnnotations.ofError(response));
+            complete(Stage.INFO, "poll", request, OperationAnnotations.ofError(response));
             return false;
         }
         var batches = batches(response);
         context().meter().onPolled(batches.stream().mapToInt(b -> b.records().size()).sum());
-        context()
-                .history()
-                .complete(
-                        process(),
-                        Stage.OK,
-                        "poll",
-                        OperationValue.of(new Polled(batches)),
-                        OperationAnnotations.NONE);
+        context().history().succeed(process(), "poll", OperationValue.of(new Polled(batches)));
         return true;
     }
 

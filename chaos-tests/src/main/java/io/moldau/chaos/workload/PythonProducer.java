@@ -42,13 +42,13 @@ final class PythonProducer extends PythonClientThread {
                                         partition.topic(),
                                         partition.partition(),
                                         PythonClientProcess.joined(LongStream.of(values).boxed())));
-        return complete(key, values, startNanos, response);
+        return completeSend(key, values, startNanos, response);
     }
 
     /// Records the completion of a send.
     ///
     /// @return true if the process number may be used again
-    private boolean complete(int key, long[] values, long startNanos, String response) {
+    private boolean completeSend(int key, long[] values, long startNanos, String response) {
         var parts = response.split(" # ", 2);
         var tokens = parts[0].split(" ", -1);
         boolean validResponse = tokens[0].equals("sent") && tokens.length == values.length + 1;
@@ -76,14 +76,7 @@ final class PythonProducer extends PythonClientThread {
         var error = parts.length == 2 ? parts[1] : validResponse ? "" : response;
         var annotations =
                 error.isEmpty() ? OperationAnnotations.NONE : OperationAnnotations.ofError(error);
-        context()
-                .history()
-                .complete(
-                        process(),
-                        type,
-                        "send",
-                        new OperationValue.MicroOps(microOps),
-                        annotations);
+        complete(type, "send", new OperationValue.MicroOps(microOps), annotations);
         return type != Stage.INFO;
     }
 

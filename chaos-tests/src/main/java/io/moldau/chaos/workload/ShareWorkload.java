@@ -3,6 +3,7 @@ package io.moldau.chaos.workload;
 import io.moldau.broker.share.DeadLetterHeaders;
 import io.moldau.chaos.check.ShareDeliveryLedger;
 import io.moldau.chaos.check.ShareDeliveryLedger.Position;
+import io.moldau.cli.common.AlterConfigOps;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.HashMap;
@@ -15,16 +16,13 @@ import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.AlterConfigOp;
-import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.ListShareGroupOffsetsSpec;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
-import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
-import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 
 /// A share group with a dead-letter topic that consumes the topics of a run.
 final class ShareWorkload {
@@ -54,34 +52,20 @@ final class ShareWorkload {
                         "15000",
                         "errors.deadletterqueue.topic.name",
                         DEAD_LETTER_TOPIC);
-        var changes =
-                groupSettings.entrySet().stream()
-                        .map(setting ->
-                                new AlterConfigOp(
-                                        new ConfigEntry(setting.getKey(), setting.getValue()),
-                                        AlterConfigOp.OpType.SET))
-                        .toList();
+        var group = new ConfigResource(ConfigResource.Type.GROUP, GROUP);
+        var changes = AlterConfigOps.of(groupSettings, List.of());
+        var topic =
+                new NewTopic(DEAD_LETTER_TOPIC, config.partitions(), config.replicationFactor());
         try (var admin = admin()) {
-            admin.createTopics(
-                            List.of(
-                                    new NewTopic(
-                                                    DEAD_LETTER_TOPIC,
-                                                    config.partitions(),
-                                                    config.replicationFactor())
-                                            .configs(topicSettings)))
-                    .all()
-                    .toCompletionStage()
-                    .toCompletableFuture()
-                    .join();
-            admin.incrementalAlterConfigs(
-                            Map.of(new ConfigResource(ConfigResource.Type.GROUP, GROUP), changes))
-                    .all()
-                    .toCompletionStage()
-                    .toCompletableFuture()
-                    .join();
+            join(admin.createTopics(List.of(topic.configs(topicSettings))).all());
+            join(admin.incrementalAlterConfigs(Map.of(group, changes)).all());
         } catch (CompletionException e) {
             throw new IllegalStateException("cannot configure the share group", e);
         }
+    }
+
+    private static <T> T join(KafkaFuture<T> future) {
+        return future.toCompletionStage().toCompletableFuture().join();
     }
 
     private Admin admin() {
@@ -112,12 +96,9 @@ final class ShareWorkload {
 
     private boolean isFinished(Admin admin) {
         try {
-            var offsets =
-                    admin.listShareGroupOffsets(Map.of(GROUP, new ListShareGroupOffsetsSpec()))
-                            .partitionsToOffsetInfo(GROUP)
-                            .toCompletionStage()
-                            .toCompletableFuture()
-                            .join();
+            var listed =
+                    admin.listShareGroupOffsets(Map.of(GROUP, new ListShareGroupOffsetsSpec()));
+            var offsets = join(listed.partitionsToOffsetInfo(GROUP));
             return context.keys().partitions().stream()
                     .map(offsets::get)
                     .allMatch(info -> info != null && info.lag().equals(Optional.of(0L)));
@@ -160,11 +141,7 @@ final class ShareWorkload {
             List<TopicPartition> partitions,
             long deadlineNanos,
             Consumer<ConsumerRecord<byte[], byte[]>> action) {
-        try (var consumer =
-                new KafkaConsumer<>(
-                        ClientSettings.consumer(context.config(), "share-reader"),
-                        new ByteArrayDeserializer(),
-                        new ByteArrayDeserializer())) {
+        try (var consumer = context.newConsumer("share-reader")) {
             consumer.assign(partitions);
             var ends = consumer.endOffsets(partitions);
             while (partitions.stream()

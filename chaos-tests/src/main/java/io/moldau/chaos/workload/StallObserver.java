@@ -4,9 +4,7 @@ import io.moldau.chaos.timeline.Stall;
 import java.time.Duration;
 import java.util.List;
 import org.apache.kafka.clients.consumer.CloseOptions;
-import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.KafkaException;
-import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 
 /// A `read_committed` consumer of all partitions that only measures its stalls. It is in no group
 /// and is never crashed, so that a stall is caused by the cluster.
@@ -33,11 +31,7 @@ final class StallObserver extends ClientThread {
 
     private void consume() {
         var keys = context.keys();
-        var consumer =
-                new KafkaConsumer<>(
-                        ClientSettings.consumer(context.config(), name()),
-                        new ByteArrayDeserializer(),
-                        new ByteArrayDeserializer());
+        var consumer = context.newConsumer(name());
         try {
             consumer.assign(keys.partitions());
             keys.partitions()

@@ -92,7 +92,7 @@ final class TopicAdmin extends ClientThread {
     private void complete(String f, OperationValue request, KafkaFuture<Void> future) {
         try {
             future.get();
-            history.complete(process, Stage.OK, f, request, OperationAnnotations.NONE);
+            history.succeed(process, f, request);
         } catch (ExecutionException e) {
             fail(f, request, e.getCause());
         } catch (InterruptedException e) {
@@ -152,11 +152,10 @@ final class TopicAdmin extends ClientThread {
             var value =
                     new OperationValue.Other(
                             List.of(topic, (long) description.partitions().size()));
-            history.complete(process, Stage.OK, "describe-topic", value, OperationAnnotations.NONE);
+            history.succeed(process, "describe-topic", value);
         } catch (ExecutionException e) {
             if (e.getCause() instanceof UnknownTopicOrPartitionException) {
-                history.complete(
-                        process, Stage.OK, "describe-topic", request, OperationAnnotations.NONE);
+                history.succeed(process, "describe-topic", request);
             } else {
                 var annotations = OperationAnnotations.ofError(e.getCause().toString());
                 history.complete(process, Stage.FAIL, "describe-topic", request, annotations);

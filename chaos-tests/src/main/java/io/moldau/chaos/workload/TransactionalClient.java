@@ -7,6 +7,7 @@ import io.moldau.chaos.history.MicroOp.Sent;
 import io.moldau.chaos.history.Operation.Stage;
 import io.moldau.chaos.history.OperationAnnotations;
 import io.moldau.chaos.history.OperationValue;
+import io.moldau.cli.common.ByteClients;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,8 +20,6 @@ import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.common.KafkaException;
-import org.apache.kafka.common.serialization.ByteArrayDeserializer;
-import org.apache.kafka.common.serialization.ByteArraySerializer;
 
 /// A transactional producer paired with a `read_committed` consumer. Each transaction sends a few
 /// records to random partitions and usually includes a poll.
@@ -54,7 +53,7 @@ final class TransactionalClient extends ClientThread {
     private void run() {
         while (!isStopping()) {
             var producer = newProducer();
-            var consumer = newConsumer();
+            var consumer = context.newConsumer(name());
             try {
                 runTransactions(producer, consumer);
             } finally {
@@ -69,14 +68,7 @@ final class TransactionalClient extends ClientThread {
 
     private KafkaProducer<byte[], byte[]> newProducer() {
         var settings = ClientSettings.transactional(context.config(), name());
-        return new KafkaProducer<>(settings, new ByteArraySerializer(), new ByteArraySerializer());
-    }
-
-    private KafkaConsumer<byte[], byte[]> newConsumer() {
-        return new KafkaConsumer<>(
-                ClientSettings.consumer(context.config(), name()),
-                new ByteArrayDeserializer(),
-                new ByteArrayDeserializer());
+        return ByteClients.producer(settings);
     }
 
     /// Runs transactions until the client crashes, is fenced or gets a fatal error, or the run
@@ -105,14 +97,7 @@ final class TransactionalClient extends ClientThread {
 
     private void assign(KafkaConsumer<byte[], byte[]> consumer, int process) {
         var partitions = context.keys().partitions();
-        var value = new OperationValue.Keys(context.keys().keysOf(partitions));
-        context.history().invoke(process, "assign", value);
-        consumer.assign(partitions);
-        for (var partition : partitions) {
-            long end = context.keys().acknowledgedEnd(context.keys().key(partition));
-            consumer.seek(partition, Math.max(0, end - random.nextInt(REWIND_MAX)));
-        }
-        context.history().complete(process, Stage.OK, "assign", value, OperationAnnotations.NONE);
+        context.assignNearEnd(consumer, process, partitions, () -> random.nextInt(REWIND_MAX));
     }
 
     /// @return true if the producer and its process number may be used again
@@ -255,13 +240,7 @@ final class TransactionalClient extends ClientThread {
             }
         }
         results.addAll(polled);
-        context.history()
-                .complete(
-                        process,
-                        Stage.OK,
-                        "txn",
-                        new OperationValue.MicroOps(results),
-                        OperationAnnotations.NONE);
+        context.history().succeed(process, "txn", new OperationValue.MicroOps(results));
         return true;
     }
 }

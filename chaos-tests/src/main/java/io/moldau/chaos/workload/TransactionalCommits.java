@@ -1,5 +1,6 @@
 package io.moldau.chaos.workload;
 
+import io.moldau.cli.common.ByteClients;
 import java.time.Duration;
 import java.util.Map;
 import org.apache.kafka.clients.consumer.ConsumerGroupMetadata;
@@ -7,7 +8,6 @@ import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.jspecify.annotations.Nullable;
 
 /// Commits the offsets of one group member in transactions. Not thread-safe.
@@ -30,10 +30,7 @@ final class TransactionalCommits implements AutoCloseable {
         try {
             if (producer == null) {
                 producer =
-                        new KafkaProducer<>(
-                                ClientSettings.transactional(context.config(), name),
-                                new ByteArraySerializer(),
-                                new ByteArraySerializer());
+                        ByteClients.producer(ClientSettings.transactional(context.config(), name));
                 producer.initTransactions();
             }
             producer.beginTransaction();

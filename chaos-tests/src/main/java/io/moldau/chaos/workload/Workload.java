@@ -16,8 +16,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.IntStream;
-import org.apache.kafka.clients.consumer.KafkaConsumer;
-import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 
 /// Runs the clients of a run, from the first record to the final read.
 public final class Workload implements AutoCloseable {
@@ -195,11 +193,7 @@ public final class Workload implements AutoCloseable {
     }
 
     private boolean awaitLogEnds() {
-        try (var consumer =
-                new KafkaConsumer<>(
-                        ClientSettings.consumer(config, "log-ends"),
-                        new ByteArrayDeserializer(),
-                        new ByteArrayDeserializer())) {
+        try (var consumer = context.newConsumer("log-ends")) {
             return LogEndOffsetCheck.await(consumer, context.keys(), LOG_END_TIMEOUT);
         }
     }

@@ -6,6 +6,7 @@ import io.moldau.chaos.history.OperationAnnotations;
 import io.moldau.chaos.history.OperationAnnotations.Commit;
 import io.moldau.chaos.history.OperationAnnotations.Rebalance;
 import io.moldau.chaos.history.OperationValue;
+import io.moldau.cli.common.ByteClients;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -23,7 +24,6 @@ import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.jspecify.annotations.Nullable;
 
 /// A group member that polls, commits the offsets of the polled records, and records which
@@ -114,9 +114,7 @@ final class WorkloadGroupMember extends ClientThread {
 
         private Incarnation(int process) {
             this.process = process;
-            consumer =
-                    new KafkaConsumer<>(
-                            settings, new ByteArrayDeserializer(), new ByteArrayDeserializer());
+            consumer = ByteClients.consumer(settings);
         }
 
         /// @return true if the consumer should close cleanly, or false if it should simulate a

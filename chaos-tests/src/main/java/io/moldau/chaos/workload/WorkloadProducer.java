@@ -1,5 +1,6 @@
 package io.moldau.chaos.workload;
 
+import io.moldau.cli.common.ByteClients;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -8,7 +9,6 @@ import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.apache.kafka.clients.producer.KafkaProducer;
-import org.apache.kafka.common.serialization.ByteArraySerializer;
 
 /// A rate-limited idempotent producer with one [PartitionSender] per key.
 final class WorkloadProducer extends ClientThread {
@@ -42,7 +42,7 @@ final class WorkloadProducer extends ClientThread {
 
     /// Runs one producer instance until it crashes or the run ends.
     private void runProducer() {
-        var producer = newProducer();
+        var producer = ByteClients.producer(ClientSettings.producer(context.config(), name()));
         try {
             sendUntilStopped(producer);
             awaitInFlight();
@@ -53,13 +53,6 @@ final class WorkloadProducer extends ClientThread {
         if (consumeCrashRequest()) {
             senders.stream().filter(sender -> !sender.isBusy()).forEach(PartitionSender::crash);
         }
-    }
-
-    private KafkaProducer<byte[], byte[]> newProducer() {
-        return new KafkaProducer<>(
-                ClientSettings.producer(context.config(), name()),
-                new ByteArraySerializer(),
-                new ByteArraySerializer());
     }
 
     private void sendUntilStopped(KafkaProducer<byte[], byte[]> producer) {

@@ -2,6 +2,7 @@ package io.moldau.chaos.workload;
 
 import io.moldau.chaos.check.ShareDeliveryLedger;
 import io.moldau.chaos.check.ShareDeliveryLedger.Position;
+import io.moldau.cli.common.ByteClients;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -14,7 +15,6 @@ import org.apache.kafka.clients.consumer.KafkaShareConsumer;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.InvalidRecordStateException;
-import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 
 /// A share consumer that accepts, releases and rejects records at random, and sometimes crashes
 /// while it holds records.
@@ -40,14 +40,12 @@ final class WorkloadShareMember extends ClientThread {
     private void run() {
         while (!isStopping()) {
             var consumer =
-                    new KafkaShareConsumer<>(
+                    ByteClients.shareConsumer(
                             ClientSettings.shareMember(
                                     context.config(),
                                     name(),
                                     ShareWorkload.GROUP,
-                                    random.nextBoolean()),
-                            new ByteArrayDeserializer(),
-                            new ByteArrayDeserializer());
+                                    random.nextBoolean()));
             try {
                 consumer.subscribe(
                         context.keys().partitions().stream()
