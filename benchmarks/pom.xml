@@ -16,6 +16,11 @@
   <dependencies>
     <dependency><groupId>io.moldau</groupId><artifactId>raft-log</artifactId></dependency>
     <dependency><groupId>io.moldau</groupId><artifactId>metadata-quorum</artifactId></dependency>
+    <!-- Only ClusterProcess and its helpers. The broker would bring its logging provider and its address resolver. -->
+    <dependency>
+      <groupId>io.moldau</groupId><artifactId>chaos-tests</artifactId>
+      <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+    </dependency>
     <!-- GPL 2 with the class path exception: used only here and not distributed. -->
     <dependency><groupId>org.openjdk.jmh</groupId><artifactId>jmh-core</artifactId><version>${jmh.version}</version></dependency>
     <!-- The baseline of the log benchmarks: UnifiedLog, LogSegment and their indexes. -->

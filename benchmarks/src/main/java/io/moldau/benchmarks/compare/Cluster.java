@@ -1,5 +1,9 @@
 package io.moldau.benchmarks.compare;
 
+import io.moldau.chaos.run.BrokerProcess;
+import io.moldau.chaos.run.ClusterProcess;
+import io.moldau.chaos.run.ProcessStats;
+import io.moldau.env.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -8,7 +12,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
-import org.apache.kafka.common.utils.Utils;
 
 /// The broker processes of one system. Closing the cluster, or terminating this JVM, kills them and
 /// deletes their data. Their logs remain.
@@ -18,13 +21,13 @@ final class Cluster implements AutoCloseable {
     private final BrokerType type;
     private final int size;
     private final Path home;
+    private final ClusterProcess processes;
     private final NodeCommands commands;
     private final Thread shutdownHook = new Thread(this::destroy, "stop-cluster");
 
-    // These three are guarded by this. A node is removed from `running` before it is stopped on
+    // These two are guarded by this. A node is removed from `running` before it is stopped on
     // purpose.
-    private final Map<Integer, Process> running = new HashMap<>();
-    private final List<Process> launched = new ArrayList<>();
+    private final Map<Integer, BrokerProcess> running = new HashMap<>();
     private boolean closed;
 
     /// Creates the cluster's directory but starts no process.
@@ -32,7 +35,10 @@ final class Cluster implements AutoCloseable {
         this.type = type;
         this.size = options.nodes;
         this.home = Files.createDirectories(home);
-        this.commands = new NodeCommands(type, options, home);
+        this.processes =
+                ClusterProcess.of(
+                        options.moldau, home, size + ScaleOutWorkload.ADDED_NODES, FreePorts::next);
+        this.commands = new NodeCommands(type, options, home, processes);
         Runtime.getRuntime().addShutdownHook(shutdownHook);
     }
 
@@ -46,7 +52,7 @@ final class Cluster implements AutoCloseable {
 
     /// Replaces the data of the stopped nodes with that of an empty cluster.
     void format() throws IOException, InterruptedException {
-        deleteData();
+        processes.deleteData();
         for (int id = 1; id <= size; id++) {
             format(id);
         }
@@ -54,8 +60,8 @@ final class Cluster implements AutoCloseable {
 
     private void format(int id) throws IOException, InterruptedException {
         var command = commands.format(id);
-        if (!command.isEmpty() && launch(id, command).waitFor() != 0) {
-            throw new IOException("formatting failed; see " + log(id));
+        if (!command.isEmpty() && launch(id, command).process().waitFor() != 0) {
+            throw new IOException("formatting failed; see " + processes.node(id).log());
         }
     }
 
@@ -78,31 +84,23 @@ final class Cluster implements AutoCloseable {
         }
     }
 
-    private synchronized Process launch(int id, List<String> command) throws IOException {
+    private synchronized BrokerProcess launch(int id, List<String> command) throws IOException {
         if (closed) {
             throw new IOException("the cluster is closed");
         }
-        var builder =
-                new ProcessBuilder(command)
-                        .directory(home.toFile())
-                        .redirectErrorStream(true)
-                        .redirectOutput(ProcessBuilder.Redirect.appendTo(log(id).toFile()));
-        commands.configureEnvironment(builder.environment());
-        var process = builder.start();
-        launched.add(process);
-        return process;
+        var node = processes.node(id);
+        node.launch(command, commands.environment());
+        return node;
     }
 
     /// Sends SIGKILL to a node and waits until it has exited.
     synchronized void kill(int id) {
-        running.remove(id).destroyForcibly().onExit().join();
+        running.remove(id).process().destroyForcibly().onExit().join();
     }
 
     synchronized void killAll() {
         running.clear();
-        launched.forEach(Process::destroyForcibly);
-        launched.forEach(process -> process.onExit().join());
-        launched.clear();
+        processes.kill();
     }
 
     /// Sends SIGTERM to all nodes, and SIGKILL after a timeout: the last nodes have no quorum for a
@@ -110,7 +108,7 @@ final class Cluster implements AutoCloseable {
     void stop() throws InterruptedException {
         List<Process> stopping;
         synchronized (this) {
-            stopping = List.copyOf(running.values());
+            stopping = running.values().stream().map(BrokerProcess::process).toList();
             running.clear();
         }
         stopping.forEach(Process::destroy);
@@ -129,22 +127,15 @@ final class Cluster implements AutoCloseable {
         running.forEach((id, process) -> {
             if (!process.isAlive()) {
                 throw new IllegalStateException(
-                        "node "
-                                + id
-                                + " exited with code "
-                                + process.exitValue()
-                                + "; see "
-                                + log(id));
+                        "node %s exited with code %s; see %s"
+                                .formatted(id, process.exitStatus(), process.log()));
             }
         });
     }
 
     /// Returns the user and system time of all running nodes.
     synchronized double cpuSeconds() {
-        return running.values().stream()
-                        .mapToLong(process ->
-                                process.info().totalCpuDuration().orElseThrow().toMillis())
-                        .sum()
+        return running.values().stream().mapToLong(node -> ProcessStats.cpuMs(node.pid())).sum()
                 / 1e3;
     }
 
@@ -161,7 +152,7 @@ final class Cluster implements AutoCloseable {
         for (int id = 1; id <= size; id++) {
             try (var partitions =
                     Files.newDirectoryStream(
-                            commands.dataDirectory(id),
+                            processes.node(id).data(),
                             "{" + Clients.TOPIC_PREFIX + "*,*-delete,*.trash}")) {
                 if (partitions.iterator().hasNext()) {
                     return true;
@@ -172,16 +163,10 @@ final class Cluster implements AutoCloseable {
     }
 
     /// Returns the resident memory of all running nodes.
-    synchronized double rssMib() throws IOException {
-        long kib = 0;
-        for (var process : running.values()) {
-            for (var line : Files.readAllLines(Path.of("/proc/" + process.pid() + "/status"))) {
-                if (line.startsWith("VmRSS:")) {
-                    kib += Long.parseLong(line.replaceAll("[^0-9]", ""));
-                }
-            }
-        }
-        return kib / 1024.0;
+    synchronized double rssMib() {
+        long bytes =
+                running.values().stream().mapToLong(node -> node.stats().residentBytes()).sum();
+        return bytes / (double) (1 << 20);
     }
 
     /// Writes the files of a topic to disk and removes them from the page cache.
@@ -189,7 +174,7 @@ final class Cluster implements AutoCloseable {
         var files = new ArrayList<Path>();
         for (int id = 1; id <= size; id++) {
             try (var partitions =
-                    Files.newDirectoryStream(commands.dataDirectory(id), topic + "-*")) {
+                    Files.newDirectoryStream(processes.node(id).data(), topic + "-*")) {
                 for (var partition : partitions) {
                     try (var segments = Files.newDirectoryStream(partition, "*.{log,index}")) {
                         segments.forEach(files::add);
@@ -212,21 +197,11 @@ final class Cluster implements AutoCloseable {
         }
     }
 
-    private Path log(int id) {
-        return home.resolve("node-" + id + ".log");
-    }
-
-    private void deleteData() throws IOException {
-        for (int id = 1; id <= size + ScaleOutWorkload.ADDED_NODES; id++) {
-            Utils.delete(commands.dataDirectory(id).toFile());
-        }
-    }
-
     private synchronized void destroy() {
         closed = true;
         killAll();
         try {
-            deleteData();
+            processes.deleteData();
         } catch (IOException e) {
             System.err.println("cannot delete the data in " + home + ": " + e);
         }

@@ -1,15 +1,15 @@
 package io.moldau.benchmarks.compare;
 
+import io.moldau.chaos.run.BrokerProcess;
+import io.moldau.chaos.run.ClusterProcess;
+import io.moldau.env.FreePorts;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -29,53 +29,27 @@ final class NodeCommands {
                     "-XX:MaxInlineLevel=15",
                     "-Djava.awt.headless=true");
 
-    private enum Listener {
-        CLIENT,
-        QUORUM,
-        ADMIN,
-        /// Kafka's plaintext listener for replication, if the client listener uses TLS.
-        REPLICATION
-    }
-
     private final BrokerType type;
     private final Options options;
     private final Path home;
-    private final List<Integer> ports;
+    private final ClusterProcess processes;
+
+    /// Kafka's plaintext listeners for replication, if the client listener uses TLS.
+    private final List<String> replicationAddresses;
+
     private final String clusterId = Uuid.randomUuid().toString();
 
-    NodeCommands(BrokerType type, Options options, Path home) throws IOException {
+    NodeCommands(BrokerType type, Options options, Path home, ClusterProcess processes) {
         this.type = type;
         this.options = options;
         this.home = home;
-        this.ports =
-                freePorts(
-                        (options.nodes + ScaleOutWorkload.ADDED_NODES) * Listener.values().length);
-    }
-
-    /// Chooses ports below the ephemeral range, so that no outgoing connection takes the port of a
-    /// stopped node.
-    private static List<Integer> freePorts(int count) throws IOException {
-        var ports = new ArrayList<Integer>();
-        for (int port = ThreadLocalRandom.current().nextInt(12_000, 19_000);
-                ports.size() < count;
-                port++) {
-            try (var socket = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
-                ports.add(socket.getLocalPort());
-            } catch (IOException e) {
-                if (port >= 20_000) {
-                    throw new IOException("cannot find free ports on the loopback interface", e);
-                }
-            }
-        }
-        return ports;
+        this.processes = processes;
+        this.replicationAddresses =
+                processes.nodes().stream().map(_ -> "127.0.0.1:" + FreePorts.next()).toList();
     }
 
     String bootstrapServers() {
-        return joinNodes(id -> address(id, Listener.CLIENT));
-    }
-
-    Path dataDirectory(int id) {
-        return home.resolve("data-" + id);
+        return joinNodes(id -> processes.node(id).bootstrap());
     }
 
     /// Returns the command that prepares an empty data directory; empty if none is needed.
@@ -84,8 +58,7 @@ final class NodeCommands {
             return List.of();
         }
         var voters =
-                joinNodes(voter ->
-                        voter + "@" + address(voter, Listener.QUORUM) + ":" + new Uuid(1, voter));
+                joinNodes(voter -> voter + "@" + quorumAddress(voter) + ":" + new Uuid(1, voter));
         return kafkaJava(
                 List.of("-Xmx256m", "-XX:TieredStopAtLevel=1"),
                 "kafka.tools.StorageTool",
@@ -111,13 +84,8 @@ final class NodeCommands {
         };
     }
 
-    void configureEnvironment(Map<String, String> environment) {
-        // Both systems run on the same JDK.
-        environment.put("JAVA_HOME", System.getProperty("java.home"));
-        if (options.steady) {
-            environment.merge(
-                    "MOLDAU_JVM_OPTS", CompilerThreads.JVM_OPTION, (user, own) -> user + " " + own);
-        }
+    Map<String, String> environment() {
+        return options.steady ? BrokerProcess.jvmEnvironment(CompilerThreads.JVM_OPTION) : Map.of();
     }
 
     private List<String> kafkaJava(List<String> jvmOptions, String... arguments) {
@@ -136,7 +104,7 @@ final class NodeCommands {
         int minIsr = Math.max(1, options.nodes - 1);
         var settings = new LinkedHashMap<String, Object>();
         settings.put("node.id", id);
-        settings.put("log.dirs", dataDirectory(id));
+        settings.put("log.dirs", processes.node(id).data());
         settings.put("default.replication.factor", options.nodes);
         settings.put("min.insync.replicas", minIsr);
         settings.put("offsets.topic.replication.factor", options.nodes);
@@ -153,19 +121,16 @@ final class NodeCommands {
         }
         options.certificate.ifPresent(certificate -> settings.putAll(certificate.brokerSettings()));
         var clientListener =
-                (options.tls ? "SSL://" : "PLAINTEXT://") + address(id, Listener.CLIENT);
-        var quorum = joinNodes(node -> address(node, Listener.QUORUM));
+                (options.tls ? "SSL://" : "PLAINTEXT://") + processes.node(id).bootstrap();
+        var quorum = joinNodes(this::quorumAddress);
         switch (type) {
             case KAFKA -> {
                 var replication =
-                        options.tls ? ",PLAINTEXT://" + address(id, Listener.REPLICATION) : "";
+                        options.tls ? ",PLAINTEXT://" + replicationAddresses.get(id - 1) : "";
                 settings.put("process.roles", "broker,controller");
                 settings.put(
                         "listeners",
-                        clientListener
-                                + replication
-                                + ",CONTROLLER://"
-                                + address(id, Listener.QUORUM));
+                        clientListener + replication + ",CONTROLLER://" + quorumAddress(id));
                 settings.put("controller.listener.names", "CONTROLLER");
                 if (options.tls) {
                     settings.put(
@@ -176,8 +141,8 @@ final class NodeCommands {
             }
             case MOLDAU -> {
                 settings.put("listeners", clientListener);
-                settings.put("admin.listen", address(id, Listener.ADMIN));
-                settings.put("cluster.listen", address(id, Listener.QUORUM));
+                settings.put("admin.listen", processes.adminUri(id).getAuthority());
+                settings.put("cluster.listen", quorumAddress(id));
                 if (options.nodes > 1) {
                     settings.put("cluster.join", quorum);
                 }
@@ -191,15 +156,8 @@ final class NodeCommands {
         return Files.write(home.resolve("node-" + id + ".properties"), lines).toString();
     }
 
-    private String address(int id, Listener listener) {
-        int offset =
-                switch (listener) {
-                    case CLIENT -> 0;
-                    case QUORUM -> 1;
-                    case ADMIN -> 2;
-                    case REPLICATION -> 3;
-                };
-        return "127.0.0.1:" + ports.get((id - 1) * Listener.values().length + offset);
+    private String quorumAddress(int id) {
+        return processes.addresses(id).peer();
     }
 
     private String joinNodes(IntFunction<String> value) {

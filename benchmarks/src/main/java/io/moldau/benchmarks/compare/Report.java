@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /// Renders results as a table of medians, or as JSON with every run.
 final class Report {
@@ -47,19 +48,16 @@ final class Report {
                                 number(moldau / kafka)));
             }
         });
-        for (var result : results) {
-            if (result.failed()) {
-                table.append(
-                        "FAILED "
-                                + result.system()
-                                + " "
-                                + result.workload()
-                                + ": "
-                                + result.error()
-                                + "\n");
-            }
-        }
-        return table.toString();
+        return table + failures(results);
+    }
+
+    /// Returns a line for each failed run.
+    static String failures(List<Result> results) {
+        return results.stream()
+                .filter(Result::failed)
+                .map(run ->
+                        "FAILED %s %s: %s\n".formatted(run.system(), run.workload(), run.error()))
+                .collect(Collectors.joining());
     }
 
     static String json(Map<String, Object> parameters, List<Result> results, List<Warmup> warmups)

@@ -34,19 +34,7 @@ final class SteadyReport {
                             .collect(Collectors.joining("; ", "Warm-up: ", ".\n")));
         }
         text.append('\n').append(table(rows(comparison)));
-        for (var result : comparison.results()) {
-            if (result.failed()) {
-                text.append(
-                        "FAILED "
-                                + result.system()
-                                + " "
-                                + result.workload()
-                                + ": "
-                                + result.error()
-                                + "\n");
-            }
-        }
-        return text.toString();
+        return text + Report.failures(comparison.results());
     }
 
     private static List<List<String>> rows(Comparison comparison) {

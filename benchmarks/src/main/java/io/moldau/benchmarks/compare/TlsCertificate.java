@@ -1,53 +1,29 @@
 package io.moldau.benchmarks.compare;
 
+import io.moldau.chaos.fuzz.SelfSignedCertificate;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Map;
-import java.util.UUID;
 
-/// A self-signed certificate for 127.0.0.1 that all brokers present and all clients trust.
-record TlsCertificate(Path keyStore, String password) {
-    static TlsCertificate create(Path directory) throws IOException, InterruptedException {
-        var keyStore = directory.resolve("tls.p12");
-        var password = UUID.randomUUID().toString();
-        var log = directory.resolve("keytool.log");
-        var command = new ArrayList<String>();
-        command.add(Path.of(System.getProperty("java.home"), "bin", "keytool").toString());
-        command.addAll(List.of("-genkeypair", "-keyalg", "EC", "-groupname", "secp256r1"));
-        command.addAll(List.of("-dname", "CN=benchmark", "-ext", "SAN=ip:127.0.0.1"));
-        command.addAll(List.of("-keystore", keyStore.toString(), "-storepass", password));
-        var keytool =
-                new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(log.toFile());
-        if (keytool.start().waitFor() != 0) {
-            throw new IOException("keytool did not create a certificate; see " + log);
-        }
-        return new TlsCertificate(keyStore, password);
+/// A self-signed certificate that all brokers present and all clients trust. It names no host.
+record TlsCertificate(Path pem) {
+    static TlsCertificate create(Path directory) throws IOException {
+        return new TlsCertificate(
+                Files.writeString(directory.resolve("tls.pem"), SelfSignedCertificate.pem()));
     }
 
     Map<String, String> brokerSettings() {
-        return Map.of(
-                "ssl.keystore.type",
-                "PKCS12",
-                "ssl.keystore.location",
-                keyStore.toString(),
-                "ssl.keystore.password",
-                password);
+        return Map.of("ssl.keystore.type", "PEM", "ssl.keystore.location", pem.toString());
     }
 
     /// The clients offer one cipher suite, so that both systems use the same.
     Map<String, String> clientSettings() {
         return Map.of(
-                "security.protocol",
-                "SSL",
-                "ssl.cipher.suites",
-                "TLS_AES_256_GCM_SHA384",
-                "ssl.truststore.type",
-                "PKCS12",
-                "ssl.truststore.location",
-                keyStore.toString(),
-                "ssl.truststore.password",
-                password);
+                "security.protocol", "SSL",
+                "ssl.cipher.suites", "TLS_AES_256_GCM_SHA384",
+                "ssl.endpoint.identification.algorithm", "",
+                "ssl.truststore.type", "PEM",
+                "ssl.truststore.location", pem.toString());
     }
 }

@@ -1,8 +1,8 @@
 package io.moldau.benchmarks.groups;
 
+import io.moldau.chaos.run.ProcessStats;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 
@@ -10,31 +10,15 @@ import java.util.concurrent.TimeUnit;
 ///
 /// @param pid the process id; if 0, all methods return 0
 record BrokerResourceUsage(long pid) {
-    private static final long TICK_MS = 10;
-    private static final int USER_TIME = 11;
-    private static final int SYSTEM_TIME = 12;
     private static final long MIB = 1 << 20;
 
     /// Returns the CPU time that the process has used since it started.
-    long cpuMs() throws IOException {
-        if (pid == 0) {
-            return 0;
-        }
-        var line = Files.readString(Path.of("/proc/" + pid + "/stat"));
-        var fields = line.substring(line.lastIndexOf(')') + 2).split(" ", -1);
-        return TICK_MS * (Long.parseLong(fields[USER_TIME]) + Long.parseLong(fields[SYSTEM_TIME]));
+    long cpuMs() {
+        return pid == 0 ? 0 : ProcessStats.cpuMs(pid);
     }
 
     long residentMib() throws IOException {
-        if (pid == 0) {
-            return 0;
-        }
-        try (var lines = Files.lines(Path.of("/proc/" + pid + "/status"))) {
-            return lines.filter(line -> line.startsWith("VmRSS:"))
-                            .mapToLong(line -> Long.parseLong(line.replaceAll("\\D", "")))
-                            .sum()
-                    / 1024;
-        }
+        return pid == 0 ? 0 : ProcessStats.residentBytesOf(pid) / MIB;
     }
 
     /// Triggers a full garbage collection and returns the size of the live objects.

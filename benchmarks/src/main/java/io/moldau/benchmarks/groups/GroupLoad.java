@@ -92,7 +92,7 @@ public final class GroupLoad {
 
     /// Waits until the broker is idle. It may keep working on new topics long after it has
     /// acknowledged their creation.
-    private void awaitIdle() throws IOException, InterruptedException {
+    private void awaitIdle() throws InterruptedException {
         long startNanos = System.nanoTime();
         long beforeMs = 0;
         for (long nowMs = broker.cpuMs();
@@ -204,7 +204,7 @@ public final class GroupLoad {
 
     /// Measures the rebalances after `count` members leave the first group and after as many join
     /// it.
-    private void replaceMembers(int count) throws IOException, InterruptedException {
+    private void replaceMembers(int count) throws InterruptedException {
         var members = groups.getFirst();
         long cpuMs = broker.cpuMs();
         long startNanos = System.nanoTime();

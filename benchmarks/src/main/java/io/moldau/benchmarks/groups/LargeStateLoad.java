@@ -2,7 +2,6 @@ package io.moldau.benchmarks.groups;
 
 import java.io.IOException;
 import java.io.OutputStream;
-import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -60,7 +59,7 @@ public final class LargeStateLoad {
     public static void main(String[] args) throws Exception {
         var options = LoadOptions.of(args);
         // By default the expiry check runs only every ten minutes.
-        var settings = List.of("offsets.retention.check.interval.ms=45000");
+        var settings = "offsets.retention.check.interval.ms=45000";
         long startMs = System.currentTimeMillis();
         try (var cluster =
                 LocalCluster.start(options, "large-state", options.number("nodes", 3), settings)) {
@@ -194,9 +193,8 @@ public final class LargeStateLoad {
         long startNanos = System.nanoTime();
         for (int second = 0; interval > 0 && second < seconds; second += interval) {
             sleepUntil(startNanos, second);
-            int port = cluster.adminPort(1 + second / interval % cluster.size());
-            var url = URI.create("http://" + LocalCluster.HOST + ":" + port + "/metrics").toURL();
-            try (var in = url.openStream()) {
+            var admin = cluster.adminUri(1 + second / interval % cluster.size());
+            try (var in = admin.resolve("/metrics").toURL().openStream()) {
                 in.transferTo(OutputStream.nullOutputStream());
             }
         }
@@ -224,7 +222,7 @@ public final class LargeStateLoad {
         }
     }
 
-    private long cpuMs() throws IOException {
+    private long cpuMs() {
         long cpuMs = 0;
         for (int id = 1; id <= cluster.size(); id++) {
             cpuMs += new BrokerResourceUsage(cluster.pid(id)).cpuMs();

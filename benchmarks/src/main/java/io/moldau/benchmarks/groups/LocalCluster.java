@@ -1,22 +1,19 @@
 package io.moldau.benchmarks.groups;
 
+import io.moldau.chaos.run.BrokerProcess;
+import io.moldau.chaos.run.ClusterProcess;
+import io.moldau.chaos.run.ClusterProcess.Addresses;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.function.IntUnaryOperator;
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.common.utils.Utils;
 
 /// Moldau processes on 127.0.0.1, with node IDs from 1. Closing the cluster, or terminating this
 /// JVM, kills them and deletes their data. Their logs remain.
@@ -29,16 +26,26 @@ final class LocalCluster implements AutoCloseable {
     private static final long START_TIMEOUT_S = 180;
 
     private final Path directory;
-    private final int size;
-    private final int firstPort;
-    private final boolean keepsData;
-    private final List<Process> processes = new CopyOnWriteArrayList<>();
-    private final Admin admin;
 
-    private LocalCluster(LoadOptions options, Path directory, int size) {
+    private final boolean keepsData;
+    private final ClusterProcess processes;
+    private final Admin admin;
+    private boolean isClosed;
+
+    private LocalCluster(
+            LoadOptions options, Path executable, Path directory, int size, String... settings) {
         this.directory = directory;
-        this.size = size;
-        this.firstPort = options.number("port", 17_000);
+        int port = options.number("port", 17_000);
+        this.processes =
+                new ClusterProcess(
+                        executable,
+                        directory,
+                        size,
+                        id ->
+                                new Addresses(
+                                        port + id, HOST + ":" + (port + 100 + id), port + 200 + id),
+                        (id, launch) ->
+                                launch.withOverrides(settings).withEnvironment(gcLogging(id)));
         this.keepsData = Boolean.parseBoolean(options.text("keep", "false"));
         this.admin =
                 Admin.create(
@@ -53,7 +60,7 @@ final class LocalCluster implements AutoCloseable {
     ///
     /// @param name the subdirectory of `dir`
     /// @param settings `KEY=VALUE` for all nodes
-    static LocalCluster start(LoadOptions options, String name, int size, List<String> settings)
+    static LocalCluster start(LoadOptions options, String name, int size, String... settings)
             throws IOException, InterruptedException, ExecutionException {
         var executable =
                 Path.of(options.text("moldau", "../deploy/target/moldau"))
@@ -68,49 +75,22 @@ final class LocalCluster implements AutoCloseable {
         var directory =
                 Files.createDirectories(Path.of(options.text("dir", "target"), name))
                         .toAbsolutePath();
-        var cluster = new LocalCluster(options, directory, size);
+        var cluster = new LocalCluster(options, executable, directory, size, settings);
         Runtime.getRuntime().addShutdownHook(new Thread(cluster::close, "stop-cluster"));
-        for (int id = 1; id <= size; id++) {
-            cluster.launch(executable, id, settings);
-        }
+        cluster.processes.start();
         cluster.awaitAllNodes();
         return cluster;
     }
 
-    private void launch(Path executable, int id, List<String> settings) throws IOException {
-        var all = new ArrayList<>(settings);
-        all.add("node.id=" + id);
-        all.add("log.dirs=" + data(id));
-        all.add("listeners=PLAINTEXT://" + HOST + ":" + clientPort(id));
-        all.add("cluster.listen=" + HOST + ":" + clusterPort(id));
-        all.add("admin.listen=" + HOST + ":" + adminPort(id));
-        if (size > 1) {
-            all.add("cluster.join=" + addresses(this::clusterPort));
-        }
-        var command = new ArrayList<>(List.of(executable.toString(), "start"));
-        all.forEach(setting -> command.addAll(List.of("--override", setting)));
-        var builder =
-                new ProcessBuilder(command)
-                        .redirectErrorStream(true)
-                        .redirectOutput(log(id).toFile());
-        builder.environment().put("JAVA_HOME", System.getProperty("java.home"));
-        var gcLogOption = "-Xlog:gc,safepoint:file=" + gcLog(id) + ":timemillis:filecount=0";
-        builder.environment()
-                .merge("MOLDAU_JVM_OPTS", gcLogOption, (given, added) -> given + " " + added);
-        processes.add(builder.start());
+    private Map<String, String> gcLogging(int id) {
+        return BrokerProcess.jvmEnvironment(
+                "-Xlog:gc,safepoint:file=" + gcLog(id) + ":timemillis:filecount=0");
     }
 
     private void awaitAllNodes() throws IOException, InterruptedException, ExecutionException {
         long deadlineNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(START_TIMEOUT_S);
-        for (int id = 1; id <= size; id++) {
-            while (!Files.readString(log(id)).contains(" serving ")) {
-                if (!processes.get(id - 1).isAlive() || System.nanoTime() - deadlineNanos > 0) {
-                    throw new IOException("node " + id + " did not start; see " + log(id));
-                }
-                Thread.sleep(50);
-            }
-        }
-        while (admin.describeCluster().nodes().get().size() < size) {
+
+        while (admin.describeCluster().nodes().get().size() < size()) {
             if (System.nanoTime() - deadlineNanos > 0) {
                 throw new IOException(
                         "not all nodes have registered; see the logs in " + directory);
@@ -120,7 +100,7 @@ final class LocalCluster implements AutoCloseable {
     }
 
     int size() {
-        return size;
+        return processes.nodes().size();
     }
 
     Admin admin() {
@@ -128,13 +108,7 @@ final class LocalCluster implements AutoCloseable {
     }
 
     String bootstrap() {
-        return addresses(this::clientPort);
-    }
-
-    private String addresses(IntUnaryOperator port) {
-        return IntStream.rangeClosed(1, size)
-                .mapToObj(id -> HOST + ":" + port.applyAsInt(id))
-                .collect(Collectors.joining(","));
+        return processes.bootstrap();
     }
 
     InetSocketAddress address(int id) {
@@ -142,48 +116,35 @@ final class LocalCluster implements AutoCloseable {
     }
 
     int clientPort(int id) {
-        return firstPort + id;
+        return processes.node(id).port();
     }
 
-    private int clusterPort(int id) {
-        return firstPort + 100 + id;
-    }
-
-    int adminPort(int id) {
-        return firstPort + 200 + id;
+    URI adminUri(int id) {
+        return processes.adminUri(id);
     }
 
     long pid(int id) {
-        return processes.get(id - 1).pid();
+        return processes.node(id).pid();
     }
 
     Path gcLog(int id) {
         return directory.resolve("gc-" + id + ".log");
     }
 
-    private Path log(int id) {
-        return directory.resolve("node-" + id + ".log");
-    }
-
-    private Path data(int id) {
-        return directory.resolve("data-" + id);
-    }
-
     @Override
     public synchronized void close() {
-        if (processes.isEmpty()) {
+        if (isClosed) {
             return;
         }
+        isClosed = true;
         admin.close(Duration.ZERO);
-        processes.forEach(Process::destroyForcibly);
-        processes.forEach(process -> process.onExit().join());
-        processes.clear();
-        for (int id = 1; id <= size && !keepsData; id++) {
-            try {
-                Utils.delete(data(id).toFile());
-            } catch (IOException e) {
-                System.err.println("cannot delete " + data(id) + ": " + e);
+        processes.kill();
+        try {
+            if (!keepsData) {
+                processes.deleteData();
             }
+        } catch (IOException e) {
+            System.err.println("cannot delete the data in " + directory + ": " + e);
         }
     }
 }

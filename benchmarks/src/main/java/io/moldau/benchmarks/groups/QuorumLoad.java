@@ -60,8 +60,7 @@ public final class QuorumLoad {
                 "OTHER US");
         for (var nodes : options.text("nodes", "3,6,12").split(",", -1)) {
             try (var cluster =
-                    LocalCluster.start(
-                            options, "quorum-" + nodes, Integer.parseInt(nodes), List.of())) {
+                    LocalCluster.start(options, "quorum-" + nodes, Integer.parseInt(nodes))) {
                 new QuorumLoad(options, cluster).run();
             }
         }

@@ -3,11 +3,9 @@ package io.moldau.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.broker.app.BrokerNode;
-import io.moldau.broker.config.BrokerConfig;
-import io.moldau.broker.config.SettingSources;
+import io.moldau.broker.app.InProcessNodes;
 import io.moldau.cli.common.CliSession;
 import io.moldau.cli.common.ExitStatus;
-import io.moldau.env.Clock;
 import java.io.ByteArrayOutputStream;
 import java.io.InputStream;
 import java.io.PrintStream;
@@ -22,15 +20,13 @@ public final class CliFixture implements AutoCloseable {
 
     /// @param directory the node's data directory
     public CliFixture(Path directory) {
-        var settings =
-                Map.of(
-                        "listeners", "PLAINTEXT://127.0.0.1:0",
-                        "cluster.listen", "127.0.0.1:0",
-                        "admin.listen", "none",
-                        "group.initial.rebalance.delay.ms", "0");
-        var sources =
-                new SettingSources(Map.of("log.dir", directory.toString()), Map.of(), settings);
-        node = BrokerNode.start(BrokerConfig.load(sources), Clock.system());
+        node =
+                InProcessNodes.startNode(
+                        Map.of(
+                                "log.dir",
+                                directory.toString(),
+                                "group.initial.rebalance.delay.ms",
+                                "0"));
     }
 
     public String address() {

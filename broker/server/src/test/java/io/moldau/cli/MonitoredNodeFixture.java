@@ -3,13 +3,12 @@ package io.moldau.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.broker.app.BrokerNode;
-import io.moldau.broker.config.BrokerConfig;
-import io.moldau.broker.config.SettingSources;
-import io.moldau.broker.security.TestCertificateAuthority;
+import io.moldau.broker.app.InProcessNodes;
 import io.moldau.cli.common.CliSession;
 import io.moldau.cli.common.ExitStatus;
 import io.moldau.env.Clock;
 import io.moldau.env.FreePorts;
+import io.moldau.env.TestCertificateAuthority;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -47,19 +46,16 @@ public final class MonitoredNodeFixture implements AutoCloseable {
         var settings = new HashMap<>(overrides);
         settings.putAll(
                 Map.of(
-                        "listeners", "PLAINTEXT://127.0.0.1:0,SSL://127.0.0.1:0",
-                        "ssl.keystore.type", "PEM",
-                        "ssl.keystore.location", certificate.toString(),
-                        "cluster.listen", "127.0.0.1:0",
-                        "admin.listen", "127.0.0.1:" + adminPort));
-        node =
-                BrokerNode.start(
-                        BrokerConfig.load(
-                                new SettingSources(
-                                        Map.of("log.dir", directory.resolve("data").toString()),
-                                        Map.of(),
-                                        settings)),
-                        clock);
+                        "listeners",
+                        "PLAINTEXT://127.0.0.1:0,SSL://127.0.0.1:0",
+                        "ssl.keystore.type",
+                        "PEM",
+                        "ssl.keystore.location",
+                        certificate.toString(),
+                        "admin.listen",
+                        "127.0.0.1:" + adminPort));
+        settings.putIfAbsent("log.dir", directory.resolve("data").toString());
+        node = InProcessNodes.startNode(settings, List.of(), clock, InProcessNodes.OPTIONS);
     }
 
     @Override

@@ -11,6 +11,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 /// A broker in its own process, with a data directory that persists across restarts.
 ///
@@ -20,6 +21,7 @@ public final class BrokerProcess implements AutoCloseable {
     private static final Duration START_TIMEOUT = Duration.ofMinutes(4);
 
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(30);
+    private static final String JVM_OPTIONS = "MOLDAU_JVM_OPTS";
 
     private Launch launch;
     private int starts;
@@ -61,12 +63,10 @@ public final class BrokerProcess implements AutoCloseable {
         }
 
         public Launch withOverrides(String... keyValues) {
-            var more = new ArrayList<>(arguments);
-            for (var keyValue : keyValues) {
-                more.add("--override");
-                more.add(keyValue);
-            }
-            return new Launch(executable, home, port, List.copyOf(more), environment, prefix, bare);
+            return withArguments(
+                    Stream.of(keyValues)
+                            .flatMap(keyValue -> Stream.of("--override", keyValue))
+                            .toArray(String[]::new));
         }
 
         public Launch withArguments(String... moreArguments) {
@@ -86,13 +86,25 @@ public final class BrokerProcess implements AutoCloseable {
             return new Launch(executable, home, port, arguments, Map.copyOf(all), prefix, bare);
         }
 
+        /// Adds a listener, such as `SSL://127.0.0.1:9093`, after the plaintext one.
+        public Launch withSecondListener(String listener) {
+            return new Launch(executable, home, port, arguments, environment, prefix, true)
+                    .withArguments(dataArguments())
+                    .withOverrides(
+                            "listeners=PLAINTEXT://127.0.0.1:%s,%s".formatted(port, listener));
+        }
+
+        private String[] dataArguments() {
+            return arguments.contains("--data")
+                    ? new String[0]
+                    : new String[] {"--data", home.resolve("data").toString()};
+        }
+
         private List<String> commandLine() {
             var line = new ArrayList<>(prefix);
             line.addAll(List.of(executable.toString(), "start"));
             if (!bare) {
-                if (!arguments.contains("--data")) {
-                    line.addAll(List.of("--data", home.resolve("data").toString()));
-                }
+                line.addAll(List.of(dataArguments()));
                 line.addAll(List.of("--listen", "127.0.0.1:" + port));
             }
             line.addAll(arguments);
@@ -150,13 +162,18 @@ public final class BrokerProcess implements AutoCloseable {
     /// Starts the broker without waiting. The additional environment variables apply to this start
     /// only.
     public void launch(Map<String, String> environment) {
+        launch(launch.commandLine(), environment);
+    }
+
+    /// Starts another command, such as Apache Kafka, in place of `moldau start`.
+    public void launch(List<String> command, Map<String, String> environment) {
         if (isAlive()) {
             throw new IllegalStateException("the broker is already running with PID " + pid());
         }
         try {
             Files.createDirectories(launch.home());
             starts++;
-            var builder = new ProcessBuilder(launch.commandLine());
+            var builder = new ProcessBuilder(command);
             builder.environment().put("JAVA_HOME", System.getProperty("java.home"));
             builder.environment().putAll(launch.environment());
             builder.environment().putAll(environment);
@@ -166,7 +183,7 @@ public final class BrokerProcess implements AutoCloseable {
             process = builder.start();
             process.getOutputStream().close();
         } catch (IOException e) {
-            throw new UncheckedIOException("cannot start " + launch.executable(), e);
+            throw new UncheckedIOException("cannot start " + command.getFirst(), e);
         }
     }
 
@@ -255,7 +272,7 @@ public final class BrokerProcess implements AutoCloseable {
         return process.pid();
     }
 
-    Process process() {
+    public Process process() {
         return process;
     }
 
@@ -286,6 +303,12 @@ public final class BrokerProcess implements AutoCloseable {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+    }
+
+    /// Returns `MOLDAU_JVM_OPTS` with the given options after those that this process inherited.
+    public static Map<String, String> jvmEnvironment(String... options) {
+        var inherited = System.getenv().getOrDefault(JVM_OPTIONS, "");
+        return Map.of(JVM_OPTIONS, (inherited + " " + String.join(" ", options)).strip());
     }
 
     private String logTail() {

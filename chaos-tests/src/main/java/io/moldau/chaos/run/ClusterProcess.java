@@ -1,13 +1,17 @@
 package io.moldau.chaos.run;
 
 import io.moldau.chaos.run.BrokerProcess.Launch;
+import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BiFunction;
+import java.util.function.IntFunction;
 import java.util.function.IntSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.apache.kafka.common.utils.Utils;
 
 /// A cluster of broker processes with the ids 1 to n, each with its own directory.
 ///
@@ -15,17 +19,37 @@ import java.util.stream.IntStream;
 public final class ClusterProcess implements AutoCloseable {
     private final Path executable;
     private final Path home;
-    private final IntSupplier ports;
-    private final List<String> overrides;
-    private final List<Integer> clusterPorts = new ArrayList<>();
-    private final List<Integer> adminPorts = new ArrayList<>();
+    private final IntFunction<Addresses> allocator;
+    private final BiFunction<Integer, Launch, Launch> customizer;
+    private final List<Addresses> addresses = new ArrayList<>();
     private final List<BrokerProcess> nodes = new ArrayList<>();
 
-    private ClusterProcess(Path executable, Path home, IntSupplier ports, List<String> overrides) {
+    /// The addresses on which a node listens. The ports are on 127.0.0.1.
+    ///
+    /// @param peer the value of `cluster.listen`
+    public record Addresses(int clientPort, String peer, int adminPort) {
+        public static Addresses from(IntSupplier ports) {
+            return new Addresses(
+                    ports.getAsInt(), "127.0.0.1:" + ports.getAsInt(), ports.getAsInt());
+        }
+    }
+
+    /// Creates a cluster whose nodes differ, without starting it.
+    ///
+    /// @param allocator is called once for each node id
+    /// @param customizer adds what is specific to the node with the given id
+    public ClusterProcess(
+            Path executable,
+            Path home,
+            int size,
+            IntFunction<Addresses> allocator,
+            BiFunction<Integer, Launch, Launch> customizer) {
         this.executable = executable;
         this.home = home;
-        this.ports = ports;
-        this.overrides = overrides;
+        this.allocator = allocator;
+        this.customizer = customizer;
+        IntStream.rangeClosed(1, size).mapToObj(allocator).forEach(addresses::add);
+        IntStream.rangeClosed(1, size).mapToObj(this::broker).forEach(nodes::add);
     }
 
     /// Creates a cluster without starting it.
@@ -35,32 +59,29 @@ public final class ClusterProcess implements AutoCloseable {
     /// @param overrides the settings of every node, as `key=value`
     public static ClusterProcess of(
             Path executable, Path home, int size, IntSupplier ports, String... overrides) {
-        var cluster = new ClusterProcess(executable, home, ports, List.of(overrides));
-        IntStream.range(0, size).forEach(_ -> cluster.clusterPorts.add(ports.getAsInt()));
-        for (int id = 1; id <= size; id++) {
-            cluster.nodes.add(cluster.broker(id));
-        }
-        return cluster;
+        return new ClusterProcess(
+                executable,
+                home,
+                size,
+                _ -> Addresses.from(ports),
+                (_, launch) -> launch.withOverrides(overrides));
     }
 
     private BrokerProcess broker(int id) {
-        int adminPort = ports.getAsInt();
-        adminPorts.add(adminPort);
+        var own = addresses(id);
+        var peers = addresses.stream().map(Addresses::peer).collect(Collectors.joining(","));
         var launch =
-                Launch.of(executable, home.resolve("node-" + id), ports.getAsInt())
-                        .withArguments("--join", addresses())
+                Launch.of(executable, home.resolve("node-" + id), own.clientPort())
+                        .withArguments("--join", peers)
                         .withOverrides(
                                 "node.id=" + id,
-                                "cluster.listen=127.0.0.1:" + clusterPorts.get(id - 1),
-                                "admin.listen=127.0.0.1:" + adminPort)
-                        .withOverrides(overrides.toArray(String[]::new));
-        return BrokerProcess.of(launch);
+                                "cluster.listen=" + own.peer(),
+                                "admin.listen=127.0.0.1:" + own.adminPort());
+        return BrokerProcess.of(customizer.apply(id, launch));
     }
 
-    private String addresses() {
-        return clusterPorts.stream()
-                .map(port -> "127.0.0.1:" + port)
-                .collect(Collectors.joining(","));
+    public Addresses addresses(int id) {
+        return addresses.get(id - 1);
     }
 
     /// Starts all nodes in the order of their ids and waits until they serve requests.
@@ -71,7 +92,7 @@ public final class ClusterProcess implements AutoCloseable {
 
     /// Adds a node with the next id, without starting it. Its join list has all existing nodes.
     public BrokerProcess addNode() {
-        clusterPorts.add(ports.getAsInt());
+        addresses.add(allocator.apply(nodes.size() + 1));
         var node = broker(nodes.size() + 1);
         nodes.add(node);
         return node;
@@ -90,12 +111,27 @@ public final class ClusterProcess implements AutoCloseable {
     ///
     /// @param id the node id, starting at 1
     public URI adminUri(int id) {
-        return URI.create("http://127.0.0.1:" + adminPorts.get(id - 1));
+        return URI.create("http://127.0.0.1:" + addresses(id).adminPort());
     }
 
     /// Returns the addresses of all nodes in the format of `bootstrap.servers`.
     public String bootstrap() {
         return nodes.stream().map(BrokerProcess::bootstrap).collect(Collectors.joining(","));
+    }
+
+    /// Sends SIGKILL to all running nodes at once and waits until they have exited.
+    public void kill() {
+        var running =
+                nodes.stream().filter(BrokerProcess::isAlive).map(BrokerProcess::process).toList();
+        running.forEach(Process::destroyForcibly);
+        running.forEach(process -> process.onExit().join());
+    }
+
+    /// Deletes the data of the nodes, which must not be running. Their logs remain.
+    public void deleteData() throws IOException {
+        for (var node : nodes) {
+            Utils.delete(node.data().toFile());
+        }
     }
 
     /// Stops all nodes, and kills those that do not stop in time.

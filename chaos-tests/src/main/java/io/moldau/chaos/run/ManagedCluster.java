@@ -4,6 +4,7 @@ import io.moldau.chaos.agent.DiskImpairer;
 import io.moldau.chaos.agent.DiskImpairment;
 import io.moldau.chaos.proxy.ProxyNetwork;
 import io.moldau.chaos.run.BrokerProcess.Launch;
+import io.moldau.chaos.run.ClusterProcess.Addresses;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -13,11 +14,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.apache.kafka.common.utils.Utils;
 
 /// A cluster that the harness starts. Each node is a process with its own directory, and all
@@ -25,7 +24,6 @@ import org.apache.kafka.common.utils.Utils;
 ///
 /// The last node may have its data on a [SmallDisk] for disk-full faults.
 public final class ManagedCluster implements ClusterControl {
-    private static final String JVM_OPTIONS = "MOLDAU_JVM_OPTS";
     private static final String HEAP_OPTIONS = "KAFKA_HEAP_OPTS";
 
     /// The heap is small because several brokers share the machine with their clients.
@@ -39,7 +37,7 @@ public final class ManagedCluster implements ClusterControl {
     private final Setup setup;
     private final ProxyNetwork network;
     private final List<String> secureAddresses = new ArrayList<>();
-    private final Map<Integer, BrokerProcess> nodes = new TreeMap<>();
+    private final ClusterProcess processes;
     private final Map<Integer, Boolean> expectedRunning = new ConcurrentHashMap<>();
     private final Optional<SmallDisk> smallDisk;
     private final List<String> skipped = new ArrayList<>();
@@ -70,11 +68,21 @@ public final class ManagedCluster implements ClusterControl {
     private ManagedCluster(Setup setup) {
         this.setup = setup;
         var ports = NodePorts.findFree(setup.count());
-        var ids = IntStream.rangeClosed(1, setup.count()).boxed().toList();
+        var ids = ids();
         network =
                 ProxyNetwork.between(ids.stream().collect(Collectors.toMap(id -> id, ports::peer)));
-        smallDisk = setup.smallDiskMb() > 0 ? smallDisk(setup, ids.getLast()) : Optional.empty();
-        ids.forEach(id -> nodes.put(id, BrokerProcess.of(launch(setup, id, ports))));
+        smallDisk =
+                setup.smallDiskMb() > 0
+                        ? SmallDisk.mount(
+                                layout(setup.count()).root(), setup.smallDiskMb(), skipped)
+                        : Optional.empty();
+        processes =
+                new ClusterProcess(
+                        setup.executable().toAbsolutePath(),
+                        setup.home(),
+                        setup.count(),
+                        id -> new Addresses(ports.client(id), network.address(id), ports.admin(id)),
+                        (id, launch) -> customize(id, launch, ports));
     }
 
     /// Starts all nodes and waits until they serve requests.
@@ -85,7 +93,7 @@ public final class ManagedCluster implements ClusterControl {
         var cluster = new ManagedCluster(setup);
         try {
             cluster.ids().forEach(id -> cluster.launch(id, ""));
-            cluster.nodes.values().forEach(BrokerProcess::awaitServing);
+            cluster.processes.nodes().forEach(BrokerProcess::awaitServing);
             cluster.ids().forEach(id -> cluster.expectedRunning.put(id, true));
             return cluster;
         } catch (IllegalStateException e) {
@@ -94,36 +102,21 @@ public final class ManagedCluster implements ClusterControl {
         }
     }
 
-    private Optional<SmallDisk> smallDisk(Setup setup, int id) {
-        var data = home(setup, id).resolve("data");
-        return SmallDisk.mount(data, setup.smallDiskMb(), skipped);
-    }
-
-    private static Path home(Setup setup, int id) {
-        return setup.home().resolve("node-" + id).toAbsolutePath();
-    }
-
-    private Launch launch(Setup setup, int id, NodePorts ports) {
-        var home = home(setup, id);
+    private Launch customize(int id, Launch base, NodePorts ports) {
         network.writeHosts(id, hostsDirectory.resolve("node-" + id));
-        var all =
-                IntStream.rangeClosed(1, setup.count())
-                        .mapToObj(network::address)
-                        .collect(Collectors.joining(","));
         var prefix = new ArrayList<>(Sessions.prefix());
-        onSmallDisk(id, setup.count()).ifPresent(disk -> prefix.addAll(List.of(disk.prefix())));
-        return launchWithListeners(setup, home, id, ports)
-                .withArguments("--join", all)
-                .withArguments(placementArguments(id))
-                .withOverrides(
-                        "node.id=" + id,
-                        "cluster.listen=" + network.address(id),
-                        "admin.listen=127.0.0.1:" + ports.admin(id))
-                .withOverrides(setup.overrides().toArray(String[]::new))
-                .withEnvironment(
-                        Map.of(
-                                HEAP_OPTIONS,
-                                System.getenv().getOrDefault(HEAP_OPTIONS, SMALL_HEAP)))
+        onSmallDisk(id).ifPresent(disk -> prefix.addAll(List.of(disk.prefix())));
+        var launch = base.withArguments(placementArguments(id));
+        if (!setup.securityArguments().isEmpty()) {
+            var secure = "127.0.0.1:" + ports.secure(id);
+            secureAddresses.add(secure);
+            launch =
+                    launch.withSecondListener("SASL_SSL://" + secure)
+                            .withArguments(setup.securityArguments().toArray(String[]::new));
+        }
+        var heap = System.getenv().getOrDefault(HEAP_OPTIONS, SMALL_HEAP);
+        return launch.withOverrides(setup.overrides().toArray(String[]::new))
+                .withEnvironment(Map.of(HEAP_OPTIONS, heap))
                 .withPrefix(prefix.toArray(String[]::new));
     }
 
@@ -140,35 +133,6 @@ public final class ManagedCluster implements ClusterControl {
         return arguments.toArray(String[]::new);
     }
 
-    private Launch launchWithListeners(Setup setup, Path home, int id, NodePorts ports) {
-        int port = ports.client(id);
-        var executable = setup.executable().toAbsolutePath();
-        if (setup.securityArguments().isEmpty()) {
-            return Launch.of(executable, home, port);
-        }
-        var secure = "127.0.0.1:" + ports.secure(id);
-        secureAddresses.add(secure);
-        return Launch.bare(executable, home, port, Map.of())
-                .withOverrides(
-                        "listeners=PLAINTEXT://127.0.0.1:%s,SASL_SSL://%s".formatted(port, secure))
-                .withArguments(setup.securityArguments().toArray(String[]::new));
-    }
-
-    /// The launcher splits the JVM options at spaces, so the path of the hosts file must not
-    /// contain any.
-    private Map<String, String> jvmEnvironment(int id, String extraOptions) {
-        var hostsOption = "-Djdk.net.hosts.file=" + hostsDirectory.resolve("node-" + id);
-        return Map.of(
-                JVM_OPTIONS,
-                Stream.of(
-                                System.getenv(JVM_OPTIONS),
-                                hostsOption,
-                                DiskImpairer.JVM_OPTION,
-                                extraOptions)
-                        .filter(options -> options != null && !options.isBlank())
-                        .collect(Collectors.joining(" ")));
-    }
-
     private static Path newHostsDirectory() {
         try {
             return Files.createTempDirectory("moldau-hosts-");
@@ -177,8 +141,8 @@ public final class ManagedCluster implements ClusterControl {
         }
     }
 
-    private Optional<SmallDisk> onSmallDisk(int id, int last) {
-        return id == last ? smallDisk : Optional.empty();
+    private Optional<SmallDisk> onSmallDisk(int id) {
+        return id == setup.count() ? smallDisk : Optional.empty();
     }
 
     /// Returns the size-limited disk of the last node, if it has one.
@@ -197,17 +161,14 @@ public final class ManagedCluster implements ClusterControl {
 
     @Override
     public List<Integer> ids() {
-        return List.copyOf(nodes.keySet());
+        return IntStream.rangeClosed(1, setup.count()).boxed().toList();
     }
 
     @Override
     public String bootstrap() {
-        if (!secureAddresses.isEmpty()) {
-            return String.join(",", secureAddresses);
-        }
-        return nodes.values().stream()
-                .map(BrokerProcess::bootstrap)
-                .collect(Collectors.joining(","));
+        return secureAddresses.isEmpty()
+                ? processes.bootstrap()
+                : String.join(",", secureAddresses);
     }
 
     /// Returns the rack of a node. In a cluster without racks, each node counts as one.
@@ -217,12 +178,12 @@ public final class ManagedCluster implements ClusterControl {
 
     /// Returns the directories of a node, with the paths that the node uses.
     public NodeLayout layout(int id) {
-        return NodeLayout.of(id, home(setup, id).resolve("data"));
+        return NodeLayout.of(id, setup.home().resolve("node-" + id).resolve("data"));
     }
 
     /// Returns the path through which this process can access a directory of a node's layout.
     public Path hostPath(int id, Path directory) {
-        return onSmallDisk(id, setup.count())
+        return onSmallDisk(id)
                 .map(disk -> disk.hostPath(layout(id).root().relativize(directory).toString()))
                 .orElse(directory);
     }
@@ -241,7 +202,7 @@ public final class ManagedCluster implements ClusterControl {
     /// stops.
     public Closeable impairDisk(int id, Path directory, DiskImpairment impairment)
             throws IOException {
-        var node = nodes.get(id);
+        var node = processes.node(id);
         synchronized (node) {
             return diskImpairer.impair(node.pid(), directory, impairment);
         }
@@ -249,7 +210,7 @@ public final class ManagedCluster implements ClusterControl {
 
     @Override
     public void kill(int id) {
-        var node = nodes.get(id);
+        var node = processes.node(id);
         synchronized (node) {
             expectedRunning.put(id, false);
             node.kill();
@@ -258,7 +219,7 @@ public final class ManagedCluster implements ClusterControl {
 
     @Override
     public void stop(int id) {
-        var node = nodes.get(id);
+        var node = processes.node(id);
         synchronized (node) {
             expectedRunning.put(id, false);
             int status = node.stop();
@@ -276,7 +237,7 @@ public final class ManagedCluster implements ClusterControl {
 
     /// Starts a node. The additional JVM options apply to this start only.
     public void start(int id, String moreJvmOptions) {
-        var node = nodes.get(id);
+        var node = processes.node(id);
         synchronized (node) {
             launch(id, moreJvmOptions);
             node.awaitServing(); // Throws if the node fails to start.
@@ -285,20 +246,22 @@ public final class ManagedCluster implements ClusterControl {
     }
 
     private void launch(int id, String moreJvmOptions) {
-        var node = nodes.get(id);
-        node.launch(jvmEnvironment(id, moreJvmOptions));
+        var node = processes.node(id);
+        // The launcher splits the JVM options at spaces, so this path must not contain any.
+        var hosts = "-Djdk.net.hosts.file=" + hostsDirectory.resolve("node-" + id);
+        node.launch(BrokerProcess.jvmEnvironment(hosts, DiskImpairer.JVM_OPTION, moreJvmOptions));
         orphanKiller.watch(node.process());
     }
 
     public void startIfStopped(int id) {
-        if (!nodes.get(id).isAlive()) {
+        if (!processes.node(id).isAlive()) {
             start(id);
         }
     }
 
     /// Sets the executable of all later starts of a node.
     public void replaceExecutable(int id, Path executable) {
-        var node = nodes.get(id);
+        var node = processes.node(id);
         synchronized (node) {
             node.replaceExecutable(executable);
         }
@@ -306,7 +269,7 @@ public final class ManagedCluster implements ClusterControl {
 
     @Override
     public void pause(int id) {
-        var node = nodes.get(id);
+        var node = processes.node(id);
         synchronized (node) {
             node.pause();
         }
@@ -314,7 +277,7 @@ public final class ManagedCluster implements ClusterControl {
 
     @Override
     public void resume(int id) {
-        var node = nodes.get(id);
+        var node = processes.node(id);
         synchronized (node) {
             node.resume();
         }
@@ -325,9 +288,9 @@ public final class ManagedCluster implements ClusterControl {
     /// @return a message for each node that exited unexpectedly
     public List<String> restartExitedNodes() {
         var messages = new ArrayList<String>();
-        var dead = ids().stream().filter(id -> !nodes.get(id).isAlive()).toList();
+        var dead = ids().stream().filter(id -> !processes.node(id).isAlive()).toList();
         for (int id : dead) {
-            var node = nodes.get(id);
+            var node = processes.node(id);
             if (expectedRunning.getOrDefault(id, false)) {
                 messages.add(
                         "node %s exited unexpectedly with status %s, see %s"
@@ -343,7 +306,7 @@ public final class ManagedCluster implements ClusterControl {
     public void stopAll() {
         for (int id : ids()) {
             try {
-                nodes.get(id).close();
+                processes.node(id).close();
             } catch (IllegalStateException e) {
                 skipped.add(
                         "node %s did not stop at the end of the run and was killed".formatted(id));

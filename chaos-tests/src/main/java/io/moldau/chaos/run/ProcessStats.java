@@ -28,6 +28,21 @@ public record ProcessStats(long residentBytes, long peakResidentBytes, int threa
         }
     }
 
+    /// Returns the user and system time that a running process has used.
+    public static long cpuMs(long pid) {
+        return ProcessHandle.of(pid)
+                .orElseThrow()
+                .info()
+                .totalCpuDuration()
+                .orElseThrow()
+                .toMillis();
+    }
+
+    /// Returns the resident set size. Unlike [#of], it works for a process of another user.
+    public static long residentBytesOf(long pid) throws IOException {
+        return field(Files.readString(Path.of("/proc/" + pid + "/status")), "VmRSS:") * 1024;
+    }
+
     private static long field(String status, String name) {
         return status.lines()
                 .filter(line -> line.startsWith(name))

@@ -4,12 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.moldau.broker.app.BrokerNode;
-import io.moldau.broker.config.BrokerConfig;
-import io.moldau.broker.config.SettingSources;
+import io.moldau.broker.app.InProcessNodes;
 import io.moldau.broker.security.TestUsers;
 import io.moldau.chaos.tools.KafkaTools;
 import io.moldau.chaos.tools.KafkaTools.Result;
-import io.moldau.env.Clock;
 import io.moldau.testing.Prerequisites;
 import io.moldau.testing.Tier;
 import java.io.IOException;
@@ -84,14 +82,7 @@ class PrefixedAclsIT {
         settings.put("delegation.token.secret.key", "delegation token test secret");
         settings.put("group.initial.rebalance.delay.ms", "0");
         settings.put("log.dir", directory.resolve("data").toString());
-        settings.put("cluster.listen", "127.0.0.1:0");
-        settings.put("admin.listen", "none");
-        node =
-                BrokerNode.start(
-                        BrokerConfig.load(SettingSources.of(settings)),
-                        List.of(TestUsers.scram("admin", "admins-own")),
-                        Clock.system(),
-                        () -> {});
+        node = InProcessNodes.startNode(settings, List.of(TestUsers.scram("admin", "admins-own")));
         address = "127.0.0.1:" + node.listeners().getFirst().port();
         writeClientConfig("admin", "admins-own");
         writeClientConfig("edu", "edus-own");

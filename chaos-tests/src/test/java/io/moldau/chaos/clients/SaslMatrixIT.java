@@ -3,13 +3,11 @@ package io.moldau.chaos.clients;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.broker.app.BrokerNode;
-import io.moldau.broker.config.BrokerConfig;
-import io.moldau.broker.config.SettingSources;
+import io.moldau.broker.app.InProcessNodes;
 import io.moldau.broker.net.BoundListener;
 import io.moldau.broker.security.TestKerberosRealm;
 import io.moldau.broker.security.TestUsers;
 import io.moldau.chaos.run.AcceptanceSupport;
-import io.moldau.env.Clock;
 import io.moldau.testing.Prerequisites;
 import io.moldau.testing.Tier;
 import java.io.IOException;
@@ -92,14 +90,7 @@ class SaslMatrixIT {
                             + " user_shop=secret;");
         }
         settings.put("log.dir", directory.resolve("data").toString());
-        settings.put("cluster.listen", "127.0.0.1:0");
-        settings.put("admin.listen", "none");
-        node =
-                BrokerNode.start(
-                        BrokerConfig.load(SettingSources.of(settings)),
-                        List.of(TestUsers.scram("shop", "secret")),
-                        Clock.system(),
-                        () -> {});
+        node = InProcessNodes.startNode(settings, List.of(TestUsers.scram("shop", "secret")));
     }
 
     private static void enableKerberos(Map<String, String> settings) throws Exception {

@@ -3,24 +3,16 @@ package io.moldau.chaos.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.moldau.broker.app.BrokerNode;
-import io.moldau.broker.config.BrokerConfig;
-import io.moldau.broker.config.SettingSources;
+import io.moldau.broker.app.InProcessNodes;
 import io.moldau.chaos.load.IdempotentProducers;
 import io.moldau.chaos.load.ProducedRecordReader;
 import io.moldau.chaos.run.AcceptanceSupport;
 import io.moldau.chaos.run.BrokerProcess;
 import io.moldau.chaos.run.SmallDisk;
-import io.moldau.cli.Main;
-import io.moldau.cli.common.CliSession;
-import io.moldau.env.Clock;
+import io.moldau.cli.CommandResult;
 import io.moldau.env.FreePorts;
 import io.moldau.testing.Prerequisites;
 import io.moldau.testing.Tier;
-import java.io.ByteArrayOutputStream;
-import java.io.InputStream;
-import java.io.PrintStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -53,13 +45,11 @@ class BalancerIT {
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
     @TempDir Path directory;
-    private final Map<Integer, BrokerNode> nodes = new HashMap<>();
+    private final InProcessNodes nodes = new InProcessNodes();
     private final int clientPort = FreePorts.next();
     private final int clusterPort = FreePorts.next();
     private String bootstrap = "127.0.0.1:" + clientPort;
     private ClusterView view;
-
-    private record Result(int status, String output) {}
 
     private void startCluster(int count, String restoreAfterMs) {
         for (int id = 1; id <= count; id++) {
@@ -85,17 +75,12 @@ class BalancerIT {
         settings.put(
                 "listeners", "PLAINTEXT://127.0.0.1:" + (id == 1 ? clientPort : FreePorts.next()));
         settings.put("cluster.listen", "127.0.0.1:" + (id == 1 ? clusterPort : FreePorts.next()));
-        settings.put("admin.listen", "none");
         settings.put("balancer.interval.ms", "1000");
         if (id > 1) {
             settings.put("cluster.join", "127.0.0.1:" + clusterPort);
         }
-        var data = Map.of("log.dir", directory.resolve("node" + id).toString());
-        nodes.put(
-                id,
-                BrokerNode.start(
-                        BrokerConfig.load(new SettingSources(data, Map.of(), settings)),
-                        Clock.system()));
+        settings.put("log.dir", directory.resolve("node" + id).toString());
+        nodes.start(id, settings);
     }
 
     @AfterEach
@@ -103,25 +88,15 @@ class BalancerIT {
         if (view != null) {
             view.close();
         }
-        nodes.values().forEach(BrokerNode::closeAbruptly);
+        nodes.close();
     }
 
-    private Result run(String line) {
-        var bytes = new ByteArrayOutputStream();
-        var out = new PrintStream(bytes, true, StandardCharsets.UTF_8);
-        int status =
-                Main.run(
-                        new CliSession(InputStream.nullInputStream(), out, out, false),
-                        (line + " -b " + bootstrap).split(" ", -1));
-        var output = bytes.toString(StandardCharsets.UTF_8);
-
-        return new Result(status, output);
+    private CommandResult run(String line) {
+        return CommandResult.of(line + " -b " + bootstrap);
     }
 
     private String succeed(String line) {
-        var result = run(line);
-        assertThat(result.status()).as(result.output()).isZero();
-        return result.output();
+        return run(line).assertSuccess();
     }
 
     private List<List<Integer>> replicas(String topic) {
@@ -172,7 +147,7 @@ class BalancerIT {
                     .contains("All nodes are within the tolerance.");
             assertThat(replicasOn(4)).isEqualTo(9);
 
-            nodes.remove(2).closeAbruptly();
+            nodes.kill(2);
             await().atMost(TIMEOUT).ignoreExceptions().until(() -> replicasOn(2) == 0);
         });
 
@@ -200,7 +175,7 @@ class BalancerIT {
         // when
         underLoad(() -> {
             succeed("nodes drain 3");
-            nodes.remove(3).close();
+            nodes.stop(3);
             view.awaitNodes(3);
             succeed("nodes remove 3");
         });
@@ -230,7 +205,7 @@ class BalancerIT {
         ClusterView.get(view.admin().createAcls(List.of(new AclBinding(cluster, describe))).all());
 
         assertThat(succeed("balance status --wait")).contains("The cluster has one broker.");
-        assertThat(run("balance pause").output()).contains("needs the operation Alter");
+        assertThat(run("balance pause").text()).contains("needs the operation Alter");
     }
 
     /// New replicas are spread by count, not by capacity.
@@ -278,7 +253,7 @@ class BalancerIT {
         startCluster(4, "900000");
         succeed("configs set brokers balancer.enable=false");
         view.create(new NewTopic("single", Map.of(0, List.of(4))));
-        nodes.remove(4).closeAbruptly();
+        nodes.kill(4);
         view.awaitNodes(3);
 
         assertThat(succeed("nodes remove 4 --force"))
@@ -296,11 +271,11 @@ class BalancerIT {
 
         assertThat(succeed("partitions move single 0 --to 4"))
                 .contains("Moved single-0 to the nodes [4].");
-        assertThat(run("partitions move single 0 --to 1,2").output())
+        assertThat(run("partitions move single 0 --to 1,2").text())
                 .contains("would change from 1 to 2");
         succeed("topics alter orders --replication-factor 4");
         assertThat(replicas(TOPIC)).allMatch(ids -> ids.size() == 4);
-        assertThat(run("nodes drain 4").output())
+        assertThat(run("nodes drain 4").text())
                 .contains("only 3 would remain for the topic orders");
         succeed("topics alter orders -r 3");
 
@@ -311,11 +286,11 @@ class BalancerIT {
         succeed("partitions elect orders");
         view.awaitLeader(TOPIC, 0, order.getFirst());
 
-        nodes.remove(4).closeAbruptly();
+        nodes.kill(4);
         view.awaitNodes(3);
         var blocked = run("nodes replace 4 3");
         assertThat(blocked.status()).isOne();
-        assertThat(blocked.output())
+        assertThat(blocked.text())
                 .contains(
                         "single-0: its only replica is on node 4, which is offline.",
                         "--accept-data-loss");

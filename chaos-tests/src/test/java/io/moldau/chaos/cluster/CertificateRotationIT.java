@@ -8,8 +8,8 @@ import io.moldau.chaos.load.DeliveryChecker;
 import io.moldau.chaos.load.IdempotentProducers;
 import io.moldau.chaos.load.ProducedRecordReader;
 import io.moldau.chaos.load.StableGroup;
-import io.moldau.chaos.run.OpenSslCertificateAuthority;
 import io.moldau.chaos.run.RootLocaleExtension;
+import io.moldau.env.TestCertificateAuthority;
 import io.moldau.testing.Tier;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -59,7 +59,7 @@ class CertificateRotationIT {
     @Test
     void noSendFailsAndNewConnectionsSeeTheNewCertificate() throws Exception {
         // given
-        var authority = new OpenSslCertificateAuthority(directory.resolve("certificates"));
+        var authority = new TestCertificateAuthority(directory.resolve("certificates"));
         Files.writeString(directory.resolve("node.pem"), authority.issue());
         var clientSecurity = authority.scramClientConfig("shop", "shops-own");
         var socketFactory = authority.sslContext().getSocketFactory();

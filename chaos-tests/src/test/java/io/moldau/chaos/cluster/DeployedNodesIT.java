@@ -7,7 +7,7 @@ import com.sun.net.httpserver.HttpServer;
 import io.moldau.chaos.run.AcceptanceSupport;
 import io.moldau.chaos.run.BrokerProcess;
 import io.moldau.chaos.run.BrokerProcess.Launch;
-import io.moldau.chaos.run.OpenSslCertificateAuthority;
+import io.moldau.env.TestCertificateAuthority;
 import io.moldau.testing.Tier;
 import java.io.IOException;
 import java.net.HttpURLConnection;
@@ -81,7 +81,7 @@ class DeployedNodesIT {
         Files.writeString(
                 directory.resolve("hosts"),
                 "127.0.0.1 localhost kafka_0 kafka_1 kafka_2 otel_1 other_1\n");
-        var authority = new OpenSslCertificateAuthority(directory.resolve("certificates"));
+        var authority = new TestCertificateAuthority(directory.resolve("certificates"));
         var join =
                 IntStream.range(0, NODES)
                         .mapToObj(i -> "kafka_" + i + ":" + clusterPorts.get(i))
@@ -120,8 +120,7 @@ class DeployedNodesIT {
                                             "ssl.keystore.type=PEM",
                                             "ssl.keystore.location=" + keyStore,
                                             "ssl.truststore.type=PEM",
-                                            "ssl.truststore.location="
-                                                    + authority.caCertificateFile(),
+                                            "ssl.truststore.location=" + authority.trusted(),
                                             "otel.metric.export.interval=2000",
                                             "otel.exporter.otlp.endpoint=http://otel_1:"
                                                     + collector.getAddress().getPort())));

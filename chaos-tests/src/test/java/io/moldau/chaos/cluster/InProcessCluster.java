@@ -1,11 +1,8 @@
 package io.moldau.chaos.cluster;
 
-import io.moldau.broker.app.BrokerNode;
-import io.moldau.broker.config.BrokerConfig;
-import io.moldau.broker.config.SettingSources;
+import io.moldau.broker.app.InProcessNodes;
 import io.moldau.chaos.run.BrokerProcess;
 import io.moldau.chaos.run.BrokerProcess.Launch;
-import io.moldau.env.Clock;
 import io.moldau.env.FreePorts;
 import io.moldau.metadata.UserImage;
 import java.nio.file.Path;
@@ -13,7 +10,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -23,15 +19,13 @@ final class InProcessCluster implements AutoCloseable {
     static final int COUNT = 3;
 
     private final Path directory;
-    private final List<UserImage> users;
-    private final List<Integer> clusterPorts = freePorts();
     private final Map<String, List<Integer>> ports = new HashMap<>();
-    private final BrokerNode[] nodes = new BrokerNode[COUNT];
+    private final InProcessNodes nodes;
     private final List<BrokerProcess> releasedProcesses = new ArrayList<>();
 
     /// @param users the users to create at the first start
     InProcessCluster(Path directory, UserImage... users) {
-        this.users = List.of(users);
+        this.nodes = new InProcessNodes(users);
         this.directory = directory;
     }
 
@@ -46,7 +40,7 @@ final class InProcessCluster implements AutoCloseable {
 
     /// Returns the node's inter-node port.
     int clusterPort(int index) {
-        return clusterPorts.get(index);
+        return nodes.peerPort(index + 1);
     }
 
     String bootstrap(String listener) {
@@ -59,15 +53,7 @@ final class InProcessCluster implements AutoCloseable {
 
     /// Starts all nodes concurrently, because each waits for the others.
     void start(List<String> listeners, Map<String, String> settings) {
-        listeners.forEach(this::ports);
-        var starts = new ArrayList<CompletableFuture<Void>>();
-        for (int i = 0; i < COUNT; i++) {
-            int index = i;
-            starts.add(
-                    CompletableFuture.runAsync(
-                            () -> start(index, listeners, settings), Thread::startVirtualThread));
-        }
-        starts.forEach(CompletableFuture::join);
+        nodes.startAll(COUNT, id -> settings(id - 1, listeners, settings));
     }
 
     /// Starts each node as a separate process of another version. Its first restart replaces it
@@ -80,10 +66,10 @@ final class InProcessCluster implements AutoCloseable {
             var launch =
                     Launch.of(executable, directory.resolve("released" + i), ports(listener).get(i))
                             .withArguments("--data", dataDirectory(i))
-                            .withOverrides(
-                                    "cluster.listen=127.0.0.1:" + clusterPorts.get(i),
-                                    "cluster.join=" + addresses(clusterPorts),
-                                    "admin.listen=none");
+                            .withOverrides("admin.listen=none");
+            for (var setting : nodes.joinSettings(i + 1, COUNT).entrySet()) {
+                launch = launch.withOverrides(setting.getKey() + "=" + setting.getValue());
+            }
             releasedProcesses.add(BrokerProcess.of(launch));
         }
         releasedProcesses.forEach(BrokerProcess::launch);
@@ -94,23 +80,17 @@ final class InProcessCluster implements AutoCloseable {
         return directory.resolve("node" + index).toString();
     }
 
-    private void start(int index, List<String> listeners, Map<String, String> overrides) {
+    private Map<String, String> settings(
+            int index, List<String> listeners, Map<String, String> overrides) {
         var settings = new HashMap<>(overrides);
         settings.put(
                 "listeners",
                 listeners.stream()
                         .map(name -> name + "://127.0.0.1:" + ports(name).get(index))
                         .collect(Collectors.joining(",")));
-        settings.put("cluster.listen", "127.0.0.1:" + clusterPorts.get(index));
-        settings.put("cluster.join", addresses(clusterPorts));
-        settings.put("admin.listen", "none");
-        var data = Map.of("log.dir", dataDirectory(index));
-        nodes[index] =
-                BrokerNode.start(
-                        BrokerConfig.load(new SettingSources(data, Map.of(), settings)),
-                        users,
-                        Clock.system(),
-                        () -> {});
+        settings.putAll(nodes.joinSettings(index + 1, COUNT));
+        settings.put("log.dir", dataDirectory(index));
+        return settings;
     }
 
     /// Performs a rolling restart with new settings.
@@ -120,7 +100,7 @@ final class InProcessCluster implements AutoCloseable {
             List<String> listeners, Map<String, String> settings, Runnable awaitRecovery) {
         for (int i = 0; i < COUNT; i++) {
             stop(i);
-            start(i, listeners, settings);
+            nodes.start(i + 1, settings(i, listeners, settings));
             awaitRecovery.run();
         }
     }
@@ -129,9 +109,7 @@ final class InProcessCluster implements AutoCloseable {
         if (index < releasedProcesses.size()) {
             releasedProcesses.get(index).close();
         }
-        if (nodes[index] != null) {
-            nodes[index].close();
-        }
+        nodes.stop(index + 1);
     }
 
     @Override

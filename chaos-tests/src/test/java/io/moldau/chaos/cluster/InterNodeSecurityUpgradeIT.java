@@ -12,7 +12,7 @@ import io.moldau.chaos.released.ReleasedVersion.Version;
 import io.moldau.chaos.run.AcceptanceSupport;
 import io.moldau.chaos.run.BrokerProcess;
 import io.moldau.chaos.run.BrokerProcess.Launch;
-import io.moldau.chaos.run.OpenSslCertificateAuthority;
+import io.moldau.env.TestCertificateAuthority;
 import io.moldau.testing.Tier;
 import java.io.IOException;
 import java.net.URI;
@@ -51,7 +51,7 @@ class InterNodeSecurityUpgradeIT {
     @TempDir Path directory;
     private final List<Ports> ports = Stream.generate(Ports::free).limit(NODES).toList();
     private final List<BrokerProcess> nodes = new ArrayList<>();
-    private OpenSslCertificateAuthority authority;
+    private TestCertificateAuthority authority;
 
     private record Ports(int plain, int sasl, int cluster, int admin) {
         static Ports free() {
@@ -92,7 +92,7 @@ class InterNodeSecurityUpgradeIT {
                                 addresses(ports.stream().map(Ports::cluster)),
                                 nodePorts.admin(),
                                 directory.resolve("node.pem"),
-                                authority.caCertificateFile());
+                                authority.trusted());
         return Files.writeString(directory.resolve(index + ".properties"), text + extraSettings);
     }
 
@@ -104,7 +104,7 @@ class InterNodeSecurityUpgradeIT {
     void unprotectedClusterUpgradesAndThenSecuresTheInterNodePort() throws Exception {
         // given: the first node has no inter-broker settings; the released version ignores those of
         // the other nodes
-        authority = new OpenSslCertificateAuthority(directory.resolve("certificates"));
+        authority = new TestCertificateAuthority(directory.resolve("certificates"));
         Files.writeString(directory.resolve("node.pem"), authority.issue());
         var version = ReleasedVersion.install("open-port", Release.LEVEL_4);
         version.select(Version.RELEASED);

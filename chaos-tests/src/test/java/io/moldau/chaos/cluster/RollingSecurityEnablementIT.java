@@ -11,9 +11,9 @@ import io.moldau.chaos.load.StableGroup;
 import io.moldau.chaos.released.ReleasedVersion;
 import io.moldau.chaos.released.ReleasedVersion.Release;
 import io.moldau.chaos.released.ReleasedVersion.Version;
-import io.moldau.chaos.run.OpenSslCertificateAuthority;
 import io.moldau.chaos.run.RootLocaleExtension;
 import io.moldau.chaos.run.TopicFixtures;
+import io.moldau.env.TestCertificateAuthority;
 import io.moldau.testing.Tier;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -55,7 +55,7 @@ class RollingSecurityEnablementIT {
     private static final List<String> BOTH = List.of(PLAINTEXT, "SASL_SSL");
 
     @TempDir Path directory;
-    private OpenSslCertificateAuthority authority;
+    private TestCertificateAuthority authority;
 
     private static Map<String, String> with(Map<String, String> settings, String... keysAndValues) {
         var all = new HashMap<>(settings);
@@ -66,7 +66,7 @@ class RollingSecurityEnablementIT {
     }
 
     private Map<String, String> tlsAndScramSettings() throws Exception {
-        authority = new OpenSslCertificateAuthority(directory.resolve("certificates"));
+        authority = new TestCertificateAuthority(directory.resolve("certificates"));
         var file = Files.writeString(directory.resolve("node.pem"), authority.issue());
         return Map.of(
                 "ssl.keystore.type",

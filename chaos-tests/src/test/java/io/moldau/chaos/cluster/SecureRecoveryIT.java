@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.moldau.broker.security.TestUsers;
-import io.moldau.chaos.run.OpenSslCertificateAuthority;
 import io.moldau.chaos.run.RootLocaleExtension;
 import io.moldau.cli.Main;
 import io.moldau.cli.common.CliSession;
+import io.moldau.env.TestCertificateAuthority;
 import io.moldau.testing.Tier;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -53,7 +53,7 @@ class SecureRecoveryIT {
     void usersAndAclsApplyAfterTwoOfThreeDisksAreLost() throws Exception {
         // given
         var certificates = directory.resolve("certificates");
-        var authority = new OpenSslCertificateAuthority(certificates);
+        var authority = new TestCertificateAuthority(certificates);
         var keyStore = Files.writeString(directory.resolve("node.pem"), authority.issue());
         var settings =
                 Map.of(
@@ -72,7 +72,7 @@ class SecureRecoveryIT {
                         "cluster.tls.key",
                         certificates.resolve("node.key").toString(),
                         "cluster.tls.trusted",
-                        authority.caCertificateFile().toString());
+                        authority.trusted().toString());
         var admin = authority.scramClientConfig("admin", "admin-secret");
         var shop = authority.scramClientConfig("shop", "shop-secret");
         try (var nodes =

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.moldau.chaos.load.IdempotentProducers;
-import io.moldau.chaos.run.OpenSslCertificateAuthority;
 import io.moldau.chaos.run.ProcessStats;
 import io.moldau.chaos.run.RootLocaleExtension;
+import io.moldau.env.TestCertificateAuthority;
 import io.moldau.testing.Tier;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -98,8 +98,8 @@ class UnauthenticatedConnectionsIT {
     void connectionsWithoutATrustedCertificateAreRejectedWithoutAffectingClients()
             throws Exception {
         // given
-        var trustedCa = new OpenSslCertificateAuthority(directory.resolve("ours"));
-        var untrustedCa = new OpenSslCertificateAuthority(directory.resolve("theirs"));
+        var trustedCa = new TestCertificateAuthority(directory.resolve("ours"));
+        var untrustedCa = new TestCertificateAuthority(directory.resolve("theirs"));
         var settings = new HashMap<String, String>();
         settings.put("ssl.keystore.type", "PEM");
         settings.put(
@@ -107,12 +107,12 @@ class UnauthenticatedConnectionsIT {
                 Files.writeString(directory.resolve("node.pem"), trustedCa.issue()).toString());
         settings.put("cluster.tls.certificate", directory.resolve("ours/node.crt").toString());
         settings.put("cluster.tls.key", directory.resolve("ours/node.key").toString());
-        settings.put("cluster.tls.trusted", trustedCa.caCertificateFile().toString());
+        settings.put("cluster.tls.trusted", trustedCa.trusted().toString());
         var clientSecurity =
                 Map.<String, Object>of(
                         "security.protocol", "SSL",
                         "ssl.truststore.type", "PEM",
-                        "ssl.truststore.location", trustedCa.caCertificateFile().toString());
+                        "ssl.truststore.location", trustedCa.trusted().toString());
         try (var nodes = new InProcessCluster(directory)) {
             nodes.start(List.of("SSL"), settings);
             int clientPort = nodes.ports("SSL").getFirst();

@@ -3,11 +3,9 @@ package io.moldau.chaos.differential;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.broker.app.BrokerNode;
-import io.moldau.broker.config.BrokerConfig;
-import io.moldau.broker.config.SettingSources;
+import io.moldau.broker.app.InProcessNodes;
 import io.moldau.chaos.run.AcceptanceSupport;
 import io.moldau.chaos.run.RootLocaleExtension;
-import io.moldau.env.Clock;
 import io.moldau.testing.Prerequisites;
 import io.moldau.testing.Tier;
 import java.nio.file.Files;
@@ -76,8 +74,6 @@ class DelegationTokensIT {
         var settings = new HashMap<>(SETTINGS);
         settings.put("listeners", "PLAINTEXT://127.0.0.1:0,SASL_PLAINTEXT://127.0.0.1:0");
         settings.put("log.dir", directory.toString());
-        settings.put("cluster.listen", "127.0.0.1:0");
-        settings.put("admin.listen", "none");
-        return BrokerNode.start(BrokerConfig.load(SettingSources.of(settings)), Clock.system());
+        return InProcessNodes.startNode(settings);
     }
 }

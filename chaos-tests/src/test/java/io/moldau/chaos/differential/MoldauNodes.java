@@ -3,52 +3,43 @@ package io.moldau.chaos.differential;
 import io.moldau.chaos.run.AcceptanceSupport;
 import io.moldau.chaos.run.BrokerProcess;
 import io.moldau.chaos.run.ParallelTasks;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /// A Moldau cluster in which each node has a plaintext and a SASL listener.
 final class MoldauNodes implements AutoCloseable {
-    private final ClusterListenerPorts listeners;
-    private final List<BrokerProcess> nodes = new ArrayList<>();
+    private final List<BrokerProcess> nodes;
+    private final List<Integer> saslPorts;
 
-    private MoldauNodes(ClusterListenerPorts listeners) {
-        this.listeners = listeners;
+    private MoldauNodes(List<BrokerProcess> nodes, List<Integer> saslPorts) {
+        this.nodes = nodes;
+        this.saslPorts = saslPorts;
     }
 
     /// Starts the nodes without waiting for them.
     ///
     /// @param settings the settings of every node, as `key=value`
     static MoldauNodes launch(String name, int count, List<String> settings) {
-        var cluster = new MoldauNodes(ClusterListenerPorts.free(count));
-        var peers =
-                IntStream.range(0, count)
-                        .mapToObj(_ -> "127.0.0.1:" + AcceptanceSupport.freePort())
-                        .toList();
-        for (int i = 0; i < count; i++) {
-            var home = AcceptanceSupport.launch(name + "/node-" + (i + 1)).home();
-            int port = cluster.listeners.plaintext().get(i);
-            var launch =
-                    BrokerProcess.Launch.bare(AcceptanceSupport.executable(), home, port, Map.of())
-                            .withArguments("--data", home.resolve("data").toString())
-                            .withArguments("--join", String.join(",", peers))
-                            .withOverrides(
-                                    "node.id=" + (i + 1),
-                                    "cluster.listen=" + peers.get(i),
-                                    "admin.listen=none",
-                                    "listeners=PLAINTEXT://127.0.0.1:%s,SASL_PLAINTEXT://127.0.0.1:%s"
-                                            .formatted(port, cluster.listeners.sasl().get(i)))
-                            .withOverrides(settings.toArray(String[]::new));
-            cluster.nodes.add(BrokerProcess.of(launch));
-        }
-        cluster.nodes.forEach(BrokerProcess::launch);
-        return cluster;
+        var saslPorts = Stream.generate(AcceptanceSupport::freePort).limit(count).toList();
+        var cluster =
+                AcceptanceSupport.cluster(
+                        name,
+                        count,
+                        (id, launch) ->
+                                launch.withSecondListener(
+                                                "SASL_PLAINTEXT://127.0.0.1:"
+                                                        + saslPorts.get(id - 1))
+                                        .withOverrides("admin.listen=none")
+                                        .withOverrides(settings.toArray(String[]::new)));
+        cluster.nodes().forEach(BrokerProcess::launch);
+        return new MoldauNodes(cluster.nodes(), saslPorts);
     }
 
     ClusterListenerPorts awaitServing() {
         nodes.forEach(BrokerProcess::awaitServing);
-        return listeners;
+        return new ClusterListenerPorts(
+                nodes.stream().map(BrokerProcess::port).toList(), saslPorts);
     }
 
     @Override

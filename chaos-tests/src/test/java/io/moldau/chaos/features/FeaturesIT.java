@@ -1,7 +1,6 @@
 package io.moldau.chaos.features;
 
 import static io.moldau.chaos.cluster.ClusterView.get;
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -12,11 +11,7 @@ import io.moldau.chaos.run.AcceptanceSupport;
 import io.moldau.chaos.run.BrokerProcess;
 import io.moldau.chaos.run.CliInvocation;
 import io.moldau.chaos.run.ClusterProcess;
-import io.moldau.cli.Main;
-import io.moldau.cli.common.CliSession;
-import java.io.ByteArrayOutputStream;
-import java.io.InputStream;
-import java.io.PrintStream;
+import io.moldau.cli.CommandResult;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -215,11 +210,7 @@ class FeaturesIT {
     }
 
     private void command(String line) {
-        var bytes = new ByteArrayOutputStream();
-        var out = new PrintStream(bytes, true, UTF_8);
-        var session = new CliSession(InputStream.nullInputStream(), out, out, false);
-        int status = Main.run(session, (line + " -b " + cluster.bootstrap()).split(" ", -1));
-        assertThat(status).as("%s: %s", line, bytes.toString(UTF_8)).isZero();
+        CommandResult.of(line + " -b " + cluster.bootstrap()).assertSuccess();
     }
 
     /// Sends one value to each partition, from the first on.

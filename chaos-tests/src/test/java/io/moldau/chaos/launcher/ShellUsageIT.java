@@ -4,11 +4,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.broker.app.BrokerNode;
-import io.moldau.broker.config.BrokerConfig;
-import io.moldau.broker.config.SettingSources;
+import io.moldau.broker.app.InProcessNodes;
 import io.moldau.chaos.run.AcceptanceSupport;
 import io.moldau.chaos.run.CliInvocation;
-import io.moldau.env.Clock;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -81,10 +79,9 @@ class ShellUsageIT {
                 Map.of(
                         "listeners", "PLAINTEXT://127.0.0.1:0,SASL_PLAINTEXT://127.0.0.1:0",
                         "sasl.enabled.mechanisms", "SCRAM-SHA-512",
-                        "cluster.listen", "127.0.0.1:0",
                         "admin.listen", "",
                         "log.dirs", directory.resolve("data").toString());
-        var node = BrokerNode.start(BrokerConfig.load(SettingSources.of(settings)), Clock.system());
+        var node = InProcessNodes.startNode(settings);
         var scram = new ScramCredentialInfo(ScramMechanism.SCRAM_SHA_512, 4096);
         try (var admin = Admin.create(Map.of("bootstrap.servers", address(node, 0)))) {
             var user = new UserScramCredentialUpsertion("edu", scram, PASSWORD);

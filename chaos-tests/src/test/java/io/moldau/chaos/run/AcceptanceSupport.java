@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BiFunction;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Assumptions;
 
@@ -56,6 +57,18 @@ public final class AcceptanceSupport {
         requireOwnBrokers();
         return ClusterProcess.of(
                 executable(), freshHome(name), size, AcceptanceSupport::freePort, overrides);
+    }
+
+    /// Creates a cluster whose nodes differ, without starting it.
+    public static ClusterProcess cluster(
+            String name, int size, BiFunction<Integer, Launch, Launch> customizer) {
+        requireOwnBrokers();
+        return new ClusterProcess(
+                executable(),
+                freshHome(name),
+                size,
+                _ -> ClusterProcess.Addresses.from(AcceptanceSupport::freePort),
+                customizer);
     }
 
     public static Launch launch(String name) {

@@ -1,11 +1,8 @@
 package io.moldau.chaos.watch;
 
-import io.moldau.broker.app.BrokerNode;
-import io.moldau.broker.config.BrokerConfig;
-import io.moldau.broker.config.SettingSources;
+import io.moldau.broker.app.InProcessNodes;
 import io.moldau.chaos.run.AcceptanceSupport;
-import io.moldau.chaos.run.OpenSslCertificateAuthority;
-import io.moldau.env.Clock;
+import io.moldau.env.TestCertificateAuthority;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -23,15 +20,14 @@ final class FaultInjectedNode implements AutoCloseable {
     private static final String SEGMENT_BYTES = Integer.toString(1 << 20);
 
     private final Path home;
-    private final OpenSslCertificateAuthority authority;
+    private final TestCertificateAuthority authority;
     private final int port = AcceptanceSupport.freePort();
     private final int adminPort = AcceptanceSupport.freePort();
-    private volatile long clockOffsetMs;
-    private BrokerNode node;
+    private final InProcessNodes nodes = new InProcessNodes();
 
     FaultInjectedNode(Path directory) throws Exception {
         this.home = directory;
-        authority = new OpenSslCertificateAuthority(directory.resolve("certificates"));
+        authority = new TestCertificateAuthority(directory.resolve("certificates"));
         installCertificate(60);
         start(Map.of());
     }
@@ -43,28 +39,13 @@ final class FaultInjectedNode implements AutoCloseable {
                 "PLAINTEXT://127.0.0.1:%s,SSL://127.0.0.1:0".formatted(Integer.toString(port)));
         settings.put("ssl.keystore.type", "PEM");
         settings.put("ssl.keystore.location", certificate().toString());
-        settings.put("cluster.listen", "127.0.0.1:0");
         settings.put("admin.listen", adminAddress());
         settings.put("log.dirs", directory("a") + "," + directory("b"));
         settings.put("log.segment.bytes", SEGMENT_BYTES);
         settings.put("log.scrub.interval.ms", "500");
         settings.put("group.initial.rebalance.delay.ms", "0");
         settings.put("offsets.retention.check.interval.ms", "200");
-        var sources = new SettingSources(Map.of(), Map.of(), settings);
-        node = BrokerNode.start(BrokerConfig.load(sources), new OffsetClock());
-    }
-
-    /// The system clock, with [#clockOffsetMs] added to the wall-clock time.
-    private final class OffsetClock implements Clock {
-        @Override
-        public long wallMs() {
-            return Clock.system().wallMs() + clockOffsetMs;
-        }
-
-        @Override
-        public long monotonicNanos() {
-            return Clock.system().monotonicNanos();
-        }
+        nodes.start(1, settings);
     }
 
     String bootstrap() {
@@ -84,7 +65,7 @@ final class FaultInjectedNode implements AutoCloseable {
     }
 
     void setClockOffset(long ms) {
-        clockOffsetMs = ms;
+        nodes.clockOffsetMs().set(ms);
     }
 
     /// Installs a certificate that is valid for `days` days.
@@ -125,7 +106,7 @@ final class FaultInjectedNode implements AutoCloseable {
 
     /// Restarts the node with `disk.min.free.bytes` set to `factor` times the current free space.
     void restartWithMinFreeSpace(double factor) throws IOException {
-        node.close();
+        nodes.stop(1);
         long free = Files.getFileStore(home).getUsableSpace();
         start(Map.of("disk.min.free.bytes", Long.toString((long) (free * factor))));
     }
@@ -137,6 +118,6 @@ final class FaultInjectedNode implements AutoCloseable {
 
     @Override
     public void close() {
-        node.close();
+        nodes.stop(1);
     }
 }

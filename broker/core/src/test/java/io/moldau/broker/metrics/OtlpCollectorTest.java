@@ -7,7 +7,7 @@ import com.sun.net.httpserver.HttpsParameters;
 import com.sun.net.httpserver.HttpsServer;
 import io.moldau.broker.config.BrokerConfig;
 import io.moldau.broker.config.SettingSources;
-import io.moldau.broker.security.TestCertificateAuthority;
+import io.moldau.env.TestCertificateAuthority;
 import io.opentelemetry.proto.collector.metrics.v1.ExportMetricsServiceRequest;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

@@ -19,6 +19,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.function.IntUnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import picocli.CommandLine.Command;
@@ -176,6 +177,12 @@ public final class DevCommand extends MoldauCommand {
         return clientPort(id) + CLUSTER_PORT_OFFSET;
     }
 
+    private String addresses(String host, IntUnaryOperator ports) {
+        return IntStream.rangeClosed(1, count)
+                .mapToObj(id -> host + ":" + ports.applyAsInt(id))
+                .collect(Collectors.joining(","));
+    }
+
     private List<String> arguments(int id) {
         var settings = new LinkedHashMap<String, String>();
         settings.put("node.id", Integer.toString(id));
@@ -192,9 +199,7 @@ public final class DevCommand extends MoldauCommand {
                                 "--data",
                                 dataDirectory().resolve("node-" + id).toString(),
                                 "--join",
-                                IntStream.rangeClosed(1, count)
-                                        .mapToObj(other -> "127.0.0.1:" + clusterPort(other))
-                                        .collect(Collectors.joining(","))));
+                                addresses("127.0.0.1", this::clusterPort)));
         settings.forEach(
                 (key, value) -> arguments.addAll(List.of("--override", key + "=" + value)));
         return arguments;
@@ -231,17 +236,12 @@ public final class DevCommand extends MoldauCommand {
     }
 
     private Map<String, Object> readyFields() {
-        var addresses =
-                IntStream.rangeClosed(1, count).mapToObj(id -> "127.0.0.1:" + clientPort(id));
         return TestClusterRunner.readyFields(
-                addresses.collect(Collectors.joining(",")), dataDirectory(), null);
+                addresses("127.0.0.1", this::clientPort), dataDirectory(), null);
     }
 
     private String banner() {
-        var bootstrap =
-                IntStream.rangeClosed(1, count)
-                        .mapToObj(id -> "localhost:" + clientPort(id))
-                        .collect(Collectors.joining(","));
+        var bootstrap = addresses("localhost", this::clientPort);
         var first = "localhost:" + clientPort(1);
         var last = "localhost:" + clientPort(count);
         var lines = new ArrayList<String>();

@@ -5,10 +5,7 @@ import static org.apache.kafka.common.acl.AclOperation.WRITE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.moldau.broker.config.BrokerConfig;
-import io.moldau.broker.config.SettingSources;
-import io.moldau.broker.security.TestCertificateAuthority;
-import io.moldau.env.Clock;
+import io.moldau.env.TestCertificateAuthority;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
@@ -67,9 +64,7 @@ class AccessControlTest {
         all.put("listener.name.mutual.ssl.truststore.type", "PEM");
         all.put("listener.name.mutual.ssl.truststore.location", authority.trusted().toString());
         all.put("log.dir", directory.resolve("data").toString());
-        all.put("cluster.listen", "127.0.0.1:0");
-        all.put("admin.listen", "none");
-        node = BrokerNode.start(BrokerConfig.load(SettingSources.of(all)), Clock.system());
+        node = InProcessNodes.startNode(all);
         root =
                 Admin.create(
                         Map.of(

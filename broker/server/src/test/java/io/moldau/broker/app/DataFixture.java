@@ -3,8 +3,6 @@ package io.moldau.broker.app;
 import static org.awaitility.Awaitility.await;
 
 import io.moldau.broker.config.BrokerConfig;
-import io.moldau.broker.config.SettingSources;
-import io.moldau.env.Clock;
 import io.moldau.env.Disk;
 import io.moldau.log.layout.StrayLog;
 import java.io.IOException;
@@ -48,10 +46,11 @@ final class DataFixture {
     private DataFixture() {}
 
     static BrokerConfig config(Map<String, String> more, Path... logDirs) {
+        return InProcessNodes.config(settings(more, logDirs));
+    }
+
+    static Map<String, String> settings(Map<String, String> more, Path... logDirs) {
         var settings = new HashMap<String, String>();
-        settings.put("listeners", "PLAINTEXT://127.0.0.1:0");
-        settings.put("cluster.listen", "127.0.0.1:0");
-        settings.put("admin.listen", "none");
         settings.put("disk.reserve.bytes", "0");
         settings.put("num.network.threads", "1");
         settings.put("num.io.threads", "1");
@@ -59,7 +58,7 @@ final class DataFixture {
                 "log.dirs",
                 Arrays.stream(logDirs).map(Path::toString).collect(Collectors.joining(",")));
         settings.putAll(more);
-        return BrokerConfig.load(SettingSources.of(settings));
+        return settings;
     }
 
     static BrokerNode start(Path... logDirs) {
@@ -67,7 +66,7 @@ final class DataFixture {
     }
 
     static BrokerNode start(Map<String, String> more, Path... logDirs) {
-        return BrokerNode.start(config(more, logDirs), Clock.system());
+        return InProcessNodes.startNode(settings(more, logDirs));
     }
 
     private static Map<String, Object> client(BrokerNode node) {

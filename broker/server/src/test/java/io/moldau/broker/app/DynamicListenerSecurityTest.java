@@ -4,10 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.moldau.broker.config.BrokerConfig;
-import io.moldau.broker.config.SettingSources;
-import io.moldau.broker.security.TestCertificateAuthority;
-import io.moldau.env.Clock;
+import io.moldau.env.TestCertificateAuthority;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collection;
@@ -59,9 +56,7 @@ class DynamicListenerSecurityTest {
         settings.put("sasl.enabled.mechanisms", "PLAIN");
         settings.put(USERS, PLAIN + "user_old=\"old\";");
         settings.put("log.dir", directory.resolve("data").toString());
-        settings.put("cluster.listen", "127.0.0.1:0");
-        settings.put("admin.listen", "none");
-        return BrokerNode.start(BrokerConfig.load(SettingSources.of(settings)), Clock.system());
+        return InProcessNodes.startNode(settings);
     }
 
     @AfterEach

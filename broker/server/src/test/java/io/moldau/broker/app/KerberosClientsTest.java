@@ -3,10 +3,7 @@ package io.moldau.broker.app;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.moldau.broker.config.BrokerConfig;
-import io.moldau.broker.config.SettingSources;
 import io.moldau.broker.security.TestKerberosRealm;
-import io.moldau.env.Clock;
 import io.moldau.testing.Prerequisites;
 import java.net.InetAddress;
 import java.nio.file.Path;
@@ -65,9 +62,7 @@ class KerberosClientsTest {
                 "authorizer.class.name", "org.apache.kafka.metadata.authorizer.StandardAuthorizer");
         settings.put("super.users", "User:ann;User:job-night");
         settings.put("log.dir", directory.resolve("data").toString());
-        settings.put("cluster.listen", "127.0.0.1:0");
-        settings.put("admin.listen", "none");
-        node = BrokerNode.start(BrokerConfig.load(SettingSources.of(settings)), Clock.system());
+        node = InProcessNodes.startNode(settings);
     }
 
     @AfterAll

@@ -2,9 +2,6 @@ package io.moldau.broker.app;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.moldau.broker.config.BrokerConfig;
-import io.moldau.broker.config.SettingSources;
-import io.moldau.env.Clock;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.net.SocketTimeoutException;
@@ -43,13 +40,9 @@ class ListenerLimitsTest {
                         "listener.security.protocol.map", "OPEN:PLAINTEXT,EXT:PLAINTEXT",
                         "listener.name.ext.max.connections", "1",
                         "listener.name.ext.num.network.threads", "1",
-                        "log.dir", directory.toString(),
-                        "cluster.listen", "127.0.0.1:0",
-                        "admin.listen", "none");
+                        "log.dir", directory.toString());
 
-        try (var node =
-                        BrokerNode.start(
-                                BrokerConfig.load(SettingSources.of(settings)), Clock.system());
+        try (var node = InProcessNodes.startNode(settings);
                 var first = request(node, 1)) {
             assertThat(responds(first, 30_000)).isTrue();
             try (var other = request(node, 0);

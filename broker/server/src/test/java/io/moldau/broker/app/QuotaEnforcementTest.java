@@ -3,9 +3,6 @@ package io.moldau.broker.app;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.moldau.broker.config.BrokerConfig;
-import io.moldau.broker.config.SettingSources;
-import io.moldau.env.Clock;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
@@ -58,13 +55,12 @@ class QuotaEnforcementTest {
         var settings = new HashMap<String, String>();
         settings.put("listeners", "PLAINTEXT://127.0.0.1:0,SLOW://127.0.0.1:0");
         settings.put("listener.security.protocol.map", "PLAINTEXT:PLAINTEXT,SLOW:PLAINTEXT");
-        settings.put("cluster.listen", "127.0.0.1:0");
         settings.put("admin.listen", "");
         settings.put("log.dirs", data.toString());
         settings.put("num.network.threads", "1");
         settings.put("quota.window.num", "2");
         settings.put("controller.quota.window.num", "1");
-        node = BrokerNode.start(BrokerConfig.load(SettingSources.of(settings)), Clock.system());
+        node = InProcessNodes.startNode(settings);
         admin = Admin.create(client("admin"));
         var topics = List.of("records", "shared");
         admin.createTopics(topics.stream().map(name -> new NewTopic(name, 1, (short) 1)).toList())

@@ -82,7 +82,7 @@ class ReturningNodeTest {
         fill("kept", 1, 3);
         fill("deleted", 1, 3);
         fill("moved", 1, 3);
-        nodes.remove(3).close();
+        nodes.stop(3);
         delete(nodes.get(1), "deleted");
         createTopic(nodes.get(1), new NewTopic("deleted", Map.of(0, List.of(1, 3))));
         try (var admin = admin(nodes.get(1))) {
@@ -96,7 +96,7 @@ class ReturningNodeTest {
         }
 
         nodes.start(3);
-        nodes.remove(3).close();
+        nodes.stop(3);
 
         assertThat(records(logs(3)))
                 .contains(value("own", "kept", 0))
@@ -115,9 +115,9 @@ class ReturningNodeTest {
 
     /// Stops node 2 and then node 3, which leaves the quorum without a majority.
     private void stopWithNode3AsLastLeader() {
-        nodes.remove(2).close();
+        nodes.stop(2);
         await().atMost(TIMEOUT).until(() -> partition("orders").isr().equals(List.of(3)));
-        nodes.remove(3).closeAbruptly();
+        nodes.kill(3);
     }
 
     private void assertNode3IsNotElected() {
@@ -135,7 +135,7 @@ class ReturningNodeTest {
 
     @Test
     void createsNothingInTheMountPointOfAnUnmountedDisk() throws Exception {
-        nodes.remove(3).close();
+        nodes.stop(3);
         moreLogDirs.add(root.resolve("second-disk"));
         nodes.start(3);
         await().atMost(TIMEOUT).until(() -> isUnfencedAsItself(3));
@@ -145,7 +145,7 @@ class ReturningNodeTest {
         Files.createDirectory(logs(3));
 
         await().atMost(TIMEOUT).until(() -> partition("orders").isr().equals(List.of(2)));
-        nodes.remove(3).close();
+        nodes.stop(3);
 
         assertThat(logs(3)).isEmptyDirectory();
         Files.delete(logs(3));
@@ -171,13 +171,13 @@ class ReturningNodeTest {
     @Tag(Tier.FULL)
     void isRejectedIfAllOfItsDirectoriesAreFromAnEarlierStop() throws Exception {
         createOrders();
-        nodes.remove(3).close();
+        nodes.stop(3);
         copy(logs(3), root.resolve("old-logs"));
         copy(metadata(3), root.resolve("old-metadata"));
         nodes.start(3);
         await().atMost(TIMEOUT).until(() -> partition("orders").isr().size() == 2);
         produce(nodes.get(1), "orders", 0, "second");
-        nodes.remove(3).close();
+        nodes.stop(3);
 
         copy(root.resolve("old-logs"), logs(3));
         copy(root.resolve("old-metadata"), metadata(3));
@@ -200,7 +200,7 @@ class ReturningNodeTest {
                     copy(metadata(3), root.resolve("old-metadata"));
                 });
         createOrders();
-        nodes.remove(3).close();
+        nodes.stop(3);
 
         copy(root.resolve("old-logs"), logs(3));
         copy(root.resolve("old-metadata"), metadata(3));
@@ -217,8 +217,8 @@ class ReturningNodeTest {
                 .until(() ->
                         Files.exists(checkpoint)
                                 && Files.readString(checkpoint).contains("orders 0 1"));
-        nodes.remove(2).close();
-        nodes.remove(3).close();
+        nodes.stop(2);
+        nodes.stop(3);
         remove(logs(3));
 
         nodes.start(3);

@@ -3,11 +3,8 @@ package io.moldau.broker.app;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.moldau.broker.config.BrokerConfig;
-import io.moldau.broker.config.SettingSources;
-import io.moldau.broker.security.TestCertificateAuthority;
 import io.moldau.broker.security.TestTokens;
-import io.moldau.env.Clock;
+import io.moldau.env.TestCertificateAuthority;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
@@ -53,8 +50,6 @@ class SaslClientsTest {
         tokens = new TestTokens(directory.resolve("tokens"));
         var settings = new HashMap<String, String>();
         settings.put("log.dir", directory.resolve("data").toString());
-        settings.put("cluster.listen", "127.0.0.1:0");
-        settings.put("admin.listen", "none");
         settings.put(
                 "listeners",
                 "PLAINTEXT://127.0.0.1:0,SASL_PLAINTEXT://127.0.0.1:0,SASL_SSL://127.0.0.1:0");
@@ -72,7 +67,7 @@ class SaslClientsTest {
         settings.put(
                 "listener.name.sasl_plaintext.scram-sha-256.sasl.jaas.config",
                 SCRAM + " required username=first password=secret user_second=secret;");
-        node = BrokerNode.start(BrokerConfig.load(SettingSources.of(settings)), Clock.system());
+        node = InProcessNodes.startNode(settings);
         try (var admin = Admin.create(Map.of("bootstrap.servers", address("PLAINTEXT")))) {
             for (var mechanism :
                     List.of(ScramMechanism.SCRAM_SHA_256, ScramMechanism.SCRAM_SHA_512)) {

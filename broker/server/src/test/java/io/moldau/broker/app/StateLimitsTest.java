@@ -3,9 +3,6 @@ package io.moldau.broker.app;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.moldau.broker.config.BrokerConfig;
-import io.moldau.broker.config.SettingSources;
-import io.moldau.env.Clock;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -73,7 +70,6 @@ class StateLimitsTest {
     @BeforeEach
     void configure() {
         settings.put("listeners", "PLAINTEXT://127.0.0.1:0");
-        settings.put("cluster.listen", "127.0.0.1:0");
         settings.put("admin.listen", "");
         settings.put("log.dirs", data.toString());
         settings.put("group.initial.rebalance.delay.ms", "0");
@@ -86,7 +82,7 @@ class StateLimitsTest {
 
     private void start(String... limits) throws Exception {
         Stream.of(limits).forEach(limit -> settings.put(limit, "2"));
-        node = BrokerNode.start(BrokerConfig.load(SettingSources.of(settings)), Clock.system());
+        node = InProcessNodes.startNode(settings);
         admin = Admin.create(client());
         if (!admin.listTopics().names().get().contains(PARTITION.topic())) {
             createTopic(0).get();

@@ -6,9 +6,8 @@ import static org.awaitility.Awaitility.await;
 
 import io.moldau.broker.config.BrokerConfig;
 import io.moldau.broker.config.InvalidSettingException;
-import io.moldau.broker.config.SettingSources;
-import io.moldau.broker.security.TestCertificateAuthority;
 import io.moldau.env.Clock;
+import io.moldau.env.TestCertificateAuthority;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.net.InetAddress;
@@ -74,9 +73,7 @@ class TlsClientsTest {
     private static BrokerConfig config(Map<String, String> settings) {
         var all = new HashMap<>(settings);
         all.putIfAbsent("log.dir", directory.resolve("data").toString());
-        all.put("cluster.listen", "127.0.0.1:0");
-        all.put("admin.listen", "none");
-        return BrokerConfig.load(SettingSources.of(all));
+        return InProcessNodes.config(all);
     }
 
     @AfterAll

@@ -4,9 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.moldau.broker.config.BrokerConfig;
-import io.moldau.broker.config.SettingSources;
-import io.moldau.env.Clock;
 import java.nio.file.Path;
 import java.util.Locale;
 import java.util.Map;
@@ -38,25 +35,20 @@ class TokenClientsTest {
         // broker accepts.
         Locale.setDefault(Locale.ROOT);
         node =
-                BrokerNode.start(
-                        BrokerConfig.load(
-                                SettingSources.of(
-                                        Map.of(
-                                                "listeners", "SASL_PLAINTEXT://127.0.0.1:0",
-                                                "sasl.enabled.mechanisms", "PLAIN,SCRAM-SHA-256",
-                                                "listener.name.sasl_plaintext.plain.sasl.jaas.config",
-                                                        MODULES
-                                                                + "plain.PlainLoginModule required"
-                                                                + " user_ann=\"secret\";",
-                                                "delegation.token.secret.key", "token secret key",
-                                                "delegation.token.expiry.check.interval.ms", "20",
-                                                "authorizer.class.name",
-                                                        "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
-                                                "super.users", "User:ann",
-                                                "log.dir", directory.toString(),
-                                                "cluster.listen", "127.0.0.1:0",
-                                                "admin.listen", "none"))),
-                        Clock.system());
+                InProcessNodes.startNode(
+                        Map.of(
+                                "listeners", "SASL_PLAINTEXT://127.0.0.1:0",
+                                "sasl.enabled.mechanisms", "PLAIN,SCRAM-SHA-256",
+                                "listener.name.sasl_plaintext.plain.sasl.jaas.config",
+                                        MODULES
+                                                + "plain.PlainLoginModule required"
+                                                + " user_ann=\"secret\";",
+                                "delegation.token.secret.key", "token secret key",
+                                "delegation.token.expiry.check.interval.ms", "20",
+                                "authorizer.class.name",
+                                        "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
+                                "super.users", "User:ann",
+                                "log.dir", directory.toString()));
     }
 
     @AfterAll

@@ -3,12 +3,10 @@ package io.moldau.cli.admin;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.broker.app.BrokerNode;
-import io.moldau.broker.config.BrokerConfig;
-import io.moldau.broker.config.SettingSources;
+import io.moldau.broker.app.InProcessNodes;
 import io.moldau.cli.Main;
 import io.moldau.cli.common.CliSession;
 import io.moldau.cli.node.InitialUserOptions;
-import io.moldau.env.Clock;
 import io.moldau.env.FreePorts;
 import io.moldau.metadata.UserImage;
 import java.io.ByteArrayOutputStream;
@@ -50,8 +48,6 @@ class AclsCommandTest {
                 Map.of(
                         "listeners",
                         "PLAINTEXT://127.0.0.1:0",
-                        "cluster.listen",
-                        "127.0.0.1:0",
                         "admin.listen",
                         "127.0.0.1:" + FreePorts.next(),
                         "log.dir",
@@ -60,12 +56,7 @@ class AclsCommandTest {
                         "kafka.security.authorizer.AclAuthorizer",
                         "allow.everyone.if.no.acl.found",
                         "true");
-        node =
-                BrokerNode.start(
-                        BrokerConfig.load(SettingSources.of(settings)),
-                        adminUsers(),
-                        Clock.system(),
-                        () -> {});
+        node = InProcessNodes.startNode(settings, adminUsers());
     }
 
     private static List<UserImage> adminUsers() throws IOException {
@@ -153,12 +144,9 @@ class AclsCommandTest {
         var settings =
                 Map.of(
                         "listeners", "PLAINTEXT://127.0.0.1:0",
-                        "cluster.listen", "127.0.0.1:0",
-                        "admin.listen", "none",
                         "log.dir", data.toString(),
                         "authorizer.class.name", AllowAll.class.getName());
-        try (var other =
-                BrokerNode.start(BrokerConfig.load(SettingSources.of(settings)), Clock.system())) {
+        try (var other = InProcessNodes.startNode(settings)) {
             assertThat(run(other, "acls explain --principal edu --operation Read --topic t"))
                     .contains("uses the authorizer plug-in " + AllowAll.class.getName())
                     .doesNotContain("may not");

@@ -3,11 +3,9 @@ package io.moldau.cli.admin;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.broker.app.BrokerNode;
-import io.moldau.broker.config.BrokerConfig;
-import io.moldau.broker.config.SettingSources;
+import io.moldau.broker.app.InProcessNodes;
 import io.moldau.cli.Main;
 import io.moldau.cli.common.CliSession;
-import io.moldau.env.Clock;
 import io.moldau.env.FreePorts;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -35,13 +33,11 @@ class ClientsCommandTest {
                 Map.of(
                         "listeners",
                         "PLAINTEXT://127.0.0.1:0",
-                        "cluster.listen",
-                        "127.0.0.1:0",
                         "admin.listen",
                         "127.0.0.1:" + FreePorts.next(),
                         "log.dir",
                         directory.toString());
-        node = BrokerNode.start(BrokerConfig.load(SettingSources.of(settings)), Clock.system());
+        node = InProcessNodes.startNode(settings);
     }
 
     @AfterEach

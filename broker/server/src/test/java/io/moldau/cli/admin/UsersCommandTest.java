@@ -4,14 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.moldau.broker.app.BrokerNode;
-import io.moldau.broker.config.BrokerConfig;
-import io.moldau.broker.config.SettingSources;
+import io.moldau.broker.app.InProcessNodes;
 import io.moldau.cli.Main;
 import io.moldau.cli.common.CliSession;
 import io.moldau.cli.common.ExitStatus;
 import io.moldau.cli.common.PasswordSource;
 import io.moldau.cli.node.InitialUserOptions;
-import io.moldau.env.Clock;
 import io.moldau.metadata.UserImage;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -43,17 +41,9 @@ class UsersCommandTest {
     }
 
     private BrokerNode startNode() {
-        var settings =
-                Map.of(
-                        "listeners", "PLAINTEXT://127.0.0.1:0",
-                        "cluster.listen", "127.0.0.1:0",
-                        "admin.listen", "none");
-        var data = Map.of("log.dir", directory.resolve("data").toString());
-        return BrokerNode.start(
-                BrokerConfig.load(new SettingSources(data, Map.of(), settings)),
-                users("--admin-user", "root", "--admin-password-file", password.toString()),
-                Clock.system(),
-                () -> {});
+        return InProcessNodes.startNode(
+                Map.of("log.dir", directory.resolve("data").toString()),
+                users("--admin-user", "root", "--admin-password-file", password.toString()));
     }
 
     private static List<UserImage> users(String... options) {

@@ -3,14 +3,12 @@ package io.moldau.cli.common;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.broker.app.BrokerNode;
-import io.moldau.broker.config.BrokerConfig;
-import io.moldau.broker.config.SettingSources;
-import io.moldau.broker.security.TestCertificateAuthority;
+import io.moldau.broker.app.InProcessNodes;
 import io.moldau.cli.CliFixture;
 import io.moldau.cli.Main;
 import io.moldau.cli.node.InitialUserOptions;
-import io.moldau.env.Clock;
 import io.moldau.env.FreePorts;
+import io.moldau.env.TestCertificateAuthority;
 import java.io.ByteArrayOutputStream;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -62,24 +60,14 @@ class ConnectionCheckTest {
         settings.put("ssl.keystore.location", authority.pem("node").toString());
         settings.put("ssl.truststore.type", "PEM");
         settings.put("ssl.truststore.location", authority.trusted().toString());
-        settings.put("cluster.listen", "127.0.0.1:0");
         settings.put("admin.listen", "127.0.0.1:" + FreePorts.next());
         var users =
                 CommandLine.populateCommand(
                         new InitialUserOptions(),
                         "--add-scram",
                         "SCRAM-SHA-512=[name=edu,password=secret]");
-        var sources =
-                new SettingSources(
-                        Map.of("log.dir", directory.resolve("data").toString()),
-                        Map.of(),
-                        settings);
-        node =
-                BrokerNode.start(
-                        BrokerConfig.load(sources),
-                        users.users(Map.of()),
-                        Clock.system(),
-                        () -> {});
+        settings.put("log.dir", directory.resolve("data").toString());
+        node = InProcessNodes.startNode(settings, users.users(Map.of()));
         node.listeners()
                 .forEach(
                         listener -> ADDRESSES.put(listener.name(), "127.0.0.1:" + listener.port()));

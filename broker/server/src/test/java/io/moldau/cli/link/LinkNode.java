@@ -4,16 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.moldau.broker.app.BrokerNode;
+import io.moldau.broker.app.InProcessNodes;
 import io.moldau.broker.app.StartOptions;
-import io.moldau.broker.config.BrokerConfig;
-import io.moldau.broker.config.SettingSources;
-import io.moldau.cli.CliFixture;
-import io.moldau.cli.Main;
-import io.moldau.cli.common.CliSession;
+import io.moldau.cli.CommandResult;
 import io.moldau.env.Clock;
-import java.io.ByteArrayOutputStream;
-import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -34,30 +28,24 @@ import org.awaitility.core.ConditionFactory;
 
 /// A node in this process, with clients for partition 0 of its topics.
 final class LinkNode implements AutoCloseable {
-    /// @param text the standard output and the standard error
-    record Output(int status, String text) {}
 
     private final BrokerNode node;
     private final Admin admin;
 
     /// @param overrides settings as `key=value`; the first listener must be a plaintext one
     LinkNode(Path directory, String... overrides) {
-        this(directory, new StartOptions(() -> {}, true, (router, _) -> router), overrides);
+        this(directory, InProcessNodes.OPTIONS, overrides);
     }
 
     LinkNode(Path directory, StartOptions options, String... overrides) {
         var settings = new HashMap<String, String>();
-        settings.put("listeners", "PLAINTEXT://127.0.0.1:0");
-        settings.put("cluster.listen", "127.0.0.1:0");
-        settings.put("admin.listen", "none");
+        settings.put("log.dir", directory.toString());
         settings.put("group.initial.rebalance.delay.ms", "0");
         settings.put("auto.create.topics.enable", "false");
         for (var override : overrides) {
             settings.put(override.split("=", 2)[0], override.split("=", 2)[1]);
         }
-        var sources =
-                new SettingSources(Map.of("log.dir", directory.toString()), Map.of(), settings);
-        node = BrokerNode.start(BrokerConfig.load(sources), List.of(), Clock.system(), options);
+        node = InProcessNodes.startNode(settings, List.of(), Clock.system(), options);
         admin = Admin.create(client(Map.of()));
     }
 
@@ -85,21 +73,13 @@ final class LinkNode implements AutoCloseable {
         return settings;
     }
 
-    Output attempt(String line) {
-        var bytes = new ByteArrayOutputStream();
-        var out = CliFixture.printingTo(bytes);
-        var words = (line.contains(" -b ") ? line : line + " -b " + address()).split(" ", -1);
-        int status =
-                Main.run(new CliSession(InputStream.nullInputStream(), out, out, false), words);
-        out.flush();
-        return new Output(status, bytes.toString(StandardCharsets.UTF_8));
+    CommandResult attempt(String line) {
+        return CommandResult.of(line.contains(" -b ") ? line : line + " -b " + address());
     }
 
     /// Runs a command that must succeed.
     String run(String line) {
-        var output = attempt(line);
-        assertThat(output.status()).as("%s: %s", line, output.text()).isZero();
-        return output.text();
+        return attempt(line).assertSuccess();
     }
 
     /// Runs a command that must fail.

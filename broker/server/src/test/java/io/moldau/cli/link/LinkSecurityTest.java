@@ -4,7 +4,7 @@ import static io.moldau.cli.link.LinkNode.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.moldau.broker.security.TestCertificateAuthority;
+import io.moldau.env.TestCertificateAuthority;
 import io.moldau.testing.Tier;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

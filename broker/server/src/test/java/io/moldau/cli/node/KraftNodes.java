@@ -1,16 +1,11 @@
 package io.moldau.cli.node;
 
 import io.moldau.broker.app.BrokerNode;
-import io.moldau.broker.config.BrokerConfig;
-import io.moldau.broker.config.SettingSources;
-import io.moldau.env.Clock;
+import io.moldau.broker.app.InProcessNodes;
 import io.moldau.env.FreePorts;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
@@ -23,7 +18,7 @@ final class KraftNodes implements AutoCloseable {
     private final int controllerPort = FreePorts.next();
     private final int adminPort = FreePorts.next();
     private final Map<Integer, Map<String, String>> settings = new HashMap<>();
-    private final Map<Integer, BrokerNode> running = new ConcurrentHashMap<>();
+    private final InProcessNodes nodes = new InProcessNodes();
 
     KraftNodes(Path directory) {
         this.directory = directory;
@@ -87,34 +82,23 @@ final class KraftNodes implements AutoCloseable {
 
     /// Starts the nodes concurrently and returns when all of them are ready.
     void start(int... ids) {
-        var starts =
-                IntStream.of(ids)
-                        .mapToObj(id ->
-                                CompletableFuture.runAsync(
-                                        () -> startOne(id), Thread::startVirtualThread))
-                        .toArray(CompletableFuture<?>[]::new);
-        CompletableFuture.allOf(starts).orTimeout(120, TimeUnit.SECONDS).join();
-    }
-
-    private void startOne(int id) {
-        var config = BrokerConfig.load(SettingSources.of(settings.get(id)));
-        running.put(id, BrokerNode.start(config, Clock.system()));
+        nodes.startAll(IntStream.of(ids), settings::get);
     }
 
     BrokerNode node(int id) {
-        return running.get(id);
+        return nodes.node(id);
     }
 
     void stop(int id) {
-        running.remove(id).close();
+        nodes.stop(id);
     }
 
     void kill(int id) {
-        running.remove(id).closeAbruptly();
+        nodes.kill(id);
     }
 
     @Override
     public void close() {
-        running.values().parallelStream().forEach(BrokerNode::closeAbruptly);
+        nodes.close();
     }
 }

@@ -10,7 +10,7 @@ import io.moldau.broker.admin.model.Empty;
 import io.moldau.broker.admin.model.SessionModel.LoginRequest;
 import io.moldau.broker.admin.model.TopicModel.TopicRequest;
 import io.moldau.broker.admin.route.ApiRoutes;
-import io.moldau.broker.security.TestCertificateAuthority;
+import io.moldau.env.TestCertificateAuthority;
 import io.moldau.testing.Tier;
 import java.nio.file.Path;
 import java.util.Base64;

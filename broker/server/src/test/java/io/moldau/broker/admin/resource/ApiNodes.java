@@ -4,25 +4,18 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.moldau.broker.api.security.SaltedPasswords;
 import io.moldau.broker.app.BrokerNode;
-import io.moldau.broker.config.BrokerConfig;
-import io.moldau.broker.config.SettingSources;
-import io.moldau.broker.security.TestCertificateAuthority;
-import io.moldau.env.Clock;
+import io.moldau.broker.app.InProcessNodes;
 import io.moldau.env.FreePorts;
+import io.moldau.env.TestCertificateAuthority;
 import io.moldau.metadata.UserImage;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Set;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicLong;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import javax.net.SocketFactory;
 import org.apache.kafka.clients.admin.Admin;
@@ -45,61 +38,27 @@ public final class ApiNodes implements AutoCloseable {
                     "authorizer.class.name",
                             "org.apache.kafka.metadata.authorizer.StandardAuthorizer");
 
-    private final AtomicLong skewMs = new AtomicLong();
-    private final List<BrokerNode> nodes;
+    private final InProcessNodes nodes =
+            new InProcessNodes(user("root", true), user("guest", false));
     private final Locale locale = Locale.getDefault();
-    private final Set<BrokerNode> stopped = new HashSet<>();
-    private final Clock clock =
-            new Clock() {
-                @Override
-                public long wallMs() {
-                    return Clock.system().wallMs() + skewMs.get();
-                }
-
-                @Override
-                public long monotonicNanos() {
-                    return Clock.system().monotonicNanos();
-                }
-            };
 
     public ApiNodes(Path directory, int count, Map<String, String> overrides) throws IOException {
         Locale.setDefault(
                 Locale.ROOT); // As in Main: Kafka's SCRAM client uses the locale's digits.
-        var addresses = count == 1 ? List.of("127.0.0.1:0") : freeAddresses(count);
-        var users = List.of(user("root", true), user("guest", false));
-        var starts =
-                IntStream.range(0, count)
-                        .mapToObj(index -> {
-                            var settings =
-                                    new HashMap<>(
-                                            Map.of(
-                                                    "listeners",
-                                                    "PLAINTEXT://127.0.0.1:0",
-                                                    "node.id",
-                                                    Integer.toString(index + 1),
-                                                    "log.dir",
-                                                    directory.resolve("node" + index).toString(),
-                                                    "cluster.listen",
-                                                    addresses.get(index),
-                                                    "admin.listen",
-                                                    "127.0.0.1:0",
-                                                    "group.initial.rebalance.delay.ms",
-                                                    "0"));
-                            if (count > 1) {
-                                settings.put("cluster.join", String.join(",", addresses));
-                            }
-                            settings.putAll(overrides);
-                            return CompletableFuture.supplyAsync(
-                                    () ->
-                                            BrokerNode.start(
-                                                    BrokerConfig.load(SettingSources.of(settings)),
-                                                    users,
-                                                    clock,
-                                                    () -> {}),
-                                    Thread::startVirtualThread);
-                        })
-                        .toList();
-        nodes = starts.stream().map(CompletableFuture::join).toList();
+        nodes.startAll(
+                count,
+                id -> {
+                    var settings = new HashMap<String, String>();
+                    settings.put("node.id", Integer.toString(id));
+                    settings.put("log.dir", directory.resolve("node" + (id - 1)).toString());
+                    settings.put("admin.listen", "127.0.0.1:0");
+                    settings.put("group.initial.rebalance.delay.ms", "0");
+                    if (count > 1) {
+                        settings.putAll(nodes.joinSettings(id, count));
+                    }
+                    settings.putAll(overrides);
+                    return settings;
+                });
     }
 
     public static List<String> freeAddresses(int count) throws IOException {
@@ -117,7 +76,7 @@ public final class ApiNodes implements AutoCloseable {
     }
 
     public BrokerNode node(int id) {
-        return nodes.get(id - 1);
+        return nodes.node(id);
     }
 
     /// Returns a client without credentials.
@@ -177,22 +136,17 @@ public final class ApiNodes implements AutoCloseable {
     }
 
     public void advanceClock(Duration duration) {
-        skewMs.addAndGet(duration.toMillis());
+        nodes.clockOffsetMs().addAndGet(duration.toMillis());
     }
 
     public void kill(int id) {
-        stopped.add(node(id));
-        node(id).closeAbruptly();
+        nodes.kill(id);
     }
 
     @Override
     public void close() {
         Locale.setDefault(locale);
-        for (var node : nodes) {
-            if (stopped.add(node)) {
-                node.closeAbruptly();
-            }
-        }
+        nodes.close();
     }
 
     /// Returns settings with a second listener, whose certificate expires within two days.

@@ -1,4 +1,4 @@
-package io.moldau.chaos.run;
+package io.moldau.env;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -15,23 +15,69 @@ import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
 
-/// A certificate authority for tests that signs certificates with `openssl`, as an operator would.
-public final class OpenSslCertificateAuthority {
-    private static final String PASSWORD = "store-secret";
+/// A certificate authority that issues test certificates with `openssl`.
+public final class TestCertificateAuthority {
+    public static final String PASSWORD = "store-secret";
 
     private final Path directory;
 
-    public OpenSslCertificateAuthority(Path directory) throws IOException, InterruptedException {
+    public TestCertificateAuthority(Path directory) throws IOException, InterruptedException {
         this.directory = Files.createDirectories(directory);
-        openssl(
+        run(
                 "req -x509 -newkey ec -pkeyopt ec_paramgen_curve:prime256v1 -nodes -days 2"
                         + " -keyout ca.key -out ca.pem -subj /CN=authority");
-        Files.writeString(directory.resolve("names"), "subjectAltName=IP:127.0.0.1\n");
     }
 
-    /// Returns the PEM file with the CA certificate, for use as a truststore.
-    public Path caCertificateFile() {
+    /// Returns the CA certificate, for use as a trust store.
+    public Path trusted() {
         return directory.resolve("ca.pem");
+    }
+
+    /// Issues a certificate for 127.0.0.1 and returns a PEM file with the certificate and its key.
+    public Path pem(String name) throws IOException, InterruptedException {
+        return pem(name, 2);
+    }
+
+    /// Issues a PEM certificate that is valid for the given number of days.
+    public Path pem(String name, int days) throws IOException, InterruptedException {
+        run(
+                "req -newkey ec -pkeyopt ec_paramgen_curve:prime256v1 -nodes -keyout %s.key -out"
+                                .formatted(name)
+                        + " %s.csr -subj /O=moldau/CN=%s".formatted(name, name));
+        Files.writeString(directory.resolve("names"), "subjectAltName=IP:127.0.0.1\n");
+        run(
+                "x509 -req -in %s.csr -CA ca.pem -CAkey ca.key -CAcreateserial -days %s"
+                                .formatted(name, days)
+                        + " -extfile names -out %s.crt".formatted(name));
+        return Files.writeString(
+                directory.resolve(name + ".pem"),
+                Files.readString(directory.resolve(name + ".key"))
+                        + Files.readString(directory.resolve(name + ".crt")));
+    }
+
+    /// Issues a certificate in a PKCS12 key store that is protected by [#PASSWORD].
+    public Path pkcs12(String name) throws Exception {
+        pem(name);
+        run(
+                "pkcs12 -export -in %s.pem -out %s.p12 -passout pass:".formatted(name, name)
+                        + PASSWORD);
+        return directory.resolve(name + ".p12");
+    }
+
+    /// Issues a certificate in a JKS key store that is protected by [#PASSWORD].
+    public Path jks(String name) throws Exception {
+        var password = PASSWORD.toCharArray();
+        var from = KeyStore.getInstance(pkcs12(name).toFile(), password);
+        var to = KeyStore.getInstance("JKS");
+        to.load(null, null);
+        var alias = from.aliases().nextElement();
+        to.setKeyEntry(
+                name, from.getKey(alias, password), password, from.getCertificateChain(alias));
+        var file = directory.resolve(name + ".jks");
+        try (var out = Files.newOutputStream(file)) {
+            to.store(out, password);
+        }
+        return file;
     }
 
     /// Issues a new key and a certificate for 127.0.0.1, and returns them concatenated in PEM
@@ -42,18 +88,10 @@ public final class OpenSslCertificateAuthority {
 
     /// Issues a new key and a certificate that is valid for the given number of days.
     public String issue(int days) throws IOException, InterruptedException {
-        openssl(
-                "req -newkey ec -pkeyopt ec_paramgen_curve:prime256v1 -nodes -keyout node.key"
-                        + " -out node.csr -subj /CN=node");
-        openssl(
-                "x509 -req -in node.csr -CA ca.pem -CAkey ca.key -CAcreateserial -days %s"
-                                .formatted(Integer.toString(days))
-                        + " -extfile names -out node.crt");
-        return Files.readString(directory.resolve("node.key"))
-                + Files.readString(directory.resolve("node.crt"));
+        return Files.readString(pem("node", days));
     }
 
-    /// Returns the most recently issued certificate.
+    /// Returns the certificate of the last call of [#issue].
     public Certificate lastIssued() throws Exception {
         return read(directory.resolve("node.crt"));
     }
@@ -66,13 +104,10 @@ public final class OpenSslCertificateAuthority {
 
     /// Issues a new certificate and returns the key managers that present it.
     public KeyManager[] keyManagers() throws Exception {
-        issue();
-        openssl(
-                "pkcs12 -export -in node.crt -inkey node.key -out node.p12 -passout pass:"
-                        + PASSWORD);
+
         var keys = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
         var password = PASSWORD.toCharArray();
-        keys.init(KeyStore.getInstance(directory.resolve("node.p12").toFile(), password), password);
+        keys.init(KeyStore.getInstance(pkcs12("node").toFile(), password), password);
         return keys.getKeyManagers();
     }
 
@@ -82,7 +117,7 @@ public final class OpenSslCertificateAuthority {
     public SSLContext sslContext(KeyManager... keyManagers) throws Exception {
         var store = KeyStore.getInstance("PKCS12");
         store.load(null, null);
-        store.setCertificateEntry("authority", read(caCertificateFile()));
+        store.setCertificateEntry("authority", read(trusted()));
         var trust = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
         trust.init(store);
         var context = SSLContext.getInstance("TLS");
@@ -98,7 +133,7 @@ public final class OpenSslCertificateAuthority {
                 "ssl.truststore.type",
                 "PEM",
                 "ssl.truststore.location",
-                caCertificateFile().toString(),
+                trusted().toString(),
                 "sasl.mechanism",
                 "SCRAM-SHA-512",
                 "sasl.jaas.config",
@@ -106,7 +141,8 @@ public final class OpenSslCertificateAuthority {
                         + " username=\"%s\" password=\"%s\";".formatted(user, password));
     }
 
-    private void openssl(String arguments) throws IOException, InterruptedException {
+    /// Runs `openssl` in the authority's directory.
+    public void run(String arguments) throws IOException, InterruptedException {
         var command = new ArrayList<>(List.of("openssl"));
         command.addAll(List.of(arguments.split(" ", -1)));
         var log = directory.resolve("openssl.log");

@@ -1,0 +1,151 @@
+package io.moldau.broker.app;
+
+import io.moldau.broker.config.BrokerConfig;
+import io.moldau.broker.config.SettingSources;
+import io.moldau.env.Clock;
+import io.moldau.env.FreePorts;
+import io.moldau.metadata.UserImage;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.IntFunction;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+/// Nodes in the test's process, numbered from 1. A node's number is its id only if its settings
+/// have that `node.id`. Closing kills the running nodes. Thread-safe.
+///
+/// By default a node is standalone, and has a plaintext listener on a free loopback port and no
+/// admin endpoint. Its settings must name its data directory.
+public final class InProcessNodes implements AutoCloseable {
+    /// The options of a normal start.
+    public static final StartOptions OPTIONS = StartOptions.of(() -> {});
+
+    private static final long START_TIMEOUT_S = 240;
+
+    private final List<UserImage> users;
+    private final Map<Integer, Integer> peerPorts = new ConcurrentHashMap<>();
+    private final Map<Integer, BrokerNode> nodes = new ConcurrentHashMap<>();
+    private final Set<Integer> running = ConcurrentHashMap.newKeySet();
+    private final OffsetClock clock = new OffsetClock(new AtomicLong());
+
+    private record OffsetClock(AtomicLong offsetMs) implements Clock {
+        @Override
+        public long wallMs() {
+            return Clock.system().wallMs() + offsetMs.get();
+        }
+
+        @Override
+        public long monotonicNanos() {
+            return Clock.system().monotonicNanos();
+        }
+    }
+
+    /// @param users the users to create if they do not exist
+    public InProcessNodes(UserImage... users) {
+        this.users = List.of(users);
+    }
+
+    /// Returns the given settings and the defaults as a node's config.
+    public static BrokerConfig config(Map<String, String> settings) {
+        var all = new HashMap<>(settings);
+        all.putIfAbsent("listeners", "PLAINTEXT://127.0.0.1:0");
+        all.putIfAbsent("admin.listen", "none");
+        // With KRaft settings, the controller listener determines the inter-node address.
+        if (!all.containsKey("controller.listener.names")) {
+            all.putIfAbsent("cluster.listen", "127.0.0.1:0");
+        }
+        return BrokerConfig.load(SettingSources.of(all));
+    }
+
+    /// Starts one node, which the caller closes.
+    public static BrokerNode startNode(Map<String, String> settings) {
+        return startNode(settings, List.of());
+    }
+
+    public static BrokerNode startNode(Map<String, String> settings, List<UserImage> users) {
+        return startNode(settings, users, Clock.system(), OPTIONS);
+    }
+
+    public static BrokerNode startNode(
+            Map<String, String> settings,
+            List<UserImage> users,
+            Clock clock,
+            StartOptions options) {
+        return BrokerNode.start(config(settings), users, clock, options);
+    }
+
+    /// Returns the settings with which a node forms a cluster with the nodes 1 to `count`.
+    public Map<String, String> joinSettings(int number, int count) {
+        var peers =
+                IntStream.rangeClosed(1, count)
+                        .mapToObj(peer -> "127.0.0.1:" + peerPort(peer))
+                        .collect(Collectors.joining(","));
+        return Map.of("cluster.listen", "127.0.0.1:" + peerPort(number), "cluster.join", peers);
+    }
+
+    /// Returns the inter-node port in [#joinSettings], which is the same after a restart.
+    public int peerPort(int number) {
+        return peerPorts.computeIfAbsent(number, _ -> FreePorts.next());
+    }
+
+    /// Starts or restarts a node and waits until it serves requests.
+    public void start(int number, Map<String, String> settings) {
+        nodes.put(number, startNode(settings, users, clock, OPTIONS));
+        running.add(number);
+    }
+
+    /// Starts the nodes 1 to `count` concurrently.
+    public void startAll(int count, IntFunction<Map<String, String>> settings) {
+        startAll(IntStream.rangeClosed(1, count), settings);
+    }
+
+    /// Starts nodes concurrently, because each waits for the others.
+    ///
+    /// @param settings is called on the caller's thread
+    public void startAll(IntStream numbers, IntFunction<Map<String, String>> settings) {
+        var starts =
+                numbers.mapToObj(number -> startAsync(number, settings.apply(number)))
+                        .toArray(CompletableFuture<?>[]::new);
+        CompletableFuture.allOf(starts).orTimeout(START_TIMEOUT_S, TimeUnit.SECONDS).join();
+    }
+
+    private CompletableFuture<Void> startAsync(int number, Map<String, String> settings) {
+        return CompletableFuture.runAsync(
+                () -> start(number, settings), Thread::startVirtualThread);
+    }
+
+    /// Returns the node of the most recent start, even if it has stopped.
+    public BrokerNode node(int number) {
+        return nodes.get(number);
+    }
+
+    /// Returns the offset that is added to the wall clock of all nodes, for a test to change.
+    public AtomicLong clockOffsetMs() {
+        return clock.offsetMs();
+    }
+
+    /// Performs a controlled shutdown of a node, if it is running.
+    public void stop(int number) {
+        if (running.remove(number)) {
+            node(number).close();
+        }
+    }
+
+    /// Stops a node, if it is running, so that the others observe a crash.
+    public void kill(int number) {
+        if (running.remove(number)) {
+            node(number).closeAbruptly();
+        }
+    }
+
+    @Override
+    public void close() {
+        List.copyOf(running).parallelStream().forEach(this::kill);
+    }
+}
