@@ -40,7 +40,7 @@ final class InProcessCluster implements AutoCloseable {
 
     /// Returns the node's inter-node port.
     int clusterPort(int index) {
-        return nodes.peerPort(index + 1);
+        return nodes.interNodePort(index + 1);
     }
 
     String bootstrap(String listener) {

@@ -29,7 +29,7 @@ public final class InProcessNodes implements AutoCloseable {
     private static final long START_TIMEOUT_S = 240;
 
     private final List<UserImage> users;
-    private final Map<Integer, Integer> peerPorts = new ConcurrentHashMap<>();
+    private final Map<Integer, Integer> interNodePorts = new ConcurrentHashMap<>();
     private final Map<Integer, BrokerNode> nodes = new ConcurrentHashMap<>();
     private final Set<Integer> running = ConcurrentHashMap.newKeySet();
     private final OffsetClock clock = new OffsetClock(new AtomicLong());
@@ -84,14 +84,14 @@ public final class InProcessNodes implements AutoCloseable {
     public Map<String, String> joinSettings(int number, int count) {
         var peers =
                 IntStream.rangeClosed(1, count)
-                        .mapToObj(peer -> "127.0.0.1:" + peerPort(peer))
+                        .mapToObj(peer -> "127.0.0.1:" + interNodePort(peer))
                         .collect(Collectors.joining(","));
-        return Map.of("cluster.listen", "127.0.0.1:" + peerPort(number), "cluster.join", peers);
+        return Map.of("cluster.listen", "127.0.0.1:" + interNodePort(number), "cluster.join", peers);
     }
 
     /// Returns the inter-node port in [#joinSettings], which is the same after a restart.
-    public int peerPort(int number) {
-        return peerPorts.computeIfAbsent(number, _ -> FreePorts.next());
+    public int interNodePort(int number) {
+        return interNodePorts.computeIfAbsent(number, _ -> FreePorts.next());
     }
 
     /// Starts or restarts a node and waits until it serves requests.
