@@ -188,7 +188,6 @@
             <java>
               <includes><include>src/*/java/**/*.java</include></includes>
               <googleJavaFormat><version>2.0.0</version><style>AOSP</style></googleJavaFormat>
-              <removeUnusedImports/>
               <trimTrailingWhitespace/>
               <endWithNewline/>
             </java>

@@ -31,7 +31,7 @@ public interface LogDirs {
     /// @param failure the reason why the directory is offline; null if it is online
     /// @param cordoned whether the directory is in `cordoned.log.dirs` or its disk is nearly full
     /// @param totalBytes -1 if unknown, like `usableBytes`
-    /// @param replicaManager the size of each partition in bytes
+    /// @param partitions the size of each partition in bytes
     /// @param futures the partitions that are being moved to this directory
     record View(
             String path,
