@@ -10,6 +10,7 @@
   <description>The end-to-end comparison with Apache Kafka, JMH benchmarks of the log and the metadata quorum, and consumer group load generators. Not part of the executable</description>
 
   <properties>
+    <test.unit.forks>1</test.unit.forks>
     <jmh.version>1.37</jmh.version>
   </properties>
 
