@@ -53,35 +53,11 @@ public record NodeImage(
     }
 
     public NodeImage withState(boolean newFenced, boolean newShuttingDown) {
-        return new NodeImage(
-                id,
-                incarnation,
-                nodeEpoch,
-                directoryId,
-                endpoints,
-                clusterAddress,
-                rack,
-                newFenced,
-                newShuttingDown,
-                observerOnly,
-                featureLevel,
-                impairments);
+        return withStatus(newFenced, newShuttingDown, observerOnly, impairments);
     }
 
     public NodeImage withObserverOnly(boolean newObserverOnly) {
-        return new NodeImage(
-                id,
-                incarnation,
-                nodeEpoch,
-                directoryId,
-                endpoints,
-                clusterAddress,
-                rack,
-                fenced,
-                shuttingDown,
-                newObserverOnly,
-                featureLevel,
-                impairments);
+        return withStatus(fenced, shuttingDown, newObserverOnly, impairments);
     }
 
     public NodeImage withDirectory(Uuid newDirectoryId, long newNodeEpoch) {
@@ -101,6 +77,14 @@ public record NodeImage(
     }
 
     public NodeImage withImpairments(List<Impairment> newImpairments) {
+        return withStatus(fenced, shuttingDown, observerOnly, List.copyOf(newImpairments));
+    }
+
+    private NodeImage withStatus(
+            boolean isFenced,
+            boolean isShuttingDown,
+            boolean isObserverOnly,
+            List<Impairment> newImpairments) {
         return new NodeImage(
                 id,
                 incarnation,
@@ -109,11 +93,11 @@ public record NodeImage(
                 endpoints,
                 clusterAddress,
                 rack,
-                fenced,
-                shuttingDown,
-                observerOnly,
+                isFenced,
+                isShuttingDown,
+                isObserverOnly,
                 featureLevel,
-                List.copyOf(newImpairments));
+                newImpairments);
     }
 
     public boolean isImpaired() {

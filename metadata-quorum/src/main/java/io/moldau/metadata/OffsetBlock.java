@@ -105,10 +105,7 @@ public final class OffsetBlock {
         for (var topic : commit.topics()) {
             topics.add(Rows.of(topic));
         }
-        return of(commit, topics);
-    }
 
-    private static OffsetBlock of(CommitOffsets commit, List<Rows> topics) {
         var group = commit.group().getBytes(StandardCharsets.UTF_8);
         int size =
                 sizeOfVarint(group.length)

@@ -1,10 +1,9 @@
 package io.moldau.quorum;
 
 import io.moldau.quorum.QuorumStatus.Replica;
-import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 import org.apache.kafka.common.Uuid;
 import org.apache.ratis.proto.RaftProtos.CommitInfoProto;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
@@ -24,20 +23,17 @@ final class QuorumStatusReader {
         var leader = info.getLeaderId();
         var elapsedMs = elapsedByPeer(division);
         var commits = commitsByPeer(division);
-        var voters = new ArrayList<Replica>();
-        for (var peer : division.getRaftConf().getCurrentPeers()) {
-            voters.add(replica(peer, division, elapsedMs, commits, nowMs));
-        }
-        var observers = new ArrayList<Replica>();
-        for (var peer : division.getRaftConf().getAllPeers(RaftPeerRole.LISTENER)) {
-            observers.add(replica(peer, division, elapsedMs, commits, nowMs));
-        }
+        Function<RaftPeer, Replica> toReplica =
+                peer -> replica(peer, division, elapsedMs, commits, nowMs);
+        var members = division.getRaftConf();
+        var voters = members.getCurrentPeers().stream().map(toReplica).toList();
+        var observers = members.getAllPeers(RaftPeerRole.LISTENER).stream().map(toReplica).toList();
         return new QuorumStatus(
                 leader == null ? NO_LEADER : PeerIds.nodeId(leader),
                 info.getCurrentTerm(),
                 division.getRaftLog().getLastCommittedIndex(),
-                List.copyOf(voters),
-                List.copyOf(observers));
+                voters,
+                observers);
     }
 
     private static Replica replica(

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.grpc.Channel;
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
+import io.moldau.peer.UnaryCalls;
 import io.moldau.proto.quorum.DescribeRequest;
 import io.moldau.proto.quorum.MemberState;
 import io.moldau.proto.quorum.MembersGrpc;
@@ -33,29 +34,10 @@ final class QuorumStatusService extends MembersGrpc.MembersImplBase {
     }
 
     static CompletableFuture<QuorumStatus> fetch(Channel leader, String clusterId) {
-        var response = new CompletableFuture<QuorumStatus>();
-        MembersGrpc.newStub(leader)
-                .withDeadlineAfter(TIMEOUT_MS, TimeUnit.MILLISECONDS)
-                .describe(
-                        DescribeRequest.newBuilder().setClusterId(clusterId).build(),
-                        new StreamObserver<>() {
-                            @Override
-                            public void onNext(QuorumDescription description) {
-                                response.complete(read(description));
-                            }
-
-                            @Override
-                            public void onError(Throwable failure) {
-                                response.completeExceptionally(failure);
-                            }
-
-                            @Override
-                            public void onCompleted() {
-                                response.completeExceptionally(
-                                        new IllegalStateException("the leader sent no response"));
-                            }
-                        });
-        return response;
+        var request = DescribeRequest.newBuilder().setClusterId(clusterId).build();
+        var stub = MembersGrpc.newStub(leader).withDeadlineAfter(TIMEOUT_MS, TimeUnit.MILLISECONDS);
+        return UnaryCalls.<QuorumDescription>call(observer -> stub.describe(request, observer))
+                .thenApply(QuorumStatusService::read);
     }
 
     @Override

@@ -146,11 +146,7 @@ final class DirectoryCheckpoints {
 
     /// Retains the offsets of a log that is being released and will be reopened.
     void retain(PartitionLog log) {
-        recoveryPoints.retain(log);
-        logStarts.retain(log);
-        highWatermarks.retain(log);
-        cleaned.retain(log);
-        dataLosses.retain(log);
+        all().forEach(checkpoint -> checkpoint.retain(log));
     }
 
     /// Sets the offsets of a log that is moved into this directory.

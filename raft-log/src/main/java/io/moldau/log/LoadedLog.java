@@ -31,13 +31,7 @@ record LoadedLog(
         if (corruption != null || logEndOffset >= committed) {
             return this;
         }
-        var missing =
-                new LogCorruption(
-                        segments.isEmpty() ? directory : segments.last().file().path(),
-                        segments.isEmpty() ? 0 : segments.last().sizeBytes(),
-                        logEndOffset,
-                        -1,
-                        "committed records below offset %s are missing".formatted(committed));
+        var reason = "committed records below offset %s are missing".formatted(committed);
         return new LoadedLog(
                 partition,
                 topicId,
@@ -48,7 +42,7 @@ record LoadedLog(
                 logStartOffset,
                 logEndOffset,
                 recoveryPoint,
-                missing,
+                segments.missingTail(logEndOffset, reason),
                 unreadable,
                 clean);
     }

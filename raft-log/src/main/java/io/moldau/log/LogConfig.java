@@ -79,11 +79,7 @@ public record LogConfig(
     /// Returns the defaults overridden by `settings`. Settings that do not apply to logs are
     /// ignored.
     public static LogConfig of(Map<String, String> settings) {
-        var config = DEFAULTS;
-        for (var setting : settings.entrySet()) {
-            config = config.with(setting.getKey(), setting.getValue());
-        }
-        return config;
+        return DEFAULTS.with(settings);
     }
 
     /// Returns a copy with one setting changed.
@@ -91,9 +87,60 @@ public record LogConfig(
     /// @param name the topic-level name, such as `segment.bytes`; other names are ignored
     /// @throws NumberFormatException if a numeric setting has a non-numeric value
     public LogConfig with(String name, String value) {
-        var changed = new LogConfigBuilder(this);
-        changed.set(name, value);
-        return changed.toConfig();
+        return with(Map.of(name, value));
+    }
+
+    private LogConfig with(Map<String, String> settings) {
+        return new LogConfig(
+                intOr(settings, TopicConfig.SEGMENT_BYTES_CONFIG, segmentBytes),
+                longOr(settings, TopicConfig.SEGMENT_MS_CONFIG, segmentMs),
+                longOr(settings, TopicConfig.SEGMENT_JITTER_MS_CONFIG, segmentJitterMs),
+                intOr(settings, TopicConfig.SEGMENT_INDEX_BYTES_CONFIG, segmentIndexBytes),
+                intOr(settings, TopicConfig.INDEX_INTERVAL_BYTES_CONFIG, indexIntervalBytes),
+                longOr(settings, TopicConfig.RETENTION_MS_CONFIG, retentionMs),
+                longOr(settings, TopicConfig.RETENTION_BYTES_CONFIG, retentionBytes),
+                intOr(settings, TopicConfig.MAX_MESSAGE_BYTES_CONFIG, maxMessageBytes),
+                longOr(settings, TopicConfig.FLUSH_MESSAGES_INTERVAL_CONFIG, flushMessages),
+                longOr(settings, TopicConfig.FLUSH_MS_CONFIG, flushMs),
+                longOr(settings, TopicConfig.FILE_DELETE_DELAY_MS_CONFIG, fileDeleteDelayMs),
+                settings.getOrDefault(TopicConfig.CLEANUP_POLICY_CONFIG, cleanupPolicy),
+                settings.getOrDefault(TopicConfig.COMPRESSION_TYPE_CONFIG, compressionType),
+                intOr(settings, TopicConfig.COMPRESSION_GZIP_LEVEL_CONFIG, compressionGzipLevel),
+                intOr(settings, TopicConfig.COMPRESSION_LZ4_LEVEL_CONFIG, compressionLz4Level),
+                intOr(settings, TopicConfig.COMPRESSION_ZSTD_LEVEL_CONFIG, compressionZstdLevel),
+                settings.getOrDefault(
+                        TopicConfig.MESSAGE_TIMESTAMP_TYPE_CONFIG, messageTimestampType),
+                longOr(
+                        settings,
+                        TopicConfig.MESSAGE_TIMESTAMP_BEFORE_MAX_MS_CONFIG,
+                        messageTimestampBeforeMaxMs),
+                longOr(
+                        settings,
+                        TopicConfig.MESSAGE_TIMESTAMP_AFTER_MAX_MS_CONFIG,
+                        messageTimestampAfterMaxMs),
+                intOr(settings, "producer.id.expiration.ms", producerIdExpirationMs),
+                doubleOr(
+                        settings,
+                        TopicConfig.MIN_CLEANABLE_DIRTY_RATIO_CONFIG,
+                        minCleanableDirtyRatio),
+                longOr(settings, TopicConfig.DELETE_RETENTION_MS_CONFIG, deleteRetentionMs),
+                longOr(settings, TopicConfig.MIN_COMPACTION_LAG_MS_CONFIG, minCompactionLagMs),
+                longOr(settings, TopicConfig.MAX_COMPACTION_LAG_MS_CONFIG, maxCompactionLagMs),
+                intOr(settings, "max.decompressed.message.bytes", maxDecompressedMessageBytes),
+                intOr(settings, "max.decompressed.batch.bytes", maxDecompressedBatchBytes),
+                intOr(settings, "max.producer.ids.per.partition", maxProducerIds));
+    }
+
+    private static int intOr(Map<String, String> settings, String name, int current) {
+        return settings.containsKey(name) ? Integer.parseInt(settings.get(name)) : current;
+    }
+
+    private static long longOr(Map<String, String> settings, String name, long current) {
+        return settings.containsKey(name) ? Long.parseLong(settings.get(name)) : current;
+    }
+
+    private static double doubleOr(Map<String, String> settings, String name, double current) {
+        return settings.containsKey(name) ? Double.parseDouble(settings.get(name)) : current;
     }
 
     /// Returns the compression for stored batches, or null to retain the producer's compression.

@@ -97,7 +97,8 @@ final class LogLoader {
             end = trusted ? flushed : recover(flushed);
         }
         if (corruption == null && end < flushed) { // An earlier recovery truncated it, unreported.
-            corruption = dataLossAt(end, flushed);
+            var reason = "flushed records below offset %s are missing".formatted(flushed);
+            corruption = segments.missingTail(end, reason);
         }
         if (syncFailed) {
             SyncFailure.rewriteUnflushed(
@@ -287,17 +288,6 @@ final class LogLoader {
                 result.nextOffset(),
                 -1,
                 result.error() == null ? "the end of the segment is missing" : result.error());
-    }
-
-    private LogCorruption dataLossAt(long end, long flushed) {
-        var file = segments.isEmpty() ? directory : segments.last().file().path();
-        int position = segments.isEmpty() ? 0 : segments.last().sizeBytes();
-        return new LogCorruption(
-                file,
-                position,
-                end,
-                -1,
-                "flushed records below offset %s are missing".formatted(flushed));
     }
 
     /// Restarts the log, empty, at the log start offset, because no records at or after it

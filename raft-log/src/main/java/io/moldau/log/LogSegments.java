@@ -2,6 +2,7 @@ package io.moldau.log;
 
 import static io.moldau.env.Invariant.check;
 
+import io.moldau.log.segment.LogCorruption;
 import io.moldau.log.segment.Segment;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -110,7 +111,9 @@ final class LogSegments {
 
     /// Removes the segment at `index` and all later ones.
     void dropFrom(int index) {
-        drop(segments.subList(index, segments.size()), 0);
+        var dropped = segments.subList(index, segments.size());
+        scheduleDeletion(dropped, 0);
+        dropped.clear();
     }
 
     /// Replaces `count` segments with `segment` and returns the replaced segments.
@@ -127,9 +130,10 @@ final class LogSegments {
         return replaced;
     }
 
-    private void drop(List<Segment> toDelete, long delayMs) {
-        scheduleDeletion(toDelete, delayMs);
-        toDelete.clear();
+    /// Describes the loss of the records that followed the last segment, from `endOffset`.
+    LogCorruption missingTail(long endOffset, String reason) {
+        var file = isEmpty() ? directory : last().file().path();
+        return new LogCorruption(file, isEmpty() ? 0 : last().sizeBytes(), endOffset, -1, reason);
     }
 
     /// Renames the files of the segments and schedules their deletion after `delayMs`.

@@ -39,31 +39,23 @@ public final class LogTransactions {
     /// Returns the producer epoch of the producer's open transaction in this partition, or -1 if it
     /// has none.
     public short openEpochOf(long producerId) {
-        return producers
-                .load(segments, bounds.endOffset(), context.clock().wallMs())
-                .openEpoch(producerId);
+        return states().openEpoch(producerId);
     }
 
     /// Returns the coordinator epoch of the producer's last marker, or -1 if it has none.
     public int coordinatorEpochOf(long producerId) {
-        return producers
-                .load(segments, bounds.endOffset(), context.clock().wallMs())
-                .coordinatorEpoch(producerId);
+        return states().coordinatorEpoch(producerId);
     }
 
     /// Returns the last offset of the producer's latest batch, or -1 if the producer state has none
     /// with at least this epoch.
     public long lastOffsetOf(long producerId, short minEpoch) {
-        return producers
-                .load(segments, bounds.endOffset(), context.clock().wallMs())
-                .lastOffsetOf(producerId, minEpoch);
+        return states().lastOffsetOf(producerId, minEpoch);
     }
 
     /// Returns true if the producer state has a batch of this producer in its latest epoch.
     public boolean hasBatchesOf(long producerId) {
-        return producers
-                .load(segments, bounds.endOffset(), context.clock().wallMs())
-                .hasBatchesOf(producerId);
+        return states().hasBatchesOf(producerId);
     }
 
     /// Returns the producers that have an open transaction in this partition. Does no I/O, so the
@@ -76,5 +68,9 @@ public final class LogTransactions {
     /// Returns true if the producer state is in memory, so that a query needs no I/O.
     public boolean isLoaded() {
         return producers.loaded() != null;
+    }
+
+    private ProducerStates states() {
+        return producers.load(segments, bounds.endOffset(), context.clock().wallMs());
     }
 }

@@ -57,6 +57,7 @@ import io.moldau.metadata.balancer.command.BalancerCodec;
 import io.moldau.metadata.share.command.ShareGroupCodec;
 import io.moldau.metadata.streams.command.StreamsGroupCodec;
 import io.moldau.proto.metadata.Command;
+import io.moldau.proto.metadata.ConfigChange.Op;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.kafka.common.config.ConfigResource;
@@ -249,10 +250,7 @@ public final class CommandCodec {
                     new MetadataCommand.ChangeBalancer(
                             BalancerCodec.decode(proto.getChangeBalancer()));
             case ALTER_QUOTAS -> QuotaCodec.decode(proto.getAlterQuotas());
-            case KIND_NOT_SET ->
-                    throw new IllegalArgumentException(
-                            "unknown metadata command: it was written by a newer version of"
-                                    + " Moldau");
+            case KIND_NOT_SET -> throw ProtoValues.unknown("metadata command");
         };
     }
 
@@ -275,9 +273,7 @@ public final class CommandCodec {
             proto.setClusterAddress(toProto(register.clusterAddress()));
         }
         register.endpoints().forEach(endpoint -> proto.addEndpoints(toProto(endpoint)));
-        if (register.rack() != null) {
-            proto.setRack(register.rack());
-        }
+        ProtoValues.setIfPresent(register.rack(), proto::setRack);
         return proto.build();
     }
 
@@ -340,20 +336,13 @@ public final class CommandCodec {
                             .setName(change.name())
                             .setOp(
                                     switch (change.op()) {
-                                        case SET -> io.moldau.proto.metadata.ConfigChange.Op.SET;
-                                        case DELETE ->
-                                                io.moldau.proto.metadata.ConfigChange.Op.DELETE;
-                                        case APPEND ->
-                                                io.moldau.proto.metadata.ConfigChange.Op.APPEND;
-                                        case SUBTRACT ->
-                                                io.moldau.proto.metadata.ConfigChange.Op.SUBTRACT;
+                                        case SET -> Op.SET;
+                                        case DELETE -> Op.DELETE;
+                                        case APPEND -> Op.APPEND;
+                                        case SUBTRACT -> Op.SUBTRACT;
                                     });
-            if (change.value() != null) {
-                protoChange.setValue(change.value());
-            }
-            if (change.fallback() != null) {
-                protoChange.setFallback(change.fallback());
-            }
+            ProtoValues.setIfPresent(change.value(), protoChange::setValue);
+            ProtoValues.setIfPresent(change.fallback(), protoChange::setFallback);
         }
         return proto.build();
     }
@@ -370,9 +359,7 @@ public final class CommandCodec {
                                 case APPEND -> ConfigOp.APPEND;
                                 case SUBTRACT -> ConfigOp.SUBTRACT;
                                 case UNRECOGNIZED ->
-                                        throw new IllegalArgumentException(
-                                                "unknown configuration operation: it was written by"
-                                                        + " a newer version of Moldau");
+                                        throw ProtoValues.unknown("configuration operation");
                             },
                             protoChange.hasValue() ? protoChange.getValue() : null,
                             protoChange.hasFallback() ? protoChange.getFallback() : null));

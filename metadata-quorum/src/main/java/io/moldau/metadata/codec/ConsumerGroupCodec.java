@@ -77,18 +77,10 @@ final class ConsumerGroupCodec {
                 proto.addAssignmentEpochs(member.assignmentEpochs().get(partition));
             }
         }
-        if (member.instanceId() != null) {
-            proto.setInstanceId(member.instanceId());
-        }
-        if (member.rackId() != null) {
-            proto.setRackId(member.rackId());
-        }
-        if (member.topicRegex() != null) {
-            proto.setTopicRegex(member.topicRegex());
-        }
-        if (member.assignor() != null) {
-            proto.setAssignor(member.assignor());
-        }
+        ProtoValues.setIfPresent(member.instanceId(), proto::setInstanceId);
+        ProtoValues.setIfPresent(member.rackId(), proto::setRackId);
+        ProtoValues.setIfPresent(member.topicRegex(), proto::setTopicRegex);
+        ProtoValues.setIfPresent(member.assignor(), proto::setAssignor);
         if (member.classic() != null) {
             proto.setClassic(encode(member.classic()));
         }

@@ -35,9 +35,7 @@ public final class ImpairmentCodec {
                                     case DISK_LOW -> ImpairmentCause.DISK_LOW;
                                     case NODE_SLOW -> ImpairmentCause.NODE_SLOW;
                                 });
-        if (impairment.directory() != null) {
-            proto.setDirectory(impairment.directory());
-        }
+        ProtoValues.setIfPresent(impairment.directory(), proto::setDirectory);
         if (impairment.partitions() != null) {
             proto.setPartitions(encode(impairment.partitions()));
         }
@@ -64,10 +62,7 @@ public final class ImpairmentCodec {
                     case DISK_STALLED -> Cause.DISK_STALLED;
                     case DISK_LOW -> Cause.DISK_LOW;
                     case NODE_SLOW -> Cause.NODE_SLOW;
-                    case UNRECOGNIZED ->
-                            throw new IllegalArgumentException(
-                                    "unknown impairment: it was written by a newer version of"
-                                            + " Moldau");
+                    case UNRECOGNIZED -> throw ProtoValues.unknown("impairment");
                 },
                 proto.hasDirectory() ? proto.getDirectory() : null,
                 proto.hasPartitions() ? decode(proto.getPartitions()) : null);

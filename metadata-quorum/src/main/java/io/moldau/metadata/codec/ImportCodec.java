@@ -47,16 +47,11 @@ final class ImportCodec {
             return switch (step.getKindCase()) {
                 case OFFER -> new OfferImport(decodeOffer(step.getOffer()));
                 case CHUNK -> decodeChunk(step.getChunk());
-                case KIND_NOT_SET -> throw unknown();
+                case KIND_NOT_SET -> throw ProtoValues.unknown("import command");
             };
         } catch (InvalidProtocolBufferException e) {
             throw new IllegalArgumentException("an import command cannot be decoded", e);
         }
-    }
-
-    private static IllegalArgumentException unknown() {
-        return new IllegalArgumentException(
-                "unknown import command: it was written by a newer version of Moldau");
     }
 
     static ByteString encode(ImportImage progress) {
@@ -200,7 +195,7 @@ final class ImportCodec {
             case SHARE_GROUP ->
                     new ImportEntry.ShareGroup(ShareGroupCodec.decode(proto.getShareGroup()));
             case OFFSETS -> decodeOffsets(proto.getOffsets());
-            case KIND_NOT_SET -> throw unknown();
+            case KIND_NOT_SET -> throw ProtoValues.unknown("import command");
         };
     }
 

@@ -14,9 +14,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
-import java.util.TreeSet;
-import org.apache.kafka.common.Uuid;
 
 /// Converts [ImportedLogs] to and from its protobuf message.
 final class ImportedLogsCodec {
@@ -41,14 +38,11 @@ final class ImportedLogsCodec {
                         .setPreviousMarkerMs(transaction.previousMarkerMs());
             }
         }
-        var leaderless = new TreeMap<Uuid, Set<Integer>>();
-        for (var id : logs.leaderless()) {
-            leaderless.computeIfAbsent(id.topicId(), _ -> new TreeSet<>()).add(id.partition());
+        for (var topic : ProtoValues.byTopic(logs.leaderless())) {
+            proto.addLeaderlessBuilder()
+                    .setTopicId(topic.getTopicId())
+                    .addAllIndexes(topic.getPartitionsList());
         }
-        leaderless.forEach((topicId, indexes) ->
-                proto.addLeaderlessBuilder()
-                        .setTopicId(ProtoValues.toProto(topicId))
-                        .addAllIndexes(indexes));
         return proto.build();
     }
 

@@ -148,10 +148,7 @@ final class LeaderCommandCodec {
                 switch (proto.getType()) {
                     case PREFERRED -> ElectionType.PREFERRED;
                     case UNCLEAN -> ElectionType.UNCLEAN;
-                    case UNRECOGNIZED ->
-                            throw new IllegalArgumentException(
-                                    "unknown election type: it was written by a newer version of"
-                                            + " Moldau");
+                    case UNRECOGNIZED -> throw ProtoValues.unknown("election type");
                 },
                 proto.getAll() ? null : topics);
     }

@@ -28,14 +28,29 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.security.auth.SecurityProtocol;
+import org.jspecify.annotations.Nullable;
 
 /// Converts the values that both commands and snapshots contain to and from their protobuf
 /// messages.
 public final class ProtoValues {
     private ProtoValues() {}
+
+    /// Sets an optional field, unless `value` is null.
+    static <T> void setIfPresent(@Nullable T value, Consumer<T> setter) {
+        if (value != null) {
+            setter.accept(value);
+        }
+    }
+
+    /// Returns the failure for a value that this version cannot decode.
+    static IllegalArgumentException unknown(String what) {
+        return new IllegalArgumentException(
+                "unknown %s: it was written by a newer version of Moldau".formatted(what));
+    }
 
     public static io.moldau.proto.metadata.Uuid toProto(Uuid id) {
         return io.moldau.proto.metadata.Uuid.newBuilder()
@@ -79,19 +94,14 @@ public final class ProtoValues {
     }
 
     static Iterable<Replicas> toReplicas(List<List<Integer>> assignment) {
-        var list = new ArrayList<Replicas>(assignment.size());
-        for (var nodes : assignment) {
-            list.add(Replicas.newBuilder().addAllNodes(nodes).build());
-        }
-        return list;
+        return assignment.stream()
+                .map(nodes -> Replicas.newBuilder().addAllNodes(nodes).build())
+                .toList();
     }
 
     static List<List<Integer>> assignment(List<Replicas> replicas) {
-        var list = new ArrayList<List<Integer>>(replicas.size());
-        for (var nodes : replicas) {
-            list.add(List.copyOf(nodes.getNodesList()));
-        }
-        return List.copyOf(list);
+        return List.copyOf(
+                replicas.stream().map(nodes -> List.copyOf(nodes.getNodesList())).toList());
     }
 
     /// Sorts by key, so that equal maps are encoded as equal bytes.
@@ -166,12 +176,8 @@ public final class ProtoValues {
                         .setGeneration(group.generation())
                         .setProtocolType(group.protocolType())
                         .setStateTimestampMs(group.stateTimestampMs());
-        if (group.protocolName() != null) {
-            proto.setProtocolName(group.protocolName());
-        }
-        if (group.leaderId() != null) {
-            proto.setLeaderId(group.leaderId());
-        }
+        setIfPresent(group.protocolName(), proto::setProtocolName);
+        setIfPresent(group.leaderId(), proto::setLeaderId);
         for (var member : group.members()) {
             proto.addMembers(toProto(member));
         }
@@ -188,9 +194,7 @@ public final class ProtoValues {
                         .setRebalanceTimeoutMs(member.rebalanceTimeoutMs())
                         .setSubscription(member.subscription())
                         .setAssignment(member.assignment());
-        if (member.instanceId() != null) {
-            proto.setInstanceId(member.instanceId());
-        }
+        setIfPresent(member.instanceId(), proto::setInstanceId);
         return proto.build();
     }
 

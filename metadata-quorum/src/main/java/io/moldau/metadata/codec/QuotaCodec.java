@@ -24,9 +24,7 @@ final class QuotaCodec {
                 io.moldau.proto.metadata.AlterQuotas.newBuilder().setEntity(encode(alter.entity()));
         for (var change : alter.changes()) {
             var protoChange = proto.addChangesBuilder().setKey(change.key().toString());
-            if (change.value() != null) {
-                protoChange.setValue(change.value());
-            }
+            ProtoValues.setIfPresent(change.value(), protoChange::setValue);
         }
         return proto.build();
     }
@@ -69,10 +67,7 @@ final class QuotaCodec {
 
     private static QuotaKey key(Quota proto) {
         return QuotaKey.forName(proto.getKey())
-                .orElseThrow(() ->
-                        new IllegalArgumentException(
-                                "unknown quota %s: it was written by a newer version of Moldau"
-                                        .formatted(proto.getKey())));
+                .orElseThrow(() -> ProtoValues.unknown("quota " + proto.getKey()));
     }
 
     private static io.moldau.proto.metadata.QuotaEntity encode(QuotaEntity entity) {
@@ -98,9 +93,7 @@ final class QuotaCodec {
 
     private static io.moldau.proto.metadata.QuotaEntity.Name encode(QuotaEntity.Name name) {
         var proto = io.moldau.proto.metadata.QuotaEntity.Name.newBuilder();
-        if (name.value() != null) {
-            proto.setValue(name.value());
-        }
+        ProtoValues.setIfPresent(name.value(), proto::setValue);
         return proto.build();
     }
 

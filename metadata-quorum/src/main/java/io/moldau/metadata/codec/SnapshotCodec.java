@@ -29,7 +29,7 @@ import io.moldau.proto.metadata.SnapshotRecord;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
-import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
@@ -84,14 +84,17 @@ public final class SnapshotCodec {
         for (var node : new TreeMap<>(image.nodes()).values()) {
             write(SnapshotRecord.newBuilder().setNode(encode(node)));
         }
-        for (var topic : sortedTopics(image)) {
+        for (var topic : sorted(image.topics(), Comparator.comparing(TopicImage::name))) {
             write(SnapshotRecord.newBuilder().setTopic(toProto(topic)));
         }
         for (var trashed : image.trash().oldestFirst()) {
             var entry = TrashCodec.encode(trashed, offsets.trashed(trashed.id()));
             write(SnapshotRecord.newBuilder().setTrashEntry(entry));
         }
-        for (var resource : sortedResources(image)) {
+        var byTypeAndName =
+                Comparator.comparingInt((ConfigResource resource) -> resource.type().id())
+                        .thenComparing(ConfigResource::name);
+        for (var resource : sorted(image.configResources(), byTypeAndName)) {
             write(
                     SnapshotRecord.newBuilder()
                             .setConfigs(toProto(resource, image.configs(resource))));
@@ -154,18 +157,16 @@ public final class SnapshotCodec {
     }
 
     private void writeTransactions(TransactionsImage transactions) throws IOException {
-        var producers = new ArrayList<>(transactions.all());
-        producers.sort(Comparator.comparing(TransactionImage::transactionalId));
-        for (var producer : producers) {
+        var byId = Comparator.comparing(TransactionImage::transactionalId);
+        for (var producer : sorted(transactions.all(), byId)) {
             write(SnapshotRecord.newBuilder().setTransaction(TransactionCodec.encode(producer)));
         }
-        var decided = new ArrayList<>(transactions.decided());
-        decided.sort(
+        var byProducer =
                 Comparator.comparing(
                         DecidedTransaction::producer,
                         Comparator.comparingLong(ProducerEpoch::producerId)
-                                .thenComparingInt(ProducerEpoch::epoch)));
-        for (var transaction : decided) {
+                                .thenComparingInt(ProducerEpoch::epoch));
+        for (var transaction : sorted(transactions.decided(), byProducer)) {
             write(
                     SnapshotRecord.newBuilder()
                             .setDecidedTransaction(TransactionCodec.encode(transaction)));
@@ -204,24 +205,12 @@ public final class SnapshotCodec {
             proto.setClusterAddress(toProto(node.clusterAddress()));
         }
         node.endpoints().forEach(endpoint -> proto.addEndpoints(toProto(endpoint)));
-        if (node.rack() != null) {
-            proto.setRack(node.rack());
-        }
+        ProtoValues.setIfPresent(node.rack(), proto::setRack);
         return proto.build();
     }
 
-    private static List<TopicImage> sortedTopics(ClusterImage image) {
-        var topics = new ArrayList<>(image.topics());
-        topics.sort(Comparator.comparing(TopicImage::name));
-        return topics;
-    }
-
-    private static List<ConfigResource> sortedResources(ClusterImage image) {
-        var resources = new ArrayList<>(image.configResources());
-        resources.sort(
-                Comparator.comparingInt((ConfigResource resource) -> resource.type().id())
-                        .thenComparing(ConfigResource::name));
-        return resources;
+    private static <T> List<T> sorted(Collection<T> values, Comparator<T> order) {
+        return values.stream().sorted(order).toList();
     }
 
     /// Uses the old format until the cluster has left feature level 1, so that nodes at that level

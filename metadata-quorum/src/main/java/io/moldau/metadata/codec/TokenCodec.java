@@ -37,9 +37,7 @@ final class TokenCodec {
     static io.moldau.proto.metadata.SetTokenExpiry encode(SetTokenExpiry command) {
         var proto =
                 io.moldau.proto.metadata.SetTokenExpiry.newBuilder().setTokenId(command.tokenId());
-        if (command.expiryTimestampMs() != null) {
-            proto.setExpiryTimestampMs(command.expiryTimestampMs());
-        }
+        ProtoValues.setIfPresent(command.expiryTimestampMs(), proto::setExpiryTimestampMs);
         return proto.build();
     }
 

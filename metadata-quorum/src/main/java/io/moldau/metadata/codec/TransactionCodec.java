@@ -254,10 +254,7 @@ final class TransactionCodec {
             case REPLACED -> new LastOperation(producer, OperationType.REPLACED);
             case COMMITTED -> new LastOperation(producer, OperationType.COMMITTED);
             case ABORTED -> new LastOperation(producer, OperationType.ABORTED);
-            case UNRECOGNIZED ->
-                    throw new IllegalArgumentException(
-                            "unknown transaction operation: it was written by a newer version of"
-                                    + " Moldau");
+            case UNRECOGNIZED -> throw ProtoValues.unknown("transaction operation");
         };
     }
 

@@ -22,24 +22,18 @@ public final class JoinAttempt implements AutoCloseable {
     private static final long RESPONSE_TIMEOUT_MS = 20_000;
     private static final long RETRY_BACKOFF_MS = 100;
 
-    private final ClusterPeer self;
-    private final boolean brokerOnly;
-    private final InitialMembership cluster;
+    private final JoinRequest request;
     private final List<HostPort> members;
     private final PeerChannels channels;
     private final Consumer<String> onRejected;
     private final Thread thread;
 
     private JoinAttempt(
-            ClusterPeer self,
-            boolean brokerOnly,
-            InitialMembership cluster,
+            JoinRequest request,
             List<HostPort> members,
             PeerChannels channels,
             Consumer<String> onRejected) {
-        this.self = self;
-        this.brokerOnly = brokerOnly;
-        this.cluster = cluster;
+        this.request = request;
         this.members = members;
         this.channels = channels;
         this.onRejected = onRejected;
@@ -60,19 +54,7 @@ public final class JoinAttempt implements AutoCloseable {
         membership.voters().forEach(voter -> members.add(voter.address()));
         members.addAll(joinAddresses);
         members.remove(self.address());
-        var attempt =
-                new JoinAttempt(
-                        self,
-                        brokerOnly,
-                        membership.initialMembership(),
-                        List.copyOf(members),
-                        channels,
-                        onRejected);
-        attempt.thread.start();
-        return attempt;
-    }
-
-    private void run() {
+        var cluster = membership.initialMembership();
         var request =
                 JoinRequest.newBuilder()
                         .setClusterId(cluster.clusterId())
@@ -84,13 +66,19 @@ public final class JoinAttempt implements AutoCloseable {
                         .setBrokerOnly(brokerOnly)
                         .setFeatureLevel(FeatureLevel.NEWEST)
                         .build();
+        var attempt = new JoinAttempt(request, List.copyOf(members), channels, onRejected);
+        attempt.thread.start();
+        return attempt;
+    }
+
+    private void run() {
         try {
             // The quorum replica is starting concurrently, and the leader cannot reach it until it
             // runs.
             TimeUnit.MILLISECONDS.sleep(RETRY_BACKOFF_MS);
             while (!members.isEmpty()) {
                 for (var member : members) {
-                    if (tryJoin(request, member)) {
+                    if (tryJoin(member)) {
                         return;
                     }
                     TimeUnit.MILLISECONDS.sleep(RETRY_BACKOFF_MS);
@@ -101,7 +89,7 @@ public final class JoinAttempt implements AutoCloseable {
         }
     }
 
-    private boolean tryJoin(JoinRequest request, HostPort member) {
+    private boolean tryJoin(HostPort member) {
         try {
             var response =
                     MembershipGrpc.newBlockingStub(channels.to(member))

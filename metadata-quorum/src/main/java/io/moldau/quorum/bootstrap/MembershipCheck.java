@@ -1,10 +1,10 @@
 package io.moldau.quorum.bootstrap;
 
+import io.moldau.env.FailureCauses;
 import io.moldau.env.HostPort;
 import io.moldau.peer.PeerChannels;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -63,10 +63,7 @@ public final class MembershipCheck {
 
     private static void fail(CompletableFuture<Void> result, @Nullable Throwable rejection) {
         if (rejection != null) {
-            result.completeExceptionally(
-                    rejection instanceof CompletionException wrapped
-                            ? wrapped.getCause()
-                            : rejection);
+            result.completeExceptionally(FailureCauses.unwrap(rejection));
         }
     }
 

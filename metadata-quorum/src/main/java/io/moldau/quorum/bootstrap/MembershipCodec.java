@@ -42,7 +42,7 @@ final class MembershipCodec {
                 .toList();
     }
 
-    private static List<Member> of(List<ClusterPeer> peers) {
+    static List<Member> of(List<ClusterPeer> peers) {
         return peers.stream().map(MembershipCodec::of).toList();
     }
 

@@ -8,7 +8,6 @@ import io.moldau.env.HostPort;
 import io.moldau.metadata.codec.ProtoValues;
 import io.moldau.metadata.decision.FeatureDecisions;
 import io.moldau.peer.PeerChannels;
-import io.moldau.proto.membership.Admitted;
 import io.moldau.proto.membership.ChangeMemberRequest;
 import io.moldau.proto.membership.ChangeMemberResponse;
 import io.moldau.proto.membership.DiscoveryRequest;
@@ -225,17 +224,12 @@ public final class MembershipService extends MembershipGrpc.MembershipImplBase {
     }
 
     private static JoinResponse admitted(ClusterPeer peer, ClusterContext cluster) {
-        return JoinResponse.newBuilder()
-                .setAdmitted(
-                        Admitted.newBuilder()
-                                .setNodeId(peer.nodeId())
-                                .setInitialMembership(
-                                        MembershipCodec.of(cluster.initialMembership()))
-                                .addAllVoters(
-                                        cluster.members().voters().stream()
-                                                .map(MembershipCodec::of)
-                                                .toList()))
-                .build();
+        var response = JoinResponse.newBuilder();
+        response.getAdmittedBuilder()
+                .setNodeId(peer.nodeId())
+                .setInitialMembership(MembershipCodec.of(cluster.initialMembership()))
+                .addAllVoters(MembershipCodec.of(cluster.members().voters()));
+        return response.build();
     }
 
     private static JoinResponse rejected(String message) {

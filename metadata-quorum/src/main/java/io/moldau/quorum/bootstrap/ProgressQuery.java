@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.apache.kafka.common.Uuid;
 
 /// Asks the running nodes what they know of a member's progress.
@@ -26,19 +27,16 @@ public final class ProgressQuery {
         var client = new DiscoveryClient(channels);
         var known = new CopyOnWriteArrayList<MemberProgress>();
         var done = new CompletableFuture<Void>();
+        Consumer<DiscoveryClient.Reply> onReply =
+                reply -> {
+                    if (known.addAll(progressIn(reply, directoryId))) {
+                        var _ = done.completeOnTimeout(null, GRACE_MS, TimeUnit.MILLISECONDS);
+                    }
+                };
         var requests =
                 addresses.stream()
-                        .map(address ->
-                                client.discover(address, RESPONSE_TIMEOUT_MS)
-                                        .thenAccept(reply -> {
-                                            if (known.addAll(progressIn(reply, directoryId))) {
-                                                var _ =
-                                                        done.completeOnTimeout(
-                                                                null,
-                                                                GRACE_MS,
-                                                                TimeUnit.MILLISECONDS);
-                                            }
-                                        }))
+                        .map(address -> client.discover(address, RESPONSE_TIMEOUT_MS))
+                        .map(reply -> reply.thenAccept(onReply))
                         .toArray(CompletableFuture[]::new);
         var _ = CompletableFuture.allOf(requests).whenComplete((_, _) -> done.complete(null));
         done.completeOnTimeout(null, 2 * RESPONSE_TIMEOUT_MS, TimeUnit.MILLISECONDS).join();

@@ -205,11 +205,7 @@ public final class QuorumController implements SessionHost, AutoCloseable {
     // ---- Controller thread ----
 
     private void run(Runnable task) {
-        try {
-            thread.execute(() -> runSafely(task));
-        } catch (RejectedExecutionException closed) {
-            LOGGER.atDebug().setCause(closed).log("controller is closed");
-        }
+        schedule(task, 0);
     }
 
     private void schedule(Runnable task, long delayMs) {

@@ -3,11 +3,12 @@ package io.moldau.quorum.session;
 import io.grpc.Channel;
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
+import io.moldau.metadata.codec.ProtoValues;
+import io.moldau.peer.UnaryCalls;
 import io.moldau.proto.cluster.AwaitVisibleRequest;
 import io.moldau.proto.cluster.AwaitVisibleResponse;
 import io.moldau.proto.cluster.SessionRequest;
 import io.moldau.proto.cluster.SessionsGrpc;
-import io.moldau.proto.metadata.Uuid;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
@@ -26,22 +27,13 @@ final class RemoteSessionHost implements SessionHost {
     @Override
     public Handle open(Hello hello, SessionClient client) {
         var requests = SessionsGrpc.newStub(channel).session(new ResponseObserver(client));
-        requests.onNext(
-                SessionRequest.newBuilder()
-                        .setHello(
-                                io.moldau.proto.cluster.Hello.newBuilder()
-                                        .setClusterId(clusterId)
-                                        .setNodeId(hello.nodeId())
-                                        .setIncarnation(
-                                                Uuid.newBuilder()
-                                                        .setHigh(
-                                                                hello.incarnation()
-                                                                        .getMostSignificantBits())
-                                                        .setLow(
-                                                                hello.incarnation()
-                                                                        .getLeastSignificantBits()))
-                                        .setNodeEpoch(hello.nodeEpoch()))
-                        .build());
+        var first = SessionRequest.newBuilder();
+        first.getHelloBuilder()
+                .setClusterId(clusterId)
+                .setNodeId(hello.nodeId())
+                .setIncarnation(ProtoValues.toProto(hello.incarnation()))
+                .setNodeEpoch(hello.nodeEpoch());
+        requests.onNext(first.build());
         return new RequestStream(requests);
     }
 
@@ -86,30 +78,15 @@ final class RemoteSessionHost implements SessionHost {
 
     @Override
     public CompletableFuture<Boolean> awaitVisible(long index, long timeoutMs) {
-        var visible = new CompletableFuture<Boolean>();
-        SessionsGrpc.newStub(channel)
-                .withDeadlineAfter(timeoutMs + NETWORK_MARGIN_MS, TimeUnit.MILLISECONDS)
-                .awaitVisible(
-                        AwaitVisibleRequest.newBuilder()
-                                .setIndex(index)
-                                .setTimeoutMs((int) timeoutMs)
-                                .build(),
-                        new StreamObserver<>() {
-                            @Override
-                            public void onNext(AwaitVisibleResponse response) {
-                                visible.complete(response.getVisible());
-                            }
-
-                            @Override
-                            public void onError(Throwable failure) {
-                                visible.complete(false);
-                            }
-
-                            @Override
-                            public void onCompleted() {
-                                visible.complete(false);
-                            }
-                        });
-        return visible;
+        var request =
+                AwaitVisibleRequest.newBuilder()
+                        .setIndex(index)
+                        .setTimeoutMs((int) timeoutMs)
+                        .build();
+        var stub =
+                SessionsGrpc.newStub(channel)
+                        .withDeadlineAfter(timeoutMs + NETWORK_MARGIN_MS, TimeUnit.MILLISECONDS);
+        return UnaryCalls.<AwaitVisibleResponse>call(reply -> stub.awaitVisible(request, reply))
+                .handle((response, failure) -> failure == null && response.getVisible());
     }
 }

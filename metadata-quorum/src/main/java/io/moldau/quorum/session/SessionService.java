@@ -3,6 +3,7 @@ package io.moldau.quorum.session;
 import io.grpc.Status;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
+import io.moldau.metadata.codec.ProtoValues;
 import io.moldau.proto.cluster.AwaitVisibleRequest;
 import io.moldau.proto.cluster.AwaitVisibleResponse;
 import io.moldau.proto.cluster.SessionRequest;
@@ -13,7 +14,6 @@ import io.moldau.quorum.session.SessionHost.Hello;
 import io.moldau.quorum.session.SessionHost.SessionClient;
 import io.moldau.quorum.session.SessionHost.SessionEnd;
 import java.util.function.Supplier;
-import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
 
 /// The gRPC service that connects remote nodes to the [SessionHost].
@@ -67,8 +67,7 @@ public final class SessionService extends SessionsImplBase {
                                                 hello.getClusterId())));
                 return;
             }
-            var incarnation =
-                    new Uuid(hello.getIncarnation().getHigh(), hello.getIncarnation().getLow());
+            var incarnation = ProtoValues.fromProto(hello.getIncarnation());
             handle =
                     host.open(
                             new Hello(hello.getNodeId(), incarnation, hello.getNodeEpoch()), this);
