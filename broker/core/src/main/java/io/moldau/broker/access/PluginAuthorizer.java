@@ -81,13 +81,11 @@ public final class PluginAuthorizer {
     /// denies every action.
     public CompletableFuture<List<AuthorizationResult>> authorize(
             AuthorizableRequestContext client, List<Action> actions) {
-        return executor.call(() -> toResults(plugin.authorize(client, actions), actions.size()))
+        return executor.call(() ->
+                        requireSize(plugin.authorize(client, actions), actions.size()).stream()
+                                .map(PluginAuthorizer::toResult)
+                                .toList())
                 .exceptionally(failure -> Collections.nCopies(actions.size(), failed(failure)));
-    }
-
-    private static List<AuthorizationResult> toResults(
-            List<org.apache.kafka.server.authorizer.AuthorizationResult> results, int expected) {
-        return requireSize(results, expected).stream().map(PluginAuthorizer::toResult).toList();
     }
 
     /// Whether the client may perform the operation on any resource of the type. Never fails.

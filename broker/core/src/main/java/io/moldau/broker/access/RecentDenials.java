@@ -34,19 +34,19 @@ public final class RecentDenials {
     }
 
     public void add(
-            AuthorizationRequest authorizationRequest,
+            AuthorizationRequest request,
             AuthorizationResult result,
             ApiKeys apiKey,
             String clientId) {
-        if (recordDenial(authorizationRequest, result, apiKey, clientId)) {
+        if (recordDenial(request, result, apiKey, clientId)) {
             LOGGER.atWarn()
-                    .addKeyValue("principal", authorizationRequest.principal())
-                    .addKeyValue("host", authorizationRequest.host())
+                    .addKeyValue("principal", request.principal())
+                    .addKeyValue("host", request.host())
                     .addKeyValue("clientId", clientId)
                     .addKeyValue("request", apiKey.name)
-                    .addKeyValue("operation", authorizationRequest.operation())
-                    .addKeyValue("resource", authorizationRequest.resource().type())
-                    .addKeyValue("name", authorizationRequest.resource().name())
+                    .addKeyValue("operation", request.operation())
+                    .addKeyValue("resource", request.resource().type())
+                    .addKeyValue("name", request.resource().name())
                     .addKeyValue("reason", result.reason())
                     .log("access denied");
         }
@@ -54,20 +54,19 @@ public final class RecentDenials {
 
     /// Records the denial and returns true if it should be logged.
     private synchronized boolean recordDenial(
-            AuthorizationRequest authorizationRequest,
+            AuthorizationRequest request,
             AuthorizationResult result,
             ApiKeys apiKey,
             String clientId) {
         long nowMs = clock.wallMs();
-        var existing = denials.get(authorizationRequest);
+        var existing = denials.get(request);
         if (existing != null) {
-            denials.put(authorizationRequest, existing.withAttempt(apiKey, clientId, nowMs));
+            denials.put(request, existing.withAttempt(apiKey, clientId, nowMs));
             return false;
         }
         denials.put(
-                authorizationRequest,
-                new AuthorizationDenial(
-                        authorizationRequest, result, apiKey, clientId, 1, nowMs, nowMs));
+                request,
+                new AuthorizationDenial(request, result, apiKey, clientId, 1, nowMs, nowMs));
         if (denials.size() > ENTRIES_MAX) {
             denials.remove(denials.keySet().iterator().next());
         }

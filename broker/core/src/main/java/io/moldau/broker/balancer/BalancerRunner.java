@@ -1,6 +1,6 @@
 package io.moldau.broker.balancer;
 
-import io.moldau.env.Tasks;
+import io.moldau.env.DaemonThreads;
 import io.moldau.metadata.BalancerCommand;
 import io.moldau.metadata.MetadataCommand;
 import io.moldau.metadata.MetadataCommand.ChangeBalancer;
@@ -15,7 +15,6 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
@@ -36,9 +35,7 @@ final class BalancerRunner implements AutoCloseable {
     private final MetadataQuorum quorum;
     private final Supplier<BalancerSettings> settings;
     private final IntFunction<CompletableFuture<NodeLoad>> loads;
-    private final ScheduledExecutorService thread =
-            Executors.newSingleThreadScheduledExecutor(
-                    Thread.ofPlatform().name("balancer").daemon(true).factory());
+    private final ScheduledExecutorService thread = DaemonThreads.scheduler("balancer");
 
     /// The latest request to each node. It completes when the core has received the result.
     private final Map<Integer, CompletableFuture<?>> loadRequests = new HashMap<>();
@@ -57,12 +54,7 @@ final class BalancerRunner implements AutoCloseable {
     }
 
     void start() {
-        var _ =
-                thread.scheduleWithFixedDelay(
-                        () -> Tasks.runSafely(this::tick, LOGGER, "balancer step failed"),
-                        TICK_MS,
-                        TICK_MS,
-                        TimeUnit.MILLISECONDS);
+        DaemonThreads.repeat(thread, TICK_MS, this::tick, LOGGER, "balancer step failed");
     }
 
     /// Completes with the status after the nodes have reported, or with empty if this node is not

@@ -4,7 +4,7 @@ import io.moldau.broker.config.BrokerConfig;
 import io.moldau.broker.disk.DataDir;
 import io.moldau.broker.partition.ReplicaManager;
 import io.moldau.broker.storage.LogDirMover;
-import io.moldau.env.Tasks;
+import io.moldau.env.DaemonThreads;
 import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.FeatureLevel;
 import io.moldau.metadata.NodeImage;
@@ -16,7 +16,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
@@ -38,9 +37,7 @@ public final class LogDirBalancer implements AutoCloseable {
     private final LocalLoad load;
     private final LogDirMover mover;
     private final Supplier<BrokerConfig> config;
-    private final ScheduledExecutorService thread =
-            Executors.newSingleThreadScheduledExecutor(
-                    Thread.ofPlatform().name("log-dir-balancer").daemon(true).factory());
+    private final ScheduledExecutorService thread = DaemonThreads.scheduler("log-dir-balancer");
 
     private final Map<TopicPartition, Long> movedAtMs = new HashMap<>();
     private long idleAtMs = nowMs();
@@ -63,14 +60,8 @@ public final class LogDirBalancer implements AutoCloseable {
 
     public void start() {
         if (replicaManager.logManager().directories().size() > 1) {
-            var _ =
-                    thread.scheduleWithFixedDelay(
-                            () ->
-                                    Tasks.runSafely(
-                                            this::tick, LOGGER, "log directory balancing failed"),
-                            TICK_MS,
-                            TICK_MS,
-                            TimeUnit.MILLISECONDS);
+            DaemonThreads.repeat(
+                    thread, TICK_MS, this::tick, LOGGER, "log directory balancing failed");
         }
     }
 

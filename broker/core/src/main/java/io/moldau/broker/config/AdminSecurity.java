@@ -42,9 +42,7 @@ public record AdminSecurity(List<ListenerSpec> loginListeners, Optional<Listener
         }
         var tls =
                 Stream.concat(login.stream(), candidates.stream())
-                        .filter(listener ->
-                                listener.securityProtocol() == SecurityProtocol.SSL
-                                        || listener.securityProtocol() == SecurityProtocol.SASL_SSL)
+                        .filter(ListenerSpec::usesTls)
                         .findFirst()
                         .orElseThrow(() ->
                                 new InvalidSettingException(
@@ -71,8 +69,7 @@ public record AdminSecurity(List<ListenerSpec> loginListeners, Optional<Listener
 
     /// Whether a listener of this node requires a client certificate.
     public static boolean requiresCertificate(BrokerConfig config, ListenerSpec listener) {
-        return (listener.securityProtocol() == SecurityProtocol.SSL
-                        || listener.securityProtocol() == SecurityProtocol.SASL_SSL)
+        return listener.usesTls()
                 && "required"
                         .equalsIgnoreCase(
                                 String.valueOf(config.securityOf(listener).get("ssl.client.auth")));

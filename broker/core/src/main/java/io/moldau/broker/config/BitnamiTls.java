@@ -8,20 +8,12 @@ import java.util.Optional;
 
 /// Derives the TLS settings as Bitnami's image does, from files with fixed names in its `certs`
 /// directory and from the `KAFKA_TLS_*` variables. A setting that is given explicitly wins.
-final class BitnamiTls {
+record BitnamiTls(ContainerImageVariables variables, MergedSettings merged) {
     private static final String TYPE = "KAFKA_TLS_TYPE";
     private static final String CLIENT_AUTH = "KAFKA_TLS_CLIENT_AUTH";
     private static final String TRUST_STORE = "KAFKA_TLS_TRUSTSTORE_FILE";
     private static final String PASSWORD = "KAFKA_CERTIFICATE_PASSWORD";
     private static final String DEFAULTS = "Bitnami's defaults";
-
-    private final ContainerImageVariables variables;
-    private final MergedSettings merged;
-
-    private BitnamiTls(ContainerImageVariables variables, MergedSettings merged) {
-        this.variables = variables;
-        this.merged = merged;
-    }
 
     static void apply(ContainerImageVariables variables, MergedSettings merged) {
         var listeners = merged.listeners();

@@ -52,13 +52,7 @@ public final class BrokerConfig {
         StaticSettings staticSettings = StaticSettings.read(sources);
         ConfigLayers layers = new ConfigLayers(Map.of(), Map.of(), staticSettings.settings());
         BrokerConfig config = new BrokerConfig(layers, staticSettings, List.of());
-        List<ListenerSpec> listeners =
-                ListenerParser.read(
-                        config.getList(NetworkSettings.LISTENERS),
-                        config.getList(NetworkSettings.ADVERTISED_LISTENERS),
-                        config.getString(NetworkSettings.LISTENER_SECURITY_PROTOCOL_MAP),
-                        config.getList(NetworkSettings.CONTROLLER_LISTENER_NAMES),
-                        NodeRole.of(config.getList(NodeSettings.PROCESS_ROLES)));
+        List<ListenerSpec> listeners = ListenerParser.read(config);
         BrokerConfig complete = new BrokerConfig(layers, staticSettings, listeners);
         complete.validateCombinations();
         return complete;
@@ -68,21 +62,19 @@ public final class BrokerConfig {
     private void validateCombinations() {
         interBrokerListener();
         cluster();
-        if (getInt(GroupSettings.MIN_SESSION_TIMEOUT_MS)
-                > getInt(GroupSettings.MAX_SESSION_TIMEOUT_MS)) {
+        int minTimeoutMs = getInt(GroupSettings.MIN_SESSION_TIMEOUT_MS);
+        int maxTimeoutMs = getInt(GroupSettings.MAX_SESSION_TIMEOUT_MS);
+        if (minTimeoutMs > maxTimeoutMs) {
             throw new InvalidSettingException(
                     "group.min.session.timeout.ms=%s must not exceed group.max.session.timeout.ms=%s."
-                            .formatted(
-                                    getInt(GroupSettings.MIN_SESSION_TIMEOUT_MS),
-                                    getInt(GroupSettings.MAX_SESSION_TIMEOUT_MS)));
+                            .formatted(minTimeoutMs, maxTimeoutMs));
         }
-        if (getInt(GroupSettings.CONSUMER_HEARTBEAT_INTERVAL_MS)
-                >= getInt(GroupSettings.CONSUMER_SESSION_TIMEOUT_MS)) {
+        int heartbeatMs = getInt(GroupSettings.CONSUMER_HEARTBEAT_INTERVAL_MS);
+        int sessionMs = getInt(GroupSettings.CONSUMER_SESSION_TIMEOUT_MS);
+        if (heartbeatMs >= sessionMs) {
             throw new InvalidSettingException(
                     "group.consumer.heartbeat.interval.ms=%s must be less than group.consumer.session.timeout.ms=%s."
-                            .formatted(
-                                    getInt(GroupSettings.CONSUMER_HEARTBEAT_INTERVAL_MS),
-                                    getInt(GroupSettings.CONSUMER_SESSION_TIMEOUT_MS)));
+                            .formatted(heartbeatMs, sessionMs));
         }
         if (logDirs().isEmpty()) {
             throw new InvalidSettingException("log.dirs is empty; set at least one directory.");
@@ -128,10 +120,7 @@ public final class BrokerConfig {
         Map<String, String> settings = new HashMap<>(layers.staticConfig());
         settings.put("node.id", Integer.toString(nodeId));
         settings.put("broker.id", Integer.toString(nodeId));
-        return new BrokerConfig(
-                new ConfigLayers(layers.perBroker(), layers.clusterDefault(), Map.copyOf(settings)),
-                staticSettings,
-                listeners);
+        return withStaticConfig(settings);
     }
 
     /// Returns a copy without `controller.quorum.voters` and `controller.quorum.bootstrap.servers`.
@@ -139,6 +128,10 @@ public final class BrokerConfig {
         Map<String, String> settings = new HashMap<>(layers.staticConfig());
         settings.remove(ControllerAddresses.VOTERS);
         settings.remove(ControllerAddresses.BOOTSTRAP_SERVERS);
+        return withStaticConfig(settings);
+    }
+
+    private BrokerConfig withStaticConfig(Map<String, String> settings) {
         return new BrokerConfig(
                 new ConfigLayers(layers.perBroker(), layers.clusterDefault(), Map.copyOf(settings)),
                 staticSettings,
@@ -183,11 +176,7 @@ public final class BrokerConfig {
 
     /// Returns the entries of `listeners` that are in `controller.listener.names`, in that order.
     public List<ListenerSpec> controllerListeners() {
-        return ListenerParser.readControllers(
-                getList(NetworkSettings.LISTENERS),
-                getList(NetworkSettings.ADVERTISED_LISTENERS),
-                getString(NetworkSettings.LISTENER_SECURITY_PROTOCOL_MAP),
-                getList(NetworkSettings.CONTROLLER_LISTENER_NAMES));
+        return ListenerParser.readControllers(this);
     }
 
     /// Returns the typed TLS and SASL settings of one listener by their Kafka names, omitting those

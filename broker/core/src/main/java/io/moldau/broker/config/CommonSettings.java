@@ -6,8 +6,8 @@ import io.moldau.broker.config.definition.Setting;
 import io.moldau.broker.config.definition.SettingTable;
 import io.moldau.broker.config.definition.TopicSetting;
 import io.moldau.metadata.ClusterImage;
-import io.moldau.metadata.MetadataCommand;
 import io.moldau.metadata.MetadataCommand.AlterConfigs;
+import io.moldau.metadata.MetadataCommand.ConfigChange;
 import io.moldau.metadata.MetadataCommand.ConfigOp;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -52,55 +52,6 @@ public final class CommonSettings {
     /// setting name contains a colon.
     private static final String REPORT_PREFIX = "started-with:";
 
-    private static final List<List<String>> NON_TOPIC_GROUPS =
-            Stream.of(
-                            "num.partitions",
-                            "default.replication.factor",
-                            "auto.create.topics.enable",
-                            "delete.topic.enable",
-                            "topic.trash.retention.ms",
-                            "offsets.topic.num.partitions",
-                            "offsets.topic.replication.factor",
-                            "offsets.topic.segment.bytes",
-                            "offsets.retention.minutes",
-                            "offset.metadata.max.bytes",
-                            "group.min.session.timeout.ms group.max.session.timeout.ms",
-                            "group.initial.rebalance.delay.ms",
-                            "group.max.size",
-                            "producer.id.expiration.ms",
-                            "transaction.max.timeout.ms",
-                            "transactional.id.expiration.ms",
-                            "transaction.state.log.num.partitions",
-                            "transaction.state.log.replication.factor",
-                            "transaction.state.log.segment.bytes",
-                            "broker.session.timeout.ms",
-                            "broker.stall.timeout.ms",
-                            "broker.slow.threshold.ms",
-                            "broker.recovery.time.ms",
-                            "quorum.voter.replace.after.ms",
-                            "cluster.upgrade.finalize.after.ms",
-                            "auto.leader.rebalance.enable",
-                            "leader.imbalance.check.interval.seconds")
-                    .map(names -> List.of(names.split(" ")))
-                    .toList();
-
-    /// Groups of settings that only make sense together, such as `log.retention.ms` and
-    /// `log.retention.hours`. Each group is voted on as a unit.
-    private static final List<List<String>> SETTING_GROUPS =
-            Stream.concat(
-                            SettingTable.topic().stream()
-                                    .map(TopicSetting::synonymNames)
-                                    .filter(names -> !names.isEmpty())
-                                    .filter(names -> !ELECTION_SETTINGS.contains(names.getFirst())),
-                            Stream.concat(
-                                    NON_TOPIC_GROUPS.stream(),
-                                    BalancerSettingDefinitions.CONTROLLER_NAMES.stream()
-                                            .map(List::of)))
-                    .toList();
-
-    private static final Set<String> NAMES =
-            SETTING_GROUPS.stream().flatMap(List::stream).collect(Collectors.toUnmodifiableSet());
-
     /// The common settings that Kafka's controller, or this one, reads.
     private static final Set<String> CONTROLLER_NAMES =
             Stream.concat(
@@ -118,6 +69,44 @@ public final class CommonSettings {
                                     "auto.leader.rebalance.enable",
                                     "leader.imbalance.check.interval.seconds"))
                     .collect(Collectors.toUnmodifiableSet());
+
+    /// The other common settings that are not topic defaults.
+    private static final List<List<String>> BROKER_GROUPS =
+            Stream.of(
+                            "auto.create.topics.enable",
+                            "topic.trash.retention.ms",
+                            "offsets.topic.num.partitions",
+                            "offsets.topic.replication.factor",
+                            "offsets.topic.segment.bytes",
+                            "offsets.retention.minutes",
+                            "offset.metadata.max.bytes",
+                            "group.min.session.timeout.ms group.max.session.timeout.ms",
+                            "group.initial.rebalance.delay.ms",
+                            "group.max.size",
+                            "producer.id.expiration.ms",
+                            "transaction.max.timeout.ms",
+                            "transactional.id.expiration.ms",
+                            "transaction.state.log.num.partitions",
+                            "transaction.state.log.replication.factor",
+                            "transaction.state.log.segment.bytes")
+                    .map(names -> List.of(names.split(" ")))
+                    .toList();
+
+    /// Groups of settings that only make sense together, such as `log.retention.ms` and
+    /// `log.retention.hours`. Each group is voted on as a unit.
+    private static final List<List<String>> SETTING_GROUPS =
+            Stream.concat(
+                            SettingTable.topic().stream()
+                                    .map(TopicSetting::synonymNames)
+                                    .filter(names -> !names.isEmpty())
+                                    .filter(names -> !ELECTION_SETTINGS.contains(names.getFirst())),
+                            Stream.concat(
+                                    BROKER_GROUPS.stream(),
+                                    CONTROLLER_NAMES.stream().map(List::of)))
+                    .toList();
+
+    private static final Set<String> NAMES =
+            SETTING_GROUPS.stream().flatMap(List::stream).collect(Collectors.toUnmodifiableSet());
 
     /// Reported by each node but not voted on: it must be the same in every node's file.
     private static final String AUTHORIZER = "authorizer.class.name";
@@ -344,7 +333,7 @@ public final class CommonSettings {
     /// @param isImported whether the cluster comes from Kafka, where writes were subject to the
     ///   brokers' `min.insync.replicas`, not the controller's
     static AlterConfigs bootstrapCommand(BrokerConfig firstNode, boolean isImported) {
-        var initialValues = new ArrayList<MetadataCommand.ConfigChange>();
+        var initialValues = new ArrayList<ConfigChange>();
         if (firstNode.role() != NodeRole.CONTROLLER
                 || (!isImported && firstNode.staticConfig().containsKey(MIN_ISR))) {
             initialValues.add(
@@ -360,8 +349,8 @@ public final class CommonSettings {
 
     /// Sets a value only if it is absent. Subtracting nothing keeps an existing value and otherwise
     /// stores the fallback. Every version applies the command this way.
-    private static MetadataCommand.ConfigChange ifAbsent(String name, String value) {
-        return new MetadataCommand.ConfigChange(name, ConfigOp.SUBTRACT, "", value);
+    private static ConfigChange ifAbsent(String name, String value) {
+        return new ConfigChange(name, ConfigOp.SUBTRACT, "", value);
     }
 
     /// Returns the commands with which a registered node reports its static config, and deletes the
@@ -370,16 +359,16 @@ public final class CommonSettings {
     static List<AlterConfigs> reportCommands(
             int self, Map<String, String> staticConfig, ClusterImage image) {
         var reported = reportOf(self, image);
-        var changes = new ArrayList<MetadataCommand.ConfigChange>();
+        var changes = new ArrayList<ConfigChange>();
         for (String name :
                 Stream.concat(NAMES.stream(), Stream.of(AUTHORIZER, NodeRole.SETTING))
                         .sorted()
                         .toList()) {
             String local = staticConfig.get(name);
             if (local != null && !local.equals(reported.get(name))) {
-                changes.add(MetadataCommand.ConfigChange.set(REPORT_PREFIX + name, local));
+                changes.add(ConfigChange.set(REPORT_PREFIX + name, local));
             } else if (local == null && reported.containsKey(name)) {
-                changes.add(MetadataCommand.ConfigChange.delete(REPORT_PREFIX + name));
+                changes.add(ConfigChange.delete(REPORT_PREFIX + name));
             }
         }
         var reports = new ArrayList<AlterConfigs>();
@@ -389,17 +378,14 @@ public final class CommonSettings {
         for (int node : image.nodes().keySet()) {
             var perBroker = subset(List.of(MIN_ISR, UNCLEAN), image.configs(nodeResource(node)));
             if (!perBroker.isEmpty()) {
-                var deletions =
-                        perBroker.keySet().stream()
-                                .map(MetadataCommand.ConfigChange::delete)
-                                .toList();
+                var deletions = perBroker.keySet().stream().map(ConfigChange::delete).toList();
                 reports.add(new AlterConfigs(nodeResource(node), deletions, false));
             }
         }
         return reports;
     }
 
-    private static ConfigResource nodeResource(int id) {
+    static ConfigResource nodeResource(int id) {
         return new ConfigResource(ConfigResource.Type.BROKER, Integer.toString(id));
     }
 }

@@ -1,5 +1,7 @@
 package io.moldau.broker.config;
 
+import io.moldau.broker.config.ConfigAlteration.Operation;
+import io.moldau.broker.config.ConfigAlteration.Rejected;
 import io.moldau.broker.config.definition.Setting;
 import io.moldau.broker.config.definition.SettingTable;
 import io.moldau.broker.config.definition.TopicSetting;
@@ -39,8 +41,7 @@ public record ConfigChangeValidator(BrokerConfig broker) {
     /// Validates IncrementalAlterConfigs for a topic.
     ///
     /// @param current the topic's overrides before the change
-    public ConfigAlteration topic(
-            Map<String, String> current, List<ConfigAlteration.Operation> operations) {
+    public ConfigAlteration topic(Map<String, String> current, List<Operation> operations) {
         return validateCombinations(applyAll(current, operations, topicRules()));
     }
 
@@ -52,36 +53,32 @@ public record ConfigChangeValidator(BrokerConfig broker) {
     /// Validates IncrementalAlterConfigs for one broker.
     ///
     /// @param current the broker's dynamic config before the change
-    public ConfigAlteration broker(
-            Map<String, String> current, List<ConfigAlteration.Operation> operations) {
+    public ConfigAlteration broker(Map<String, String> current, List<Operation> operations) {
         return CommonSettings.perBrokerRejection(operations)
                 .orElseGet(() -> applyAll(current, operations, brokerRules()));
     }
 
     /// Validates AlterConfigs for one broker. Settings that the request omits are removed, but the
     /// broker's report of its static config is kept.
-    public ConfigAlteration replaceBroker(
-            Map<String, String> current, List<ConfigAlteration.Operation> operations) {
+    public ConfigAlteration replaceBroker(Map<String, String> current, List<Operation> operations) {
         return broker(CommonSettings.reportIn(current), operations);
     }
 
     /// Validates IncrementalAlterConfigs for the cluster-wide default.
-    public ConfigAlteration allBrokers(
-            Map<String, String> current, List<ConfigAlteration.Operation> operations) {
+    public ConfigAlteration allBrokers(Map<String, String> current, List<Operation> operations) {
         return CommonSettings.rejectMinIsrRemoval(
                 current, applyAll(current, operations, clusterDefaultRules()));
     }
 
     /// Validates AlterConfigs for the cluster-wide default.
     public ConfigAlteration replaceAllBrokers(
-            Map<String, String> current, List<ConfigAlteration.Operation> operations) {
+            Map<String, String> current, List<Operation> operations) {
         return CommonSettings.rejectMinIsrRemoval(
                 current, applyAll(Map.of(), operations, clusterDefaultRules()));
     }
 
     /// Validates IncrementalAlterConfigs for a group.
-    public ConfigAlteration group(
-            Map<String, String> current, List<ConfigAlteration.Operation> operations) {
+    public ConfigAlteration group(Map<String, String> current, List<Operation> operations) {
         var changed = resource(ResourceSettings.GROUP, current, operations);
         return changed instanceof ConfigAlteration.Accepted(var after)
                 ? new GroupConfigLimits(broker).rejection(operations, after).orElse(changed)
@@ -90,14 +87,12 @@ public record ConfigChangeValidator(BrokerConfig broker) {
 
     /// Validates IncrementalAlterConfigs for a client metrics subscription.
     public static ConfigAlteration clientMetrics(
-            Map<String, String> current, List<ConfigAlteration.Operation> operations) {
+            Map<String, String> current, List<Operation> operations) {
         return resource(ResourceSettings.CLIENT_METRICS, current, operations);
     }
 
     private static ConfigAlteration resource(
-            ResourceSettings kind,
-            Map<String, String> current,
-            List<ConfigAlteration.Operation> operations) {
+            ResourceSettings kind, Map<String, String> current, List<Operation> operations) {
         return applyAll(
                 current,
                 operations,
@@ -108,11 +103,9 @@ public record ConfigChangeValidator(BrokerConfig broker) {
                         Errors.INVALID_CONFIG));
     }
 
-    private static List<ConfigAlteration.Operation> assignments(Map<String, String> settings) {
+    private static List<Operation> assignments(Map<String, String> settings) {
         return settings.entrySet().stream()
-                .map(entry ->
-                        new ConfigAlteration.Operation(
-                                OpType.SET, entry.getKey(), entry.getValue()))
+                .map(entry -> new Operation(OpType.SET, entry.getKey(), entry.getValue()))
                 .toList();
     }
 
@@ -175,21 +168,19 @@ public record ConfigChangeValidator(BrokerConfig broker) {
     }
 
     private static ConfigAlteration applyAll(
-            Map<String, String> current,
-            List<ConfigAlteration.Operation> operations,
-            ResourceRules rules) {
+            Map<String, String> current, List<Operation> operations, ResourceRules rules) {
         Set<String> seen = new HashSet<>();
 
-        for (ConfigAlteration.Operation operation : operations) {
+        for (Operation operation : operations) {
             if (!seen.add(operation.name())) {
-                return new ConfigAlteration.Rejected(
+                return new Rejected(
                         Errors.INVALID_REQUEST,
                         operation.name() + " is changed twice in one request");
             }
         }
         Map<String, String> settings = new HashMap<>(current);
-        for (ConfigAlteration.Operation operation : operations) {
-            Optional<ConfigAlteration.Rejected> rejected = apply(operation, settings, rules);
+        for (Operation operation : operations) {
+            Optional<Rejected> rejected = apply(operation, settings, rules);
             if (rejected.isPresent()) {
                 return rejected.get();
             }
@@ -199,32 +190,27 @@ public record ConfigChangeValidator(BrokerConfig broker) {
 
     /// Applies one operation to `settings`. Deleting a setting that is not set is not an error,
     /// even if its name is unknown.
-    private static Optional<ConfigAlteration.Rejected> apply(
-            ConfigAlteration.Operation operation,
-            Map<String, String> settings,
-            ResourceRules rules) {
+    private static Optional<Rejected> apply(
+            Operation operation, Map<String, String> settings, ResourceRules rules) {
         if (operation.op() == OpType.DELETE) {
             settings.remove(operation.name());
             return Optional.empty();
         }
         if (operation.value() == null) {
             return Optional.of(
-                    new ConfigAlteration.Rejected(
-                            Errors.INVALID_REQUEST, operation.name() + " requires a value"));
+                    new Rejected(Errors.INVALID_REQUEST, operation.name() + " requires a value"));
         }
         Optional<String> rejection = rules.rejection().apply(operation.name());
         if (rejection.isPresent()) {
-            return rejection.map(reason -> new ConfigAlteration.Rejected(rules.error(), reason));
+            return rejection.map(reason -> new Rejected(rules.error(), reason));
         }
         Setting setting = rules.settings().apply(operation.name()).orElseThrow();
         if (operation.op() != OpType.SET && setting.type() != ConfigDef.Type.LIST) {
             return Optional.of(
-                    new ConfigAlteration.Rejected(
+                    new Rejected(
                             Errors.INVALID_CONFIG,
-                            operation.op()
-                                    + " is not allowed because "
-                                    + operation.name()
-                                    + " is not a list"));
+                            "%s is not allowed because %s is not a list"
+                                    .formatted(operation.op(), operation.name())));
         }
         String value =
                 switch (operation.op()) {
@@ -238,20 +224,19 @@ public record ConfigChangeValidator(BrokerConfig broker) {
                             without(currentList(operation, settings, rules), operation.value());
                     case DELETE -> throw new AssertionError("handled above");
                 };
-        return check(setting, value)
-                .map(reason -> new ConfigAlteration.Rejected(rules.error(), reason))
-                .or(() -> {
-                    settings.put(operation.name(), value);
-                    return Optional.empty();
-                });
+        try {
+            setting.parse(value);
+        } catch (ConfigException invalid) {
+            return Optional.of(new Rejected(rules.error(), invalid.getMessage()));
+        }
+        settings.put(operation.name(), value);
+        return Optional.empty();
     }
 
     /// Returns the list that APPEND or SUBTRACT starts from: the override, or else the fallback
     /// value.
     private static String currentList(
-            ConfigAlteration.Operation operation,
-            Map<String, String> settings,
-            ResourceRules rules) {
+            Operation operation, Map<String, String> settings, ResourceRules rules) {
         String override = settings.get(operation.name());
         return override != null ? override : rules.fallback().apply(operation.name());
     }
@@ -278,22 +263,13 @@ public record ConfigChangeValidator(BrokerConfig broker) {
         return list.isBlank() ? List.of() : List.of(list.strip().split("\\s*,\\s*", -1));
     }
 
-    private static Optional<String> check(Setting setting, String value) {
-        try {
-            setting.parse(value);
-            return Optional.empty();
-        } catch (ConfigException invalid) {
-            return Optional.of(invalid.getMessage());
-        }
-    }
-
     /// Validates the constraints that involve several topic settings.
     private ConfigAlteration validateCombinations(ConfigAlteration change) {
         if (change instanceof ConfigAlteration.Accepted(var settings)) {
             long minLagMs = Long.parseLong(broker.topicValue("min.compaction.lag.ms", settings));
             long maxLagMs = Long.parseLong(broker.topicValue("max.compaction.lag.ms", settings));
             if (minLagMs > maxLagMs) {
-                return new ConfigAlteration.Rejected(
+                return new Rejected(
                         Errors.INVALID_CONFIG,
                         "min.compaction.lag.ms=%s must not exceed max.compaction.lag.ms=%s"
                                 .formatted(minLagMs, maxLagMs));

@@ -72,8 +72,10 @@ public final class ConfigService implements ImageListener {
                 current = changed;
                 brokerListeners.forEach(listener -> listener.accept(changed));
             }
-            warnAboutOverriddenValues();
-            warnAboutMissingAuthorizer();
+            if (warningsEnabled) {
+                warnAboutOverriddenValues();
+                warnAboutMissingAuthorizer();
+            }
         }
     }
 
@@ -106,9 +108,6 @@ public final class ConfigService implements ImageListener {
     }
 
     private void warnAboutOverriddenValues() {
-        if (!warningsEnabled) {
-            return;
-        }
         var overridden =
                 CommonSettings.overriddenValues(
                         initialConfig.nodeId(), initialConfig.staticConfig(), image);
@@ -124,9 +123,6 @@ public final class ConfigService implements ImageListener {
     }
 
     private void warnAboutMissingAuthorizer() {
-        if (!warningsEnabled) {
-            return;
-        }
         var withAuthorizer =
                 CommonSettings.otherNodesWithAuthorizer(
                         initialConfig.nodeId(), initialConfig.staticConfig(), image);

@@ -1,5 +1,7 @@
 package io.moldau.broker.config;
 
+import io.moldau.broker.config.definition.NetworkSettings;
+import io.moldau.broker.config.definition.NodeSettings;
 import io.moldau.env.HostPort;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -25,12 +27,12 @@ final class ListenerParser {
 
     private ListenerParser() {}
 
-    static List<ListenerSpec> read(
-            List<String> listeners,
-            List<String> advertised,
-            String protocolMap,
-            List<String> controllerNames,
-            NodeRole role) {
+    static List<ListenerSpec> read(BrokerConfig config) {
+        var listeners = config.getList(NetworkSettings.LISTENERS);
+        var advertised = config.getList(NetworkSettings.ADVERTISED_LISTENERS);
+        var protocolMap = config.getString(NetworkSettings.LISTENER_SECURITY_PROTOCOL_MAP);
+        var controllerNames = config.getList(NetworkSettings.CONTROLLER_LISTENER_NAMES);
+        var role = NodeRole.of(config.getList(NodeSettings.PROCESS_ROLES));
         Set<String> controllers = new HashSet<>();
         controllerNames.forEach(name -> controllers.add(upperCase(name)));
         Map<String, Entry> bound = boundByName(listeners);
@@ -51,20 +53,18 @@ final class ListenerParser {
         }
         if (specs.isEmpty()) {
             throw new InvalidSettingException(
-                    "There is no client listener: listeners="
-                            + String.join(",", listeners)
-                            + " is empty or has only controller listeners; add one such as"
-                            + " PLAINTEXT://:9092, or set process.roles=controller.");
+                    "There is no client listener: listeners=%s is empty or has only controller listeners; add one such as PLAINTEXT://:9092, or set process.roles=controller."
+                            .formatted(String.join(",", listeners)));
         }
         return List.copyOf(specs);
     }
 
-    /// Returns the controller listeners that this node binds, in the order of `controllerNames`.
-    static List<ListenerSpec> readControllers(
-            List<String> listeners,
-            List<String> advertised,
-            String protocolMap,
-            List<String> controllerNames) {
+    /// Returns the controller listeners that this node binds, in the configured order.
+    static List<ListenerSpec> readControllers(BrokerConfig config) {
+        var listeners = config.getList(NetworkSettings.LISTENERS);
+        var advertised = config.getList(NetworkSettings.ADVERTISED_LISTENERS);
+        var protocolMap = config.getString(NetworkSettings.LISTENER_SECURITY_PROTOCOL_MAP);
+        var controllerNames = config.getList(NetworkSettings.CONTROLLER_LISTENER_NAMES);
         List<String> names = controllerNames.stream().map(ListenerParser::upperCase).toList();
         Map<String, Entry> bound = boundByName(listeners);
         // A controller may share advertised.listeners with the brokers.
@@ -108,9 +108,8 @@ final class ListenerParser {
             Entry entry = parse("listeners", text);
             if (byName.putIfAbsent(entry.name(), entry) != null) {
                 throw new InvalidSettingException(
-                        "listeners names "
-                                + entry.name()
-                                + " twice; each listener needs a unique name.");
+                        "listeners names %s twice; each listener needs a unique name."
+                                .formatted(entry.name()));
             }
         }
         return byName;
@@ -124,13 +123,8 @@ final class ListenerParser {
             for (Entry other : others) {
                 if (entry.port() != 0 && overlap(entry.host(), other.host())) {
                     throw new InvalidSettingException(
-                            "listeners assigns port "
-                                    + entry.port()
-                                    + " to both "
-                                    + other.name()
-                                    + " and "
-                                    + entry.name()
-                                    + "; each listener needs its own port.");
+                            "listeners assigns port %s to both %s and %s; each listener needs its own port."
+                                    .formatted(entry.port(), other.name(), entry.name()));
                 }
             }
             others.add(entry);
@@ -150,10 +144,8 @@ final class ListenerParser {
             Entry entry = parse("advertised.listeners", text);
             if (HostPort.isWildcard(entry.host()) && !entry.host().isEmpty()) {
                 throw new InvalidSettingException(
-                        "advertised.listeners cannot be "
-                                + text
-                                + ": clients cannot connect to a wildcard address; use a host name"
-                                + " or address that they can reach.");
+                        "advertised.listeners cannot be %s: clients cannot connect to a wildcard address; use a host name or address that they can reach."
+                                .formatted(text));
             }
             if (byName.putIfAbsent(entry.name(), entry) != null) {
                 throw new InvalidSettingException(
@@ -161,11 +153,8 @@ final class ListenerParser {
             }
             if (!bound.containsKey(entry.name()) && !controllers.contains(entry.name())) {
                 throw new InvalidSettingException(
-                        "advertised.listeners names "
-                                + entry.name()
-                                + ", which is not in listeners; listeners has "
-                                + String.join(", ", bound.keySet())
-                                + ".");
+                        "advertised.listeners names %s, which is not in listeners; listeners has %s."
+                                .formatted(entry.name(), String.join(", ", bound.keySet())));
             }
         }
         // An empty host is equivalent to having no advertised address.
@@ -183,11 +172,9 @@ final class ListenerParser {
             String protocol = pair.substring(colon + 1).strip();
             if (colon < 1 || !SecurityProtocol.names().contains(upperCase(protocol))) {
                 throw new InvalidSettingException(
-                        "listener.security.protocol.map has the invalid entry "
-                                + pair.strip()
-                                + ": an entry is NAME:PROTOCOL, and the protocols are "
-                                + String.join(", ", SecurityProtocol.names())
-                                + ".");
+                        "listener.security.protocol.map has the invalid entry %s: an entry is NAME:PROTOCOL, and the protocols are %s."
+                                .formatted(
+                                        pair.strip(), String.join(", ", SecurityProtocol.names())));
             }
             protocols.put(
                     upperCase(pair.substring(0, colon).strip()),
@@ -206,11 +193,8 @@ final class ListenerParser {
             return SecurityProtocol.forName(name);
         }
         throw new InvalidSettingException(
-                "Listener "
-                        + name
-                        + " has no security protocol: add "
-                        + name
-                        + ":PLAINTEXT to listener.security.protocol.map.");
+                "Listener %s has no security protocol: add %s:PLAINTEXT to listener.security.protocol.map."
+                        .formatted(name, name));
     }
 
     static Entry parse(String setting, String text) {
@@ -228,10 +212,8 @@ final class ListenerParser {
 
     private static InvalidSettingException invalidEntry(String setting, String text) {
         return new InvalidSettingException(
-                setting
-                        + " has the invalid entry '"
-                        + text
-                        + "': the format is NAME://host:port, such as PLAINTEXT://:9092.");
+                "%s has the invalid entry '%s': the format is NAME://host:port, such as PLAINTEXT://:9092."
+                        .formatted(setting, text));
     }
 
     private static String upperCase(String name) {

@@ -17,4 +17,9 @@ public record ListenerSpec(
         SecurityProtocol securityProtocol,
         String host,
         int port,
-        Optional<HostPort> advertised) {}
+        Optional<HostPort> advertised) {
+    public boolean usesTls() {
+        return securityProtocol == SecurityProtocol.SSL
+                || securityProtocol == SecurityProtocol.SASL_SSL;
+    }
+}

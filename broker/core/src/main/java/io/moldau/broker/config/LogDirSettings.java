@@ -9,7 +9,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
-import org.apache.kafka.common.config.ConfigResource;
 
 /// Validates `cordoned.log.dirs` against this node's directories, and reports both to the cluster;
 /// see [CordonedLogDirs].
@@ -42,9 +41,7 @@ public final class LogDirSettings {
 
     /// Returns the command that updates the node's report, unless that is up to date.
     static Optional<AlterConfigs> reportCommand(BrokerConfig staticConfig, ClusterImage image) {
-        var resource =
-                new ConfigResource(
-                        ConfigResource.Type.BROKER, Integer.toString(staticConfig.nodeId()));
+        var resource = CommonSettings.nodeResource(staticConfig.nodeId());
         var cordoned =
                 staticConfig.getList(DiskSettings.CORDONED_LOG_DIRS).stream()
                         .map(CordonedLogDirs::canonical)

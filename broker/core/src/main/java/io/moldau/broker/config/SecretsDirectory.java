@@ -5,16 +5,8 @@ import java.util.function.Function;
 
 /// Derives the key store and trust store settings as the apache/kafka and Confluent images do, from
 /// variables that name files in `/etc/kafka/secrets`. An absolute name is used as it is.
-final class SecretsDirectory {
+record SecretsDirectory(ContainerImageVariables variables, MergedSettings merged) {
     private static final Path DIRECTORY = Path.of("/etc/kafka/secrets");
-
-    private final ContainerImageVariables variables;
-    private final MergedSettings merged;
-
-    private SecretsDirectory(ContainerImageVariables variables, MergedSettings merged) {
-        this.variables = variables;
-        this.merged = merged;
-    }
 
     static void apply(ContainerImageVariables variables, MergedSettings merged) {
         var listeners = merged.listeners();

@@ -62,9 +62,8 @@ public record SettingSources(
             int equals = pair.indexOf('=');
             if (equals < 1) {
                 throw new InvalidSettingException(
-                        "--override needs key=value, such as num.partitions=3, but got '"
-                                + pair
-                                + "'.");
+                        "--override needs key=value, such as num.partitions=3, but got '%s'."
+                                .formatted(pair));
             }
             settings.put(pair.substring(0, equals), pair.substring(equals + 1));
         }

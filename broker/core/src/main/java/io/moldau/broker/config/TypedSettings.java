@@ -69,13 +69,8 @@ final class TypedSettings {
         }
         for (String name : BROKER_ONLY_LOG_SETTINGS) {
             if (names.contains(name)) {
-                config =
-                        config.with(
-                                name,
-                                SettingTable.broker(name)
-                                        .flatMap(layers::value)
-                                        .orElseThrow()
-                                        .toString());
+                var value = SettingTable.broker(name).flatMap(layers::value).orElseThrow();
+                config = config.with(name, value.toString());
             }
         }
         return config;

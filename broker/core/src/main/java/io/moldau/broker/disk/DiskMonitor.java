@@ -1,12 +1,12 @@
 package io.moldau.broker.disk;
 
 import io.moldau.env.Clock;
+import io.moldau.env.DaemonThreads;
 import io.moldau.env.Tasks;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -36,19 +36,14 @@ public final class DiskMonitor implements AutoCloseable {
         this.isSingleNode = isSingleNode;
         this.clock = clock;
         this.listener = listener;
-        this.startMs = nowMs();
-    }
-
-    /// @param listener called on the directory's thread when its online state or space level
-    ///   changes
-    public static DiskMonitor start(
-            List<DataDir> directories, Clock clock, Consumer<DataDir> listener) {
-        return start(directories, clock, () -> true, listener, _ -> {});
+        this.startMs = clock.monotonicMs();
     }
 
     /// Starts checking the directories.
     ///
     /// @param isSingleNode returns true if the cluster has no other node
+    /// @param listener called on the directory's thread when its online state or space level
+    ///   changes
     /// @param extraCheck an additional check that runs at the same interval, on the directory's
     ///   thread
     public static DiskMonitor start(
@@ -63,9 +58,7 @@ public final class DiskMonitor implements AutoCloseable {
     }
 
     private void watch(DataDir directory, Consumer<DataDir> extraCheck) {
-        var executor =
-                Executors.newSingleThreadScheduledExecutor(
-                        Thread.ofPlatform().name("disk-monitor").daemon(true).factory());
+        var executor = DaemonThreads.scheduler("disk-monitor");
         executors.add(executor);
         directory.setCheckScheduler(() -> scheduleCheck(directory, executor));
         var _ =
@@ -80,10 +73,6 @@ public final class DiskMonitor implements AutoCloseable {
                         0,
                         CHECK_INTERVAL_MS,
                         TimeUnit.MILLISECONDS);
-    }
-
-    private long nowMs() {
-        return TimeUnit.NANOSECONDS.toMillis(clock.monotonicNanos());
     }
 
     private void scheduleCheck(DataDir directory, Executor executor) {
@@ -101,7 +90,7 @@ public final class DiskMonitor implements AutoCloseable {
     }
 
     private void check(DataDir directory) {
-        long nowMs = nowMs();
+        long nowMs = clock.monotonicMs();
         try {
             if (directory.check(nowMs)) {
                 logState(directory);

@@ -7,6 +7,7 @@ import io.moldau.broker.internode.PeerProtectionInputs.Mode;
 import java.util.ArrayList;
 import java.util.Optional;
 import java.util.function.Function;
+import org.slf4j.event.Level;
 
 /// The decision on how the inter-node port is protected. Computing it has no side effects.
 ///
@@ -18,11 +19,13 @@ import java.util.function.Function;
 public record PeerProtectionPolicy(
         Kind kind,
         String description,
-        Severity severity,
+        Level severity,
         boolean expectsAuthentication,
         PeerProtectionHistory history) {
     private static final String ANYONE =
             "anyone who reaches the port between nodes can join the cluster and read everything";
+    private static final String ANY_LOCAL_PROCESS =
+            "any process on this machine can join the cluster through the loopback port";
     private static final String SECRET_REMEDY =
             "set the same cluster.secret on all nodes (openssl rand -hex 32) or cluster.tls.*";
     private static final String REMEDY =
@@ -43,13 +46,6 @@ public record PeerProtectionPolicy(
         CLOSED
     }
 
-    public enum Severity {
-        NONE,
-        INFO,
-        WARNING,
-        ERROR
-    }
-
     /// @param credentialError returns why a listener's credentials cannot be used; called only if
     ///   they are needed
     /// @throws InvalidSettingException if the node needs other nodes and cannot protect the port
@@ -59,7 +55,7 @@ public record PeerProtectionPolicy(
             return explicit(inputs);
         }
         if (inputs.mode() == Mode.NONE) {
-            return open(inputs, ANYONE + ", as cluster.protection=none allows", Severity.WARNING);
+            return open(inputs, ANYONE + ", as cluster.protection=none allows", Level.WARN);
         }
         if (inputs.mode() == Mode.AUTO && inputs.history() == PeerProtectionHistory.OPEN) {
             return existing(inputs);
@@ -80,7 +76,7 @@ public record PeerProtectionPolicy(
         if (!tls && !secret) {
             var description = ANYONE + " until cluster.secret.required=false is removed";
             return new PeerProtectionPolicy(
-                    Kind.EXPLICIT, description, Severity.WARNING, true, PeerProtectionHistory.OPEN);
+                    Kind.EXPLICIT, description, Level.WARN, true, PeerProtectionHistory.OPEN);
         }
         var requirements = new ArrayList<String>();
         if (tls) {
@@ -96,7 +92,7 @@ public record PeerProtectionPolicy(
                 "the port between nodes requires "
                         + String.join(" and ", requirements)
                         + unused.map(warning::formatted).orElse(""),
-                unused.isPresent() ? Severity.WARNING : Severity.NONE,
+                unused.isPresent() ? Level.WARN : Level.DEBUG,
                 true,
                 PeerProtectionHistory.AUTHENTICATED);
     }
@@ -120,7 +116,7 @@ public record PeerProtectionPolicy(
                 inputs,
                 "%s, because this cluster was bootstrapped without protection: %s"
                         .formatted(ANYONE, remedy),
-                Severity.ERROR);
+                Level.ERROR);
     }
 
     private static PeerProtectionPolicy byListener(
@@ -151,7 +147,7 @@ public record PeerProtectionPolicy(
         return new PeerProtectionPolicy(
                 Kind.LISTENER,
                 description,
-                authenticates && inputs.mode() != Mode.OPTIONAL ? Severity.INFO : Severity.WARNING,
+                authenticates && inputs.mode() != Mode.OPTIONAL ? Level.INFO : Level.WARN,
                 authenticates,
                 authenticates
                         ? PeerProtectionHistory.AUTHENTICATED
@@ -170,10 +166,14 @@ public record PeerProtectionPolicy(
         if (!inputs.authenticatesClients()) {
             return unprotected(inputs);
         }
-        var local = "any process on this machine can join the cluster through the loopback port";
+
         if (inputs.loopback()) {
             return new PeerProtectionPolicy(
-                    Kind.OPEN, local, Severity.NONE, false, PeerProtectionHistory.CONFINED);
+                    Kind.OPEN,
+                    ANY_LOCAL_PROCESS,
+                    Level.DEBUG,
+                    false,
+                    PeerProtectionHistory.CONFINED);
         }
         var cause = "clients must authenticate, but no setting makes other nodes authenticate";
         if (inputs.needsPeers() || inputs.cluster().listenRequired()) {
@@ -181,26 +181,19 @@ public record PeerProtectionPolicy(
         }
         var description =
                 "%s, but no other machine can, because %s. To add nodes, %s"
-                        .formatted(local, cause, REMEDY);
+                        .formatted(ANY_LOCAL_PROCESS, cause, REMEDY);
         return new PeerProtectionPolicy(
-                Kind.LOOPBACK, description, Severity.INFO, false, PeerProtectionHistory.CONFINED);
+                Kind.LOOPBACK, description, Level.INFO, false, PeerProtectionHistory.CONFINED);
     }
 
     private static PeerProtectionPolicy unprotected(PeerProtectionInputs inputs) {
         return inputs.loopback()
-                ? open(
-                        inputs,
-                        "any process on this machine can join the cluster through the loopback"
-                                + " port",
-                        Severity.NONE)
-                : open(
-                        inputs,
-                        ANYONE + ": set the same cluster.secret on all nodes",
-                        Severity.WARNING);
+                ? open(inputs, ANY_LOCAL_PROCESS, Level.DEBUG)
+                : open(inputs, ANYONE + ": set the same cluster.secret on all nodes", Level.WARN);
     }
 
     private static PeerProtectionPolicy open(
-            PeerProtectionInputs inputs, String description, Severity severity) {
+            PeerProtectionInputs inputs, String description, Level severity) {
         boolean expected = inputs.expectsAuthentication() || inputs.listener().isPresent();
         return new PeerProtectionPolicy(
                 Kind.OPEN, description, severity, expected, PeerProtectionHistory.OPEN);
@@ -216,7 +209,7 @@ public record PeerProtectionPolicy(
                 Kind.CLOSED,
                 "the port between nodes accepts no other node: %s. To add nodes, %s"
                         .formatted(cause, REMEDY),
-                Severity.WARNING,
+                Level.WARN,
                 false,
                 PeerProtectionHistory.CONFINED);
     }

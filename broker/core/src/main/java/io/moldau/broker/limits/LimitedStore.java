@@ -133,23 +133,11 @@ public final class LimitedStore implements MetadataStore {
         return switch (command) {
             case CreateTopic create
                     when image.topic(create.name()) == null && !Topic.isInternal(create.name()) ->
-                    Map.of(
-                            ResourceLimit.TOPICS,
-                            1,
-                            ResourceLimit.PARTITIONS,
-                            Math.max(create.partitionCount(), create.assignment().size()));
+                    newTopic(Math.max(create.partitionCount(), create.assignment().size()));
             case ChangeLink(var change) when change.hasCreateTopic() ->
-                    Map.of(
-                            ResourceLimit.TOPICS,
-                            1,
-                            ResourceLimit.PARTITIONS,
-                            change.getCreateTopic().getPartitionCount());
+                    newTopic(change.getCreateTopic().getPartitionCount());
             case MetadataCommand.RestoreTopic(var topicId) when image.trash().contains(topicId) ->
-                    Map.of(
-                            ResourceLimit.TOPICS,
-                            1,
-                            ResourceLimit.PARTITIONS,
-                            image.trash().get(topicId).topic().partitions().size());
+                    newTopic(image.trash().get(topicId).topic().partitions().size());
             case CreatePartitions grow -> createdBy(grow, image.topic(grow.topic()));
             case InitProducerId begin
                     when image.transactions().get(begin.transactionalId()) == null ->
@@ -179,6 +167,10 @@ public final class LimitedStore implements MetadataStore {
         return topic == null || grow.newTotal() <= topic.partitions().size()
                 ? Map.of()
                 : Map.of(ResourceLimit.PARTITIONS, grow.newTotal() - topic.partitions().size());
+    }
+
+    private static Map<ResourceLimit, Integer> newTopic(int partitions) {
+        return Map.of(ResourceLimit.TOPICS, 1, ResourceLimit.PARTITIONS, partitions);
     }
 
     /// The configurations of topics and brokers are bounded by the topics and brokers that exist.

@@ -24,10 +24,8 @@ public final class JdkLogForwarding extends Handler {
 
         /// Called by the JDK.
         public Setup() throws IOException {
-            LogManager.getLogManager()
-                    .readConfiguration(
-                            new ByteArrayInputStream(
-                                    CONFIGURATION.getBytes(StandardCharsets.UTF_8)));
+            var bytes = CONFIGURATION.getBytes(StandardCharsets.UTF_8);
+            LogManager.getLogManager().readConfiguration(new ByteArrayInputStream(bytes));
         }
     }
 

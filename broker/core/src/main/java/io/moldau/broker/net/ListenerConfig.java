@@ -19,21 +19,8 @@ public record ListenerConfig(
         int connectionsMax,
         int networkThreads,
         Supplier<ListenerSecurity> security) {
-    public ListenerConfig(
-            String name,
-            String host,
-            int port,
-            int connectionsMax,
-            Supplier<ListenerSecurity> security) {
-        this(name, host, port, connectionsMax, 0, security);
-    }
-
-    public ListenerConfig(String name, String host, int port, int connectionsMax) {
-        this(name, host, port, connectionsMax, () -> ListenerSecurity.none(name));
-    }
-
     public ListenerConfig(String name, String host, int port) {
-        this(name, host, port, Integer.MAX_VALUE);
+        this(name, host, port, Integer.MAX_VALUE, 0, () -> ListenerSecurity.none(name));
     }
 
     String hostAndPort() {

@@ -27,10 +27,6 @@ final class RequestDecoder {
     private final RequestRouter router;
     private final RequestLimits limits;
 
-    RequestDecoder(RequestRouter router) {
-        this(router, RequestLimits.DEFAULTS);
-    }
-
     RequestDecoder(RequestRouter router, RequestLimits limits) {
         this.router = router;
         this.limits = limits;
@@ -75,9 +71,8 @@ final class RequestDecoder {
         }
         if (frame.readableBytes() < KEY_AND_VERSION_BYTES) {
             return new Decoded.Rejected(
-                    "frame of "
-                            + frame.readableBytes()
-                            + " bytes is too short for a request header");
+                    "frame of %s bytes is too short for a request header"
+                            .formatted(frame.readableBytes()));
         }
         short apiKey = frame.getShort(frame.readerIndex());
         short version = frame.getShort(frame.readerIndex() + Short.BYTES);

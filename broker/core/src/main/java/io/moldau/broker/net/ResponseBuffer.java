@@ -96,11 +96,8 @@ final class ResponseBuffer implements Writable {
         payload.readFully(target);
         if (target.hasRemaining()) {
             throw new IllegalStateException(
-                    "short read of "
-                            + size
-                            + " bytes of records: "
-                            + target.remaining()
-                            + " bytes are missing");
+                    "short read of %s bytes of records: %s bytes are missing"
+                            .formatted(size, target.remaining()));
         }
         out.writerIndex(out.writerIndex() + size);
         copied.add(payload);

@@ -190,16 +190,14 @@ public final class FetchJob implements FetchWaiter {
             return true;
         }
         long bytes = 0;
-        boolean hasItems = false;
         for (var item : items) {
             if (item.mustRespondNow()) {
                 return true;
             }
             bytes += item.sizeBytes();
-            hasItems = true;
         }
         accumulatedBytes.addAndGet(bytes);
-        return !hasItems || bytes >= minBytes;
+        return items.isEmpty() || bytes >= minBytes;
     }
 
     @Override

@@ -132,18 +132,13 @@ public final class LinkedLog {
     private CompletableFuture<Boolean> prefetch(long offset, int maxBytes) {
         var loaded = new CompletableFuture<Boolean>();
         var position = position();
+        Runnable onLoaded = () -> loaded.complete(true);
         boolean isLoading =
                 position != null
                         && offset >= position.startOffset()
                         && offset < position.endOffset()
                         && partition.query(
-                                _ ->
-                                        replica.logHandle()
-                                                .prefetch(
-                                                        offset,
-                                                        maxBytes,
-                                                        1,
-                                                        () -> loaded.complete(true)),
+                                _ -> replica.logHandle().prefetch(offset, maxBytes, 1, onLoaded),
                                 false);
         // The callback is dropped if the node stops.
         return isLoading

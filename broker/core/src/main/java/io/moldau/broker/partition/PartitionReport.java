@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 
 /// Describes what will happen to each segment of one partition on this node, and why.
 ///
@@ -22,17 +23,9 @@ public record PartitionReport(
         var parts = new ArrayList<CompletableFuture<Optional<PartitionReport>>>();
         for (var partition : replicaManager.all()) {
             if (partition.name().topic().equals(topic)) {
-                parts.add(
-                        partition
-                                .shard()
-                                .query(
-                                        () ->
-                                                Optional.of(
-                                                        of(
-                                                                replicaManager,
-                                                                partition,
-                                                                checkIntervalMs)),
-                                        Optional.empty()));
+                Supplier<Optional<PartitionReport>> report =
+                        () -> Optional.of(of(replicaManager, partition, checkIntervalMs));
+                parts.add(partition.shard().query(report, Optional.empty()));
             }
         }
         return CompletableFuture.allOf(parts.toArray(CompletableFuture[]::new))

@@ -1,5 +1,9 @@
 package io.moldau.broker.security;
 
+import io.moldau.env.Clock;
+import java.security.cert.X509Certificate;
+import java.util.concurrent.TimeUnit;
+
 /// The remaining validity of one of this node's certificates.
 ///
 /// @param port the listener that presents the certificate, or [#INTER_NODE_PORT]
@@ -7,4 +11,9 @@ package io.moldau.broker.security;
 public record CertificateValidity(String port, long daysLeft) {
     /// Identifies the inter-node port by the name of its setting.
     public static final String INTER_NODE_PORT = "cluster.listen";
+
+    public static CertificateValidity of(String port, X509Certificate certificate, Clock clock) {
+        long remainingMs = certificate.getNotAfter().toInstant().toEpochMilli() - clock.wallMs();
+        return new CertificateValidity(port, Math.floorDiv(remainingMs, TimeUnit.DAYS.toMillis(1)));
+    }
 }

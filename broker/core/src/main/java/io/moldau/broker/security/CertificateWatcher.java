@@ -2,14 +2,13 @@ package io.moldau.broker.security;
 
 import io.moldau.broker.config.BrokerConfig;
 import io.moldau.env.Clock;
+import io.moldau.env.DaemonThreads;
 import io.moldau.env.Tasks;
 import java.nio.file.Path;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -23,9 +22,7 @@ public final class CertificateWatcher implements AutoCloseable {
 
     private final List<DynamicListenerSecurity> listeners;
     private final Optional<InterNodeCertificate> interNodeCertificate;
-    private final ScheduledExecutorService thread =
-            Executors.newSingleThreadScheduledExecutor(
-                    Thread.ofPlatform().name("certificates").daemon(true).factory());
+    private final ScheduledExecutorService thread = DaemonThreads.scheduler("certificates");
 
     private CertificateWatcher(
             List<DynamicListenerSecurity> listeners,
@@ -62,12 +59,8 @@ public final class CertificateWatcher implements AutoCloseable {
     }
 
     private void schedule(Runnable check) {
-        var _ =
-                thread.scheduleWithFixedDelay(
-                        () -> Tasks.runSafely(check, LOGGER, "failed to check certificate files"),
-                        CHECK_INTERVAL_MS,
-                        CHECK_INTERVAL_MS,
-                        TimeUnit.MILLISECONDS);
+        DaemonThreads.repeat(
+                thread, CHECK_INTERVAL_MS, check, LOGGER, "failed to check certificate files");
     }
 
     /// Returns the remaining validity of each certificate.

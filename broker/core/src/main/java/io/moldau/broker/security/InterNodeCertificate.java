@@ -8,7 +8,6 @@ import java.security.cert.CertificateException;
 import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -20,23 +19,23 @@ final class InterNodeCertificate {
     private final Clock clock;
     private final CertificateExpiryWarning expiryWarning =
             new CertificateExpiryWarning("replace the file of cluster.tls.certificate");
-    private volatile long expiryMs;
+    private volatile X509Certificate current;
 
-    private InterNodeCertificate(Path file, long expiryMs, Clock clock) {
+    private InterNodeCertificate(Path file, X509Certificate current, Clock clock) {
         this.file = file;
-        this.expiryMs = expiryMs;
+        this.current = current;
         this.clock = clock;
     }
 
     /// @return empty if the file cannot be read; that error is reported when the port is opened
     static Optional<InterNodeCertificate> read(Path file, Clock clock) {
-        return readExpiryMs(file).map(expiryMs -> new InterNodeCertificate(file, expiryMs, clock));
+        return parse(file).map(current -> new InterNodeCertificate(file, current, clock));
     }
 
-    private static Optional<Long> readExpiryMs(Path file) {
+    private static Optional<X509Certificate> parse(Path file) {
         try (var in = Files.newInputStream(file)) {
             var first = CertificateFactory.getInstance("X.509").generateCertificate(in);
-            return Optional.of(((X509Certificate) first).getNotAfter().toInstant().toEpochMilli());
+            return Optional.of((X509Certificate) first);
         } catch (IOException | CertificateException unreadable) {
             LOGGER.atDebug().setCause(unreadable).log("failed to read cluster.tls.certificate");
             return Optional.empty();
@@ -44,14 +43,13 @@ final class InterNodeCertificate {
     }
 
     CertificateValidity validity() {
-        long daysLeft = Math.floorDiv(expiryMs - clock.wallMs(), TimeUnit.DAYS.toMillis(1));
-        return new CertificateValidity(CertificateValidity.INTER_NODE_PORT, daysLeft);
+        return CertificateValidity.of(CertificateValidity.INTER_NODE_PORT, current, clock);
     }
 
     /// Reads the file again, because it may have been replaced. If it is only partially written,
     /// the previous expiry time is kept.
     void refresh() {
-        readExpiryMs(file).ifPresent(latestExpiryMs -> expiryMs = latestExpiryMs);
+        parse(file).ifPresent(latest -> current = latest);
         expiryWarning.check(validity());
     }
 }

@@ -92,7 +92,7 @@ public final class ListenerSecurity {
                                 .orElseGet(
                                         () -> new ServerMechanism(mechanismConfig, users, tokens)));
             }
-            if (encrypts(protocol)) {
+            if (spec.usesTls()) {
                 tls =
                         current.tls
                                 .filter(existing -> existing.matches(context))
@@ -122,7 +122,7 @@ public final class ListenerSecurity {
         var context = new ListenerContext(spec, config);
         var enabled = mechanisms(context, spec.securityProtocol());
         var _ = ListenerPrincipalBuilder.byRules(context, hasKerberos(enabled));
-        if (encrypts(spec.securityProtocol()) && !ListenerTls.hasCustomFactory(context)) {
+        if (spec.usesTls() && !ListenerTls.hasCustomFactory(context)) {
             new ListenerTls(context, Clock.system()).close();
         }
         return enabled.stream()
@@ -139,10 +139,6 @@ public final class ListenerSecurity {
         return protocol == SecurityProtocol.SASL_PLAINTEXT || protocol == SecurityProtocol.SASL_SSL
                 ? MechanismConfig.enabled(context)
                 : List.of();
-    }
-
-    private static boolean encrypts(SecurityProtocol protocol) {
-        return protocol == SecurityProtocol.SSL || protocol == SecurityProtocol.SASL_SSL;
     }
 
     private static boolean hasKerberos(List<MechanismConfig> enabled) {

@@ -12,13 +12,13 @@ import java.nio.file.attribute.FileTime;
 import java.security.GeneralSecurityException;
 import java.security.KeyStoreException;
 import java.security.cert.X509Certificate;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLEngine;
 import org.apache.kafka.common.security.auth.SslEngineFactory;
@@ -178,11 +178,8 @@ public final class ListenerTls implements AutoCloseable {
     /// expose its certificates.
     Optional<CertificateValidity> validity() {
         return loaded.certificates().stream()
-                .map(certificate -> certificate.getNotAfter().toInstant().toEpochMilli())
-                .min(Long::compare)
-                .map(expiryMs ->
-                        Math.floorDiv(expiryMs - clock.wallMs(), TimeUnit.DAYS.toMillis(1)))
-                .map(daysLeft -> new CertificateValidity(listener.name(), daysLeft));
+                .map(certificate -> CertificateValidity.of(listener.name(), certificate, clock))
+                .min(Comparator.comparingLong(CertificateValidity::daysLeft));
     }
 
     private void reloadIfChanged() {

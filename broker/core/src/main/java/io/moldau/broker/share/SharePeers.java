@@ -163,25 +163,24 @@ public final class SharePeers {
             serve(
                     request.getClusterId(),
                     observer,
-                    () -> {
-                        var topicId =
-                                new Uuid(
-                                        request.getTopicId().getHigh(),
-                                        request.getTopicId().getLow());
-                        var image = replicaManager.image();
-                        var name = image.topicName(topicId);
-                        var appended =
-                                name != null && DeadLetterTopics.isEnabled(name, image)
-                                        ? appendLocally(
-                                                topicId,
-                                                request.getPartition(),
-                                                ByteBuffer.wrap(request.getBatch().toByteArray()))
-                                        : CompletableFuture.completedFuture(
-                                                Optional.of(
-                                                        "its leader does not know it as a dead-letter topic"));
-                        return appended.thenApply(error ->
-                                AppendResponse.newBuilder().setError(error.orElse("")).build());
-                    });
+                    () ->
+                            appendIfEnabled(request)
+                                    .thenApply(error ->
+                                            AppendResponse.newBuilder()
+                                                    .setError(error.orElse(""))
+                                                    .build()));
+        }
+
+        private CompletableFuture<Optional<String>> appendIfEnabled(AppendRequest request) {
+            var topicId = new Uuid(request.getTopicId().getHigh(), request.getTopicId().getLow());
+            var image = replicaManager.image();
+            var name = image.topicName(topicId);
+            if (name == null || !DeadLetterTopics.isEnabled(name, image)) {
+                return CompletableFuture.completedFuture(
+                        Optional.of("its leader does not know it as a dead-letter topic"));
+            }
+            var batch = ByteBuffer.wrap(request.getBatch().toByteArray());
+            return appendLocally(topicId, request.getPartition(), batch);
         }
 
         @Override

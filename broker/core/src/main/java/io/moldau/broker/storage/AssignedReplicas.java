@@ -1,5 +1,6 @@
 package io.moldau.broker.storage;
 
+import io.moldau.env.DaemonThreads;
 import io.moldau.env.DurableFiles;
 import io.moldau.env.RateLimitedLogger;
 import java.io.IOException;
@@ -41,8 +42,7 @@ public final class AssignedReplicas implements AutoCloseable {
     private static final long WRITE_DELAY_MS = 20;
 
     /// A virtual thread that waits for a disk would block a carrier thread, which others need.
-    private static final ThreadFactory WRITER =
-            Thread.ofPlatform().name("assigned-replicas").daemon(true).factory();
+    private static final ThreadFactory WRITER = DaemonThreads.named("assigned-replicas").factory();
 
     /// Identifies a partition by topic id, independently of the topic name.
     record Id(Uuid topicId, int partition) {}

@@ -2,6 +2,7 @@ package io.moldau.broker.storage;
 
 import io.moldau.broker.disk.DataDir;
 import io.moldau.env.Clock;
+import io.moldau.env.DaemonThreads;
 import io.moldau.env.Tasks;
 import io.moldau.log.LogDirectory;
 import java.util.concurrent.CountDownLatch;
@@ -40,20 +41,18 @@ final class DirectoryMaintenance implements AutoCloseable {
     }
 
     private Thread.Builder threadBuilder(String prefix) {
-        return Thread.ofPlatform()
-                .name("%s-%s".formatted(prefix, directory.root().getFileName()))
-                .daemon(true);
+        return DaemonThreads.named("%s-%s".formatted(prefix, directory.root().getFileName()));
     }
 
     private void run() {
         long intervalMs = Math.min(INTERVAL_MS, checkpointIntervalMs);
-        long checkpointedMs = nowMs();
+        long checkpointedMs = clock.monotonicMs();
         try {
             while (!closing.await(intervalMs, TimeUnit.MILLISECONDS)) {
                 var logs = directory.logs();
                 boolean due = logs != null && logs.checkpointDue();
-                if (due || nowMs() - checkpointedMs >= checkpointIntervalMs) {
-                    checkpointedMs = nowMs();
+                if (due || clock.monotonicMs() - checkpointedMs >= checkpointIntervalMs) {
+                    checkpointedMs = clock.monotonicMs();
                     runStep(LogDirectory::checkpoint);
                 } else {
                     runStep(LogDirectory::checkpointHighWatermarks);
@@ -70,10 +69,6 @@ final class DirectoryMaintenance implements AutoCloseable {
                 () -> logManager.runIfOnline(directory, step),
                 LOGGER,
                 "data directory maintenance failed");
-    }
-
-    private long nowMs() {
-        return TimeUnit.NANOSECONDS.toMillis(clock.monotonicNanos());
     }
 
     private void sweep(LogDirectory logs) {

@@ -3,7 +3,7 @@ package io.moldau.broker.storage;
 import io.moldau.broker.disk.DataDir;
 import io.moldau.broker.disk.DiskProgress;
 import io.moldau.broker.shard.Shard;
-import io.moldau.env.Tasks;
+import io.moldau.env.DaemonThreads;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -12,7 +12,6 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
@@ -43,12 +42,9 @@ public final class DiskWatchdog implements AutoCloseable {
     private final List<Probe> syncProbes = new ArrayList<>();
     private final long syncGraceMs;
     private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
-    private final ScheduledExecutorService timer =
-            Executors.newSingleThreadScheduledExecutor(
-                    Thread.ofPlatform().name("disk-watchdog").daemon(true).factory());
+    private final ScheduledExecutorService timer = DaemonThreads.scheduler("disk-watchdog");
     private final ExecutorService writers =
-            Executors.newCachedThreadPool(
-                    Thread.ofPlatform().name("disk-probe").daemon(true).factory());
+            Executors.newCachedThreadPool(DaemonThreads.named("disk-probe").factory());
     private long intervals;
 
     /// A task of which at most one instance is running.
@@ -126,12 +122,8 @@ public final class DiskWatchdog implements AutoCloseable {
             BooleanSupplier writesProbes,
             long stallTimeoutMs) {
         var watchdog = new DiskWatchdog(directories, shardsOf, writesProbes, stallTimeoutMs);
-        var _ =
-                watchdog.timer.scheduleWithFixedDelay(
-                        () -> Tasks.runSafely(watchdog::measure, LOGGER, "disk watchdog failed"),
-                        INTERVAL_MS,
-                        INTERVAL_MS,
-                        TimeUnit.MILLISECONDS);
+        DaemonThreads.repeat(
+                watchdog.timer, INTERVAL_MS, watchdog::measure, LOGGER, "disk watchdog failed");
         return watchdog;
     }
 

@@ -1,9 +1,7 @@
 package io.moldau.broker.storage;
 
+import io.moldau.env.DaemonThreads;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 
 /// A small thread pool per data directory for operations that block on the disk, so that shard
 /// threads do not have to.
@@ -18,16 +16,7 @@ final class FlushExecutor implements DiskExecutor {
 
     FlushExecutor(String name) {
         // Idle threads exit, because most configurations never flush before shutdown.
-        var pool =
-                new ThreadPoolExecutor(
-                        THREAD_COUNT,
-                        THREAD_COUNT,
-                        10,
-                        TimeUnit.SECONDS,
-                        new LinkedBlockingQueue<>(),
-                        task -> Thread.ofPlatform().name(name).daemon(true).unstarted(task));
-        pool.allowCoreThreadTimeOut(true);
-        this.threads = pool;
+        threads = DaemonThreads.pool(name, THREAD_COUNT, 10);
     }
 
     @Override

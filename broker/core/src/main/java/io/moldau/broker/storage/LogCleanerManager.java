@@ -3,6 +3,7 @@ package io.moldau.broker.storage;
 import io.moldau.broker.disk.DiskSpaceLevel;
 import io.moldau.broker.shard.Shards;
 import io.moldau.env.Clock;
+import io.moldau.env.DaemonThreads;
 import io.moldau.env.Tasks;
 import io.moldau.log.PartitionLog;
 import io.moldau.log.clean.CleanJob;
@@ -146,9 +147,7 @@ public final class LogCleanerManager implements AutoCloseable {
                 .forEach(candidate -> {
                     var managed = candidate.managed();
                     var thread =
-                            Thread.ofPlatform()
-                                    .name("clean-" + managed.name())
-                                    .daemon(true)
+                            DaemonThreads.named("clean-" + managed.name())
                                     .unstarted(() -> clean(managed));
                     inProgress.put(managed, thread);
                     thread.start();
@@ -204,17 +203,7 @@ public final class LogCleanerManager implements AutoCloseable {
 
         /// Returns false if there was nothing to compact.
         boolean run() {
-            var job =
-                    callOnShard(() -> {
-                        log = managed.openLog();
-                        return log == null
-                                ? null
-                                : log.cleaning()
-                                        .begin(
-                                                clock.wallMs(),
-                                                log.lastStableOffset(managed.highWatermark()),
-                                                managed.replicatedEndOffset());
-                    });
+            var job = callOnShard(this::begin);
             if (job == null) {
                 return false;
             }
@@ -237,6 +226,15 @@ public final class LogCleanerManager implements AutoCloseable {
                 }
                 throw new CleaningStoppedException("the log was closed or truncated: " + e);
             }
+        }
+
+        private @Nullable CleanJob begin() {
+            log = managed.openLog();
+            if (log == null) {
+                return null;
+            }
+            long stableEnd = log.lastStableOffset(managed.highWatermark());
+            return log.cleaning().begin(clock.wallMs(), stableEnd, managed.replicatedEndOffset());
         }
 
         /// Reports corruption, so that the records are replicated again, or a disk error, so that

@@ -3,6 +3,7 @@ package io.moldau.broker.storage;
 import io.moldau.broker.disk.DataDir;
 import io.moldau.broker.disk.DiskSpaceLevel;
 import io.moldau.env.Clock;
+import io.moldau.env.DaemonThreads;
 import io.moldau.env.Tasks;
 import io.moldau.log.FutureLog;
 import io.moldau.log.LogName;
@@ -15,9 +16,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import org.apache.kafka.common.TopicPartition;
@@ -53,11 +51,10 @@ public final class LogDirMover implements AutoCloseable {
     private final Map<TopicPartition, LogDirMove> moves = new ConcurrentHashMap<>();
 
     // These threads are never interrupted, because that would close file channels.
-    private final ExecutorService requests = newExecutor("log-dir-requests");
-    private final ExecutorService queue = newExecutor("log-dir-queue");
+    private final ExecutorService requests = DaemonThreads.pool("log-dir-requests", 1, 10);
+    private final ExecutorService queue = DaemonThreads.pool("log-dir-queue", 1, 10);
     private final ExecutorService copies =
-            Executors.newCachedThreadPool(
-                    Thread.ofPlatform().name("log-dir-move").daemon(true).factory());
+            Executors.newCachedThreadPool(DaemonThreads.named("log-dir-move").factory());
 
     private volatile boolean closed;
 
@@ -72,16 +69,6 @@ public final class LogDirMover implements AutoCloseable {
         this.replicas = replicas;
         this.clock = clock;
         this.bytesPerSecond = bytesPerSecond;
-    }
-
-    private static ExecutorService newExecutor(String name) {
-        return new ThreadPoolExecutor(
-                0,
-                1,
-                10,
-                TimeUnit.SECONDS,
-                new LinkedBlockingQueue<>(),
-                Thread.ofPlatform().name(name).daemon(true).factory());
     }
 
     /// Starts the moves that the previous process did not finish. Must be called before [#move].
@@ -132,12 +119,8 @@ public final class LogDirMover implements AutoCloseable {
     private Errors onRequest(TopicPartition name, Path logDir, LongSupplier rate) {
         var target =
                 logManager.directories().stream()
-                        .filter(directory ->
-                                directory
-                                        .root()
-                                        .toAbsolutePath()
-                                        .normalize()
-                                        .equals(logDir.normalize()))
+                        .filter(dir ->
+                                dir.root().toAbsolutePath().normalize().equals(logDir.normalize()))
                         .findFirst()
                         .orElse(null);
         if (target == null) {

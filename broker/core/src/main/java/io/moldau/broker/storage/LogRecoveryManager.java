@@ -2,6 +2,7 @@ package io.moldau.broker.storage;
 
 import io.moldau.broker.disk.DataDir;
 import io.moldau.env.Clock;
+import io.moldau.env.DaemonThreads;
 import io.moldau.log.LogConfig;
 import io.moldau.log.LogDirectory;
 import java.util.ArrayDeque;
@@ -86,11 +87,11 @@ public final class LogRecoveryManager implements AutoCloseable {
         for (var directory : logManager.directories()) {
             var logs = directory.logs();
             if (logs != null && !logs.cleanShutdown()) {
-                var directoryRecovery = new DirectoryRecovery(directory, logs);
-                recovery.directories.add(directoryRecovery);
+                var work = new DirectoryRecovery(directory, logs);
+                recovery.directories.add(work);
                 logManager
                         .partitionsIn(directory)
-                        .forEach(name -> recovery.pending.put(name, directoryRecovery));
+                        .forEach(name -> recovery.pending.put(name, work));
             }
         }
         return recovery;
@@ -116,8 +117,8 @@ public final class LogRecoveryManager implements AutoCloseable {
             return;
         }
         remaining = new CountDownLatch(pending.size());
-        pending.forEach((name, directoryRecovery) -> directoryRecovery.queue.add(logs.get(name)));
-        Thread.ofPlatform().name("recovery").daemon(true).start(this::run);
+        pending.forEach((name, work) -> work.queue.add(logs.get(name)));
+        DaemonThreads.named("recovery").start(this::run);
     }
 
     private void run() {
@@ -140,43 +141,35 @@ public final class LogRecoveryManager implements AutoCloseable {
     }
 
     /// Sorts the queue by the bytes to recover, smallest first, and returns their total.
-    private static long sort(DirectoryRecovery directoryRecovery) {
+    private static long sort(DirectoryRecovery work) {
         var sizes = new HashMap<ManagedLog, Long>();
-        directoryRecovery.queue.forEach(
-                log -> sizes.put(log, directoryRecovery.logs.bytesToRecover(log.name())));
-        var sorted = new ArrayList<>(directoryRecovery.queue);
+        work.queue.forEach(log -> sizes.put(log, work.logs.bytesToRecover(log.name())));
+        var sorted = new ArrayList<>(work.queue);
         sorted.sort(Comparator.comparing(sizes::get));
-        directoryRecovery.queue.clear();
-        directoryRecovery.queue.addAll(sorted);
+        work.queue.clear();
+        work.queue.addAll(sorted);
         return sizes.values().stream().mapToLong(Long::longValue).sum();
     }
 
-    private void startThreads(DirectoryRecovery directoryRecovery) {
-        int count = Math.min(threadsPerDirectory, directoryRecovery.queue.size());
+    private void startThreads(DirectoryRecovery work) {
+        int count = Math.min(threadsPerDirectory, work.queue.size());
         for (int i = 0; i < count; i++) {
-            var name =
-                    "recover-%s-%s".formatted(directoryRecovery.directory.root().getFileName(), i);
-            directoryRecovery.threads.add(
-                    Thread.ofPlatform()
-                            .name(name)
-                            .daemon(true)
-                            .start(() -> recoverQueued(directoryRecovery)));
+            var name = "recover-%s-%s".formatted(work.directory.root().getFileName(), i);
+            work.threads.add(DaemonThreads.named(name).start(() -> recoverQueued(work)));
         }
     }
 
-    private void recoverQueued(DirectoryRecovery directoryRecovery) {
-        for (var next = directoryRecovery.next();
-                next != null && !stopped;
-                next = directoryRecovery.next()) {
-            recover(directoryRecovery, next);
+    private void recoverQueued(DirectoryRecovery work) {
+        for (var next = work.next(); next != null && !stopped; next = work.next()) {
+            recover(work, next);
         }
     }
 
     @SuppressWarnings("CatchingUnchecked") // This thread must continue with the remaining logs.
-    private void recover(DirectoryRecovery directoryRecovery, ManagedLog log) {
+    private void recover(DirectoryRecovery work, ManagedLog log) {
         var name = log.name();
         try {
-            directoryRecovery.logs.preloadLog(name, log.topicId(), configOf.apply(name.topic()));
+            work.logs.preloadLog(name, log.topicId(), configOf.apply(name.topic()));
         } catch (RuntimeException | Error e) { // The next open gets the same error.
             LOGGER.atWarn().addKeyValue("partition", name).setCause(e).log("failed to recover log");
         } finally {
@@ -193,9 +186,7 @@ public final class LogRecoveryManager implements AutoCloseable {
     /// Returns the number of logs in the directory that have not been recovered yet. Thread-safe.
     public int remainingLogs(DataDir directory) {
         return (int)
-                pending.values().stream()
-                        .filter(directoryRecovery -> directoryRecovery.directory.equals(directory))
-                        .count();
+                pending.values().stream().filter(work -> work.directory.equals(directory)).count();
     }
 
     /// Describes the progress, or returns an empty string if all logs are recovered. Thread-safe.
@@ -222,8 +213,8 @@ public final class LogRecoveryManager implements AutoCloseable {
     public void close() {
         stopped = true;
         try {
-            for (var directoryRecovery : directories) {
-                for (var thread : directoryRecovery.threads) {
+            for (var work : directories) {
+                for (var thread : work.threads) {
                     thread.join();
                 }
             }

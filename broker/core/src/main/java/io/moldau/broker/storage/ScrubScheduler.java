@@ -2,6 +2,7 @@ package io.moldau.broker.storage;
 
 import io.moldau.broker.disk.DataDir;
 import io.moldau.env.Clock;
+import io.moldau.env.DaemonThreads;
 import io.moldau.log.LogDirectory;
 import io.moldau.log.PartitionLog;
 import io.moldau.log.ScrubTicket;
@@ -76,9 +77,7 @@ public final class ScrubScheduler implements AutoCloseable {
     /// Uses a platform thread, because a virtual one that waits for a disk blocks its carrier.
     private void schedule(DataDir directory, long delayMs) {
         CompletableFuture.delayedExecutor(
-                        delayMs,
-                        TimeUnit.MILLISECONDS,
-                        Thread.ofPlatform().name("scrub").daemon(true)::start)
+                        delayMs, TimeUnit.MILLISECONDS, DaemonThreads.named("scrub")::start)
                 .execute(() -> run(directory));
     }
 

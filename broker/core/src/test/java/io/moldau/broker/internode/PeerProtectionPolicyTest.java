@@ -7,7 +7,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.moldau.broker.config.InvalidSettingException;
 import io.moldau.broker.internode.PeerProtectionPolicy.Kind;
-import io.moldau.broker.internode.PeerProtectionPolicy.Severity;
 import io.moldau.env.HostPort;
 import io.moldau.quorum.bootstrap.ClusterPeer;
 import io.moldau.quorum.bootstrap.InitialMembership;
@@ -22,6 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.slf4j.event.Level;
 
 class PeerProtectionPolicyTest {
     private static final String SASL_CLIENTS =
@@ -119,7 +119,7 @@ class PeerProtectionPolicyTest {
         for (var settings : List.of(SASL_CLIENTS, SASL_NODES, internal("SSL"))) {
             var policy = policy(settings);
             assertThat(policy.kind()).isEqualTo(Kind.OPEN);
-            assertThat(policy.severity()).isEqualTo(Severity.ERROR);
+            assertThat(policy.severity()).isEqualTo(Level.ERROR);
             assertThat(policy.expectsAuthentication()).isTrue();
             assertThat(policy.description()).contains("restart each node with");
         }

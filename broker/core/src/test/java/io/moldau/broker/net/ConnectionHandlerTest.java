@@ -23,7 +23,8 @@ final class ConnectionHandlerTest {
                     channel,
                     new RequestDecoder(
                             new RequestRouter(
-                                    List.of(StubRequestHandler.immediate(ApiKeys.METADATA)))),
+                                    List.of(StubRequestHandler.immediate(ApiKeys.METADATA))),
+                            RequestLimits.DEFAULTS),
                     budget,
                     NetConfigs.of(List.of()));
 

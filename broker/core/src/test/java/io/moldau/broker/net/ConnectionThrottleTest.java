@@ -53,7 +53,8 @@ final class ConnectionThrottleTest {
                                                             ApiKeys.PRODUCE, (_, _) -> produced),
                                                     new StubRequestHandler<>(
                                                             ApiKeys.METADATA,
-                                                            (context, _) -> work(context))))),
+                                                            (context, _) -> work(context)))),
+                                    RequestLimits.DEFAULTS),
                             new MemoryBudget(100_000),
                             withIdleMsMax(NetConfigs.of(List.of()), 2_000))
                     .withQuotas(quotas());

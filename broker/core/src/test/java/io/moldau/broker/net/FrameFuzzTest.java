@@ -42,7 +42,7 @@ final class FrameFuzzTest {
     private final PooledByteBufAllocator allocator = Frames.pool();
     private final MemoryBudget budget = new MemoryBudget(4 * 1024 * 1024);
     private final Deque<Runnable> shard = new ArrayDeque<>();
-    private final RequestDecoder decoder = new RequestDecoder(router());
+    private final RequestDecoder decoder = new RequestDecoder(router(), RequestLimits.DEFAULTS);
     private final NetConfig config =
             withIdleMsMax(withRequestBytesMax(NetConfigs.of(List.of()), 1024 * 1024), -1);
 

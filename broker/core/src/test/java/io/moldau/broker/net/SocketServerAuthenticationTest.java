@@ -72,7 +72,8 @@ class SocketServerAuthenticationTest {
         var security =
                 ListenerSecurity.of(spec, config, (_, _) -> null, DelegationTokens.none(), clock);
         var listener =
-                new ListenerConfig(spec.name(), "127.0.0.1", 0, Integer.MAX_VALUE, () -> security);
+                new ListenerConfig(
+                        spec.name(), "127.0.0.1", 0, Integer.MAX_VALUE, 0, () -> security);
         return SocketServerFixture.start(
                 _ -> NetConfigs.of(List.of(listener)),
                 new SaslHandshakeHandler(),

@@ -185,7 +185,7 @@ class SocketServerPluginsTest {
         var listeners =
                 List.of(
                         new ListenerConfig(
-                                "EXT", "127.0.0.1", 0, Integer.MAX_VALUE, () -> security),
+                                "EXT", "127.0.0.1", 0, Integer.MAX_VALUE, 0, () -> security),
                         new ListenerConfig("OPEN", "127.0.0.1", 0));
         return SocketServerFixture.start(
                 _ ->

@@ -42,7 +42,11 @@ class FailingDirectoryTest {
         }
         watch =
                 DiskMonitor.start(
-                        dirs, Clock.system(), fixture.replicaManager()::onDiskStateChanged);
+                        dirs,
+                        Clock.system(),
+                        () -> true,
+                        fixture.replicaManager()::onDiskStateChanged,
+                        _ -> {});
     }
 
     private DataDir dir(String name) {

@@ -162,7 +162,11 @@ final class ReplicationTestCluster implements AutoCloseable {
                             (topic, in) -> PartitionRules.of(topic, in).minIsr());
             watch =
                     DiskMonitor.start(
-                            List.of(dataDir), FAST_CLOCK, replicaManager::onDiskStateChanged);
+                            List.of(dataDir),
+                            FAST_CLOCK,
+                            () -> true,
+                            replicaManager::onDiskStateChanged,
+                            _ -> {});
             server =
                     PeerServer.open(
                             new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),

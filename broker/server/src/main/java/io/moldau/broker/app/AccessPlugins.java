@@ -86,14 +86,9 @@ final class AccessPlugins implements AutoCloseable {
     /// @throws InvalidSettingException if a plug-in rejects the configuration
     void configure(BrokerConfig config) {
         if (authorizerPlugin != null) {
-            authorizer =
-                    new PluginAuthorizer(
-                            authorizerPlugin,
-                            configure(
-                                    Authorizers.SETTING,
-                                    authorizerPlugin,
-                                    config,
-                                    AUTHORIZER_THREADS));
+            var executor =
+                    configure(Authorizers.SETTING, authorizerPlugin, config, AUTHORIZER_THREADS);
+            authorizer = new PluginAuthorizer(authorizerPlugin, executor);
         }
         policies =
                 new AdminPolicies(
@@ -197,13 +192,9 @@ final class AccessPlugins implements AutoCloseable {
                             .collect(Collectors.toMap(BoundListener::name, BoundListener::port));
             for (var spec : config.listeners()) {
                 var host = spec.host().isEmpty() ? null : spec.host();
+                var name = spec.name();
                 endpoints.put(
-                        spec.name(),
-                        new Endpoint(
-                                spec.name(),
-                                spec.securityProtocol(),
-                                host,
-                                ports.get(spec.name())));
+                        name, new Endpoint(name, spec.securityProtocol(), host, ports.get(name)));
             }
             return new ServerInfo(
                     new ClusterResource(clusterId),

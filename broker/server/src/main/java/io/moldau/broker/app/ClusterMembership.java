@@ -171,11 +171,7 @@ final class ClusterMembership implements AutoCloseable {
         try {
             return QuorumIdentity.readOrCreate(directory);
         } catch (IOException unreadable) {
-            throw new StartupException(
-                    ExitReason.DATA_DIRECTORY,
-                    "the metadata in %s cannot be read (%s): check its permissions"
-                            .formatted(directory, unreadable.getMessage()),
-                    unreadable);
+            throw StartupException.unreadableMetadata(directory, unreadable);
         }
     }
 
@@ -183,7 +179,7 @@ final class ClusterMembership implements AutoCloseable {
         try {
             return StoredMembership.of(directory, directoryId);
         } catch (IllegalStateException corrupt) {
-            throw new StartupException(ExitReason.DATA_DIRECTORY, corrupt.getMessage(), corrupt);
+            throw StartupException.dataDirectory(corrupt.getMessage(), corrupt);
         }
     }
 
@@ -195,13 +191,10 @@ final class ClusterMembership implements AutoCloseable {
         if (isMember || hasMetadata) {
             verifyMembership();
             link.ifPresent(peers -> rollbackCheck.run(identityOf(directory), peers.channels()));
-        }
-        if (isMember || hasMetadata || settings.join().isEmpty()) {
-            startQuorum();
-        } else {
+        } else if (!settings.join().isEmpty()) {
             discoverOrBootstrap();
-            startQuorum();
         }
+        startQuorum();
         if (summary().nodeIds().size() == 1) {
             plan.errorIfAlone().ifPresent(error -> LOGGER.atError().log(error));
         }
@@ -274,7 +267,7 @@ final class ClusterMembership implements AutoCloseable {
                         localAddress.advertised(
                                 stored.membership().map(NodeMembership::address), port()));
         stored = stored.storeHost(self.address().host(), directory);
-        link.ifPresent(peers -> serveMembership(peers.channels(), peers.server()));
+        link.ifPresent(this::serveMembership);
         stored.membership()
                 .filter(membership -> membership.initialMembership().voter(directoryId).isEmpty())
                 .ifPresent(this::startJoinAttempt);
@@ -313,10 +306,10 @@ final class ClusterMembership implements AutoCloseable {
         }
     }
 
-    private void serveMembership(PeerChannels channels, PeerServer server) {
+    private void serveMembership(PeerLink peers) {
         if (service == null) {
-            service = new MembershipService(channels, _ -> discoveryResponse());
-            server.serve(service.bindService());
+            service = new MembershipService(peers.channels(), _ -> discoveryResponse());
+            peers.server().serve(service.bindService());
         } else {
             service.setDiscoveryResponder(_ -> discoveryResponse());
         }
@@ -390,9 +383,7 @@ final class ClusterMembership implements AutoCloseable {
     }
 
     private static List<QuorumMember> members(List<ClusterPeer> peers) {
-        return peers.stream()
-                .map(peer -> new QuorumMember(peer.nodeId(), peer.directoryId(), peer.address()))
-                .toList();
+        return peers.stream().map(QuorumMembers::member).toList();
     }
 
     private void openMembership() {
@@ -437,7 +428,7 @@ final class ClusterMembership implements AutoCloseable {
         }
         var peers = link.orElseThrow();
         quorum.openTo(peers.server(), peers.channels());
-        serveMembership(peers.channels(), peers.server());
+        serveMembership(peers);
         openMembership();
         startMonitor(quorum);
         monitor.onCaughtUp();

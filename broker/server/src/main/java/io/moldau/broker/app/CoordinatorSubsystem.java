@@ -56,12 +56,9 @@ record CoordinatorSubsystem(
                         shards.all().getLast(),
                         node.clock());
         node.quorum().onPublished(transactions);
-        ExpiredTokenRemover.start(
-                node.quorum(),
-                node.nodeId(),
-                node.config().getLong(TokenSettings.EXPIRY_CHECK_INTERVAL_MS),
-                shards.all().getFirst(),
-                node.clock());
+        var tokens = new ExpiredTokenRemover(node.quorum(), node.nodeId(), node.clock());
+        long tokenCheckMs = node.config().getLong(TokenSettings.EXPIRY_CHECK_INTERVAL_MS);
+        shards.all().getFirst().repeat(() -> tokenCheckMs, tokens::removeExpired);
         return new CoordinatorSubsystem(
                 node, replicaManager, groups, transactions, shards.all().getFirst().eventLoop());
     }
@@ -70,14 +67,8 @@ record CoordinatorSubsystem(
         var settings = node.settings();
         var initial = groupSettings(settings);
         var groups =
-                node.components()
-                        .add(
-                                new GroupCoordinator(
-                                        node.nodeId(),
-                                        shards,
-                                        node.quorum(),
-                                        initial,
-                                        node.clock()));
+                new GroupCoordinator(node.nodeId(), shards, node.quorum(), initial, node.clock());
+        node.components().add(groups);
         settings.onBrokerConfigChanged(_ -> groups.reconfigure(groupSettings(settings)));
         settings.onTopicConfigChanged(topic -> {
             if (topic.equals(Topic.GROUP_METADATA_TOPIC_NAME)) {

@@ -24,7 +24,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.apache.kafka.common.Uuid;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -170,10 +169,7 @@ final class DataDirectories implements AutoCloseable {
         try {
             assigned = AssignedReplicas.open(config.quorumDir(), inspection::hasMetadataUpTo);
         } catch (IOException e) {
-            throw startupError(
-                    "the metadata in %s cannot be read (%s): check its permissions"
-                            .formatted(config.quorumDir(), e.getMessage()),
-                    e);
+            throw StartupException.unreadableMetadata(config.quorumDir(), e);
         }
     }
 
@@ -184,7 +180,7 @@ final class DataDirectories implements AutoCloseable {
             DurableFiles.createDirectories(path);
         } catch (IOException e) {
             errors.add(
-                    startupError(
+                    StartupException.dataDirectory(
                             "the data directory %s cannot be created (%s): choose another one with --data"
                                     .formatted(path, e.getMessage()),
                             e));
@@ -192,25 +188,24 @@ final class DataDirectories implements AutoCloseable {
         }
         if (!Files.isWritable(path)) {
             errors.add(
-                    startupError(
+                    StartupException.dataDirectory(
                             "the data directory %s is not writable: change its owner, or choose another one with --data"
-                                    .formatted(path),
-                            null));
+                                    .formatted(path)));
             return DataDir.unusable(path, "it is not writable");
         }
         try {
             var disk = pin(path);
-            var logs =
-                    LogDirectory.open(path, disk, clock, Math.max(1, openFilesMax / logDirCount()));
+            int filesMax = Math.max(1, openFilesMax / config.logDirs().size());
+            var logs = LogDirectory.open(path, disk, clock, filesMax);
             return DataDir.of(logs, disk, watermarks(path), reserveBytes(path));
         } catch (DirectoryInUseException e) {
-            throw startupError(
+            throw StartupException.dataDirectory(
                     "the data directory %s is in use by another process: stop that one, or choose another directory with --data"
                             .formatted(path),
                     e);
         } catch (UncheckedIOException e) {
             errors.add(
-                    startupError(
+                    StartupException.dataDirectory(
                             "%s: repair the disk, or choose another directory with --data"
                                     .formatted(e.getMessage()),
                             e));
@@ -220,14 +215,6 @@ final class DataDirectories implements AutoCloseable {
 
     private PinnedDisk pin(Path directory) {
         return disks.computeIfAbsent(directory, _ -> new PinnedDisk(Disk.system(), directory));
-    }
-
-    private static StartupException startupError(String message, @Nullable Throwable cause) {
-        return new StartupException(ExitReason.DATA_DIRECTORY, message, cause);
-    }
-
-    private int logDirCount() {
-        return config.logDirs().size();
     }
 
     /// Monitors the metadata directory if it is not one of the log directories.
@@ -242,8 +229,7 @@ final class DataDirectories implements AutoCloseable {
                     DataDir.withoutLogs(
                             metadata, pin(metadata), watermarks(metadata), reserveBytes(metadata)));
         } catch (IOException e) {
-            throw new StartupException(
-                    ExitReason.DATA_DIRECTORY,
+            throw StartupException.dataDirectory(
                     "the metadata directory %s cannot be created (%s): choose another one with metadata.log.dir"
                             .formatted(metadata, e.getMessage()),
                     e);
@@ -360,7 +346,7 @@ final class DataDirectories implements AutoCloseable {
         try {
             disks.get(config.metadataDir()).verify();
         } catch (UncheckedIOException e) {
-            throw startupError(e.getMessage(), e);
+            throw StartupException.dataDirectory(e.getMessage(), e);
         }
     }
 

@@ -8,6 +8,7 @@ import io.moldau.quorum.QuorumStartException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -110,16 +111,16 @@ public final class DataInspection {
         try {
             pendingImport = PendingImport.find(directories(), config.metadataDir(), ids);
         } catch (ImportException e) {
-            throw new StartupException(ExitReason.DATA_DIRECTORY, e.getMessage(), e);
+            throw StartupException.dataDirectory(e.getMessage(), e);
         }
     }
 
     private void rejectKafka() {
         for (var directory : directories()) {
             boolean isLogDir = config.logDirs().contains(directory);
-            var evidence = KafkaDirectory.evidenceIn(directory, isLogDir, config.metadataDir());
+            var evidence = kafkaEvidenceIn(directory);
             if (!evidence.isEmpty()) {
-                throw rejected(
+                throw StartupException.dataDirectory(
                         "%s is a directory of Apache Kafka (found %s); nothing was changed: stop Kafka, run moldau import --from %s --data DIR, and set %s to DIR"
                                 .formatted(
                                         directory,
@@ -130,14 +131,13 @@ public final class DataInspection {
         }
     }
 
+    private List<String> kafkaEvidenceIn(Path dir) {
+        return KafkaDirectory.evidenceIn(dir, config.logDirs().contains(dir), config.metadataDir());
+    }
+
     private String kafkaDirectories() {
         return directories().stream()
-                .filter(directory ->
-                        !KafkaDirectory.evidenceIn(
-                                        directory,
-                                        config.logDirs().contains(directory),
-                                        config.metadataDir())
-                                .isEmpty())
+                .filter(directory -> !kafkaEvidenceIn(directory).isEmpty())
                 .map(Path::toString)
                 .collect(Collectors.joining(","));
     }
@@ -161,38 +161,20 @@ public final class DataInspection {
         try {
             return QuorumIdentity.find(quorum).filter(identity -> identity.clusterId() != null);
         } catch (QuorumStartException e) {
-            throw new StartupException(ExitReason.DATA_DIRECTORY, e.getMessage(), e);
+            throw StartupException.dataDirectory(e.getMessage(), e);
         } catch (IOException e) {
-            throw unreadable(quorum, e);
+            throw StartupException.unreadableMetadata(quorum, e);
         }
-    }
-
-    private static StartupException unreadable(Path quorum, IOException cause) {
-        return new StartupException(
-                ExitReason.DATA_DIRECTORY,
-                "the metadata in %s cannot be read (%s): check its permissions"
-                        .formatted(quorum, cause.getMessage()),
-                cause);
     }
 
     private record Owner(Path directory, String clusterId, int nodeId) {}
 
     private void checkOwners() {
-        var ofLogs =
-                used.entrySet().stream()
-                        .map(dir ->
-                                new Owner(
-                                        dir.getKey(),
-                                        dir.getValue().clusterId(),
-                                        dir.getValue().nodeId()));
-        var ofMetadata =
-                metadata.stream()
-                        .map(own ->
-                                new Owner(
-                                        quorum,
-                                        Objects.requireNonNull(own.clusterId()),
-                                        own.nodeId()));
-        List<Owner> owners = Stream.concat(ofLogs, ofMetadata).toList();
+        var owners = new ArrayList<Owner>();
+        used.forEach((dir, own) -> owners.add(new Owner(dir, own.clusterId(), own.nodeId())));
+        metadata.ifPresent(own ->
+                owners.add(
+                        new Owner(quorum, Objects.requireNonNull(own.clusterId()), own.nodeId())));
         owners.forEach(owner -> checkSameOwner(owners.getFirst(), owner));
         if (!owners.isEmpty()
                 && config.nodeId() >= 0
@@ -241,23 +223,23 @@ public final class DataInspection {
                 return;
             }
         } catch (IOException e) {
-            throw unreadable(quorum, e);
+            throw StartupException.unreadableMetadata(quorum, e);
         }
         for (var directory : used.keySet()) {
             if (!directory.equals(config.metadataDir())
                     && metadataIn(directory.resolve(BrokerConfig.QUORUM_DIR_NAME)).isPresent()) {
-                throw rejected(
+                throw StartupException.dataDirectory(
                         "the metadata is expected in %s but is in %s; nothing was changed: check whether the disks are swapped, or set metadata.log.dir=%s"
                                 .formatted(config.metadataDir(), directory, directory));
             }
         }
         if (NodeRecovery.isInterrupted(config)) {
-            throw rejected(
+            throw StartupException.dataDirectory(
                     "moldau recover was interrupted in %s; nothing was changed: run it again"
                             .formatted(config.metadataDir()));
         }
         var first = used.entrySet().iterator().next();
-        throw rejected(
+        throw StartupException.dataDirectory(
                 "%s holds data of node %s of cluster %s, but the metadata in %s is missing or unreadable; nothing was changed: mount or restore that directory. If it is lost, %s"
                         .formatted(
                                 first.getKey(),
@@ -271,7 +253,7 @@ public final class DataInspection {
         var metadataId = metadata.map(QuorumIdentity::directoryId).orElse(Uuid.ZERO_UUID);
         if (!found.metadataId().equals(metadataId)
                 && !recovery.previousIds().contains(found.metadataId())) {
-            throw rejected(
+            throw StartupException.dataDirectory(
                     "%s was last used with another metadata directory (id %s) than %s (id %s); nothing was changed: use the disks that belong together. To use it anyway, %s"
                             .formatted(
                                     directory,
@@ -285,7 +267,7 @@ public final class DataInspection {
             var newer =
                     generations.keySet().stream()
                             .filter(other -> generations.get(other).number() > metadataGeneration);
-            throw rejected(
+            throw StartupException.dataDirectory(
                     "the metadata in %s (generation %s) is older than %s (generation %s), as after a restore from a backup; nothing was changed: put the current metadata back. To use the older metadata anyway, %s"
                             .formatted(
                                     quorum,
@@ -300,9 +282,5 @@ public final class DataInspection {
         var files = directories.map(directory -> directory.resolve(MetaProperties.FILE).toString());
         return "delete %s; partitions that are not in the metadata are then moved to stray directories"
                 .formatted(String.join(" and ", files.toList()));
-    }
-
-    private static StartupException rejected(String message) {
-        return new StartupException(ExitReason.DATA_DIRECTORY, message);
     }
 }

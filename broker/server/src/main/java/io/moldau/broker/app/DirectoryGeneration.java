@@ -42,8 +42,7 @@ record DirectoryGeneration(Uuid metadataId, long number, long completed) {
                             Long.parseLong(values.get("generation")),
                             Long.parseLong(values.get("completed"))));
         } catch (IOException | IllegalArgumentException e) {
-            throw new StartupException(
-                    ExitReason.DATA_DIRECTORY,
+            throw StartupException.dataDirectory(
                     "%s cannot be read (%s): check its permissions, or delete it if it is corrupt"
                             .formatted(file, e.getMessage()),
                     e);

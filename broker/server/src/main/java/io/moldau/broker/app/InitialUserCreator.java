@@ -90,11 +90,9 @@ final class InitialUserCreator implements ImageListener {
 
     private void maybeCreateUsers(ClusterImage image) {
         if (image.supports(FeatureLevel.SECURITY) && submitted.compareAndSet(false, true)) {
+            var creations = users.stream().map(this::create).toArray(CompletableFuture<?>[]::new);
             var _ =
-                    CompletableFuture.allOf(
-                                    users.stream()
-                                            .map(this::create)
-                                            .toArray(CompletableFuture<?>[]::new))
+                    CompletableFuture.allOf(creations)
                             .whenComplete((_, _) -> completed.complete(null));
         }
     }

@@ -3,7 +3,6 @@ package io.moldau.broker.app;
 import io.moldau.broker.app.ClusterMembership.PeerLink;
 import io.moldau.broker.config.BrokerConfig;
 import io.moldau.broker.internode.PeerProtectionPlan;
-import io.moldau.broker.internode.PeerProtectionPolicy;
 import io.moldau.peer.PeerChannels;
 import io.moldau.peer.PeerServer;
 import java.io.UncheckedIOException;
@@ -11,7 +10,6 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.slf4j.event.Level;
 
 /// Opens the inter-node port with the protection that [PeerProtectionPolicy] decides.
 final class InterNodePort {
@@ -25,8 +23,7 @@ final class InterNodePort {
         try {
             return PeerProtectionPlan.of(config);
         } catch (IllegalStateException | UncheckedIOException unreadable) {
-            throw new StartupException(
-                    ExitReason.DATA_DIRECTORY, unreadable.getMessage(), unreadable);
+            throw StartupException.dataDirectory(unreadable.getMessage(), unreadable);
         }
     }
 
@@ -39,20 +36,9 @@ final class InterNodePort {
         // Write the history before the node becomes a member: a member without this file counts as
         // unprotected.
         plan.policy().history().write(plan.quorumDirectory());
-        log(plan.policy(), address);
-        return new PeerLink(PeerServer.open(address, protection), PeerChannels.open(protection));
-    }
-
-    private static void log(PeerProtectionPolicy policy, InetSocketAddress address) {
-        var level =
-                switch (policy.severity()) {
-                    case NONE -> Level.DEBUG;
-                    case INFO -> Level.INFO;
-                    case WARNING -> Level.WARN;
-                    case ERROR -> Level.ERROR;
-                };
-        LOGGER.atLevel(level)
+        LOGGER.atLevel(plan.policy().severity())
                 .addKeyValue("address", address.getHostString() + ":" + address.getPort())
-                .log(policy.description());
+                .log(plan.policy().description());
+        return new PeerLink(PeerServer.open(address, protection), PeerChannels.open(protection));
     }
 }

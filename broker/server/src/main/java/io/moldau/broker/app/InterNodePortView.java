@@ -7,7 +7,6 @@ import io.moldau.env.Clock;
 import io.moldau.peer.PeerProtection;
 import io.moldau.peer.PeerSslEngineFactory;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /// The state of the inter-node port, for metrics.
@@ -30,9 +29,7 @@ record InterNodePortView(
                 .filter(_ -> policy.kind() == PeerProtectionPolicy.Kind.LISTENER)
                 .flatMap(PeerProtection::tls)
                 .flatMap(PeerSslEngineFactory::certificate)
-                .map(certificate ->
-                        certificate.getNotAfter().toInstant().toEpochMilli() - clock.wallMs())
-                .map(remainingMs -> Math.floorDiv(remainingMs, TimeUnit.DAYS.toMillis(1)))
-                .map(days -> new CertificateValidity(CertificateValidity.INTER_NODE_PORT, days));
+                .map(own ->
+                        CertificateValidity.of(CertificateValidity.INTER_NODE_PORT, own, clock));
     }
 }

@@ -27,15 +27,11 @@ record MetaProperties(String clusterId, int nodeId, Uuid directoryId) {
         try {
             return Optional.of(parse(TextFile.properties(file)));
         } catch (UnreadableTextException e) {
-            throw new StartupException(ExitReason.DATA_DIRECTORY, e.getMessage(), e);
+            throw StartupException.dataDirectory(e.getMessage(), e);
         } catch (IOException e) {
-            throw new StartupException(
-                    ExitReason.DATA_DIRECTORY,
-                    "%s cannot be read (%s): check its permissions".formatted(file, e.getMessage()),
-                    e);
+            throw StartupException.unreadable(file.toString(), e);
         } catch (IllegalArgumentException e) {
-            throw new StartupException(
-                    ExitReason.DATA_DIRECTORY,
+            throw StartupException.dataDirectory(
                     "%s is corrupt (%s): restore it, or use another directory"
                             .formatted(file, e.getMessage()),
                     e);

@@ -19,14 +19,9 @@ record Monitoring(List<Subsystem> subsystems) {
         var collector = OtlpCollector.of(node.config());
         if (collector.isPresent()) {
             var instanceId = node.nodeId() + "@" + node.quorum().image().clusterId();
+            int intervalMs = node.config().getInt(MetricsSettings.OTEL_METRIC_EXPORT_INTERVAL);
             node.components()
-                    .add(
-                            OtlpExporter.start(
-                                    newMetrics(),
-                                    instanceId,
-                                    collector.get(),
-                                    node.config()
-                                            .getInt(MetricsSettings.OTEL_METRIC_EXPORT_INTERVAL)));
+                    .add(OtlpExporter.start(newMetrics(), instanceId, collector.get(), intervalMs));
         }
     }
 

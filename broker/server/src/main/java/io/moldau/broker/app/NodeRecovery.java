@@ -88,17 +88,13 @@ public final class NodeRecovery implements AutoCloseable {
         var identity =
                 QuorumIdentity.find(config.quorumDir()).filter(found -> found.clusterId() != null);
         if (identity.isEmpty()) {
-            throw rejected(
+            throw StartupException.dataDirectory(
                     inspection.recovery().rejoining()
                             ? "This node is already prepared to rejoin: start it with --join."
                             : "%s holds no metadata of a cluster. Name the node's directories with --data or --config, as for moldau start."
                                     .formatted(config.metadataDir()));
         }
         return new NodeRecovery(config, identity.get());
-    }
-
-    private static StartupException rejected(String message) {
-        return new StartupException(ExitReason.DATA_DIRECTORY, message);
     }
 
     /// Keeps the node from starting until this object is closed.
@@ -112,7 +108,8 @@ public final class NodeRecovery implements AutoCloseable {
         for (var file : files) {
             var lock = Disk.system().tryLock(file);
             if (lock == null) {
-                throw rejected("%s is in use: stop the node first.".formatted(file.getParent()));
+                throw StartupException.dataDirectory(
+                        "%s is in use: stop the node first.".formatted(file.getParent()));
             }
             locks.add(lock);
         }
@@ -134,7 +131,7 @@ public final class NodeRecovery implements AutoCloseable {
         var stored = StoredMetadata.read(quorum, identity);
         var image = stored.image();
         if (image.clusterId().isEmpty() || image.kafkaImport().isInProgress()) {
-            throw rejected(
+            throw StartupException.dataDirectory(
                     "The metadata in %s is corrupt or incomplete, and cannot be recovered. Use another node or a backup."
                             .formatted(quorum));
         }
@@ -189,17 +186,14 @@ public final class NodeRecovery implements AutoCloseable {
         plan.stored().writeNewQuorum(prepared, self, plan.result().image());
         var previous = membership();
         if (previous.isPresent()) {
-            var voters =
-                    List.of(
-                            new ClusterPeer(
-                                    self.nodeId(), self.directoryId(), previous.get().address()));
+            var address = previous.get().address();
+            var voters = List.of(new ClusterPeer(self.nodeId(), self.directoryId(), address));
             var cluster =
                     new InitialMembership(
                             previous.get().clusterId(),
                             voters,
                             formerMembers(previous.get(), plan.stored().image()));
-            var membership =
-                    new NodeMembership(self.nodeId(), cluster, voters, previous.get().address());
+            var membership = new NodeMembership(self.nodeId(), cluster, voters, address);
             new StoredMembership(self.directoryId(), Optional.of(membership)).write(prepared);
         }
         return install(prepared, false);
@@ -226,7 +220,7 @@ public final class NodeRecovery implements AutoCloseable {
         var owner = Files.getOwner(quorum.resolve("quorum.properties"));
         if (!Files.getOwner(prepared).equals(owner)) {
             Files.delete(prepared);
-            throw rejected(
+            throw StartupException.dataDirectory(
                     "The node could not read files of this user; nothing was changed. Run this command as %s."
                             .formatted(owner.getName()));
         }

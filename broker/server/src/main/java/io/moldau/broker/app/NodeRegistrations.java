@@ -60,19 +60,11 @@ final class NodeRegistrations {
             var spec = config.listeners().get(i);
             var bound = listeners.get(i);
             var advertised = spec.advertised();
-            endpoints.add(
-                    new NodeEndpoint(
-                            spec.name(),
-                            advertised
-                                    .map(address -> address.host())
-                                    .orElse(boundHost(spec.host())),
-                            advertised.map(address -> address.port()).orElse(bound.port()),
-                            spec.securityProtocol()));
+            var boundHost = HostPort.isWildcard(spec.host()) ? "" : spec.host();
+            var host = advertised.map(HostPort::host).orElse(boundHost);
+            int port = advertised.map(HostPort::port).orElse(bound.port());
+            endpoints.add(new NodeEndpoint(spec.name(), host, port, spec.securityProtocol()));
         }
         return List.copyOf(endpoints);
-    }
-
-    private static String boundHost(String host) {
-        return host.equals("0.0.0.0") || host.equals("::") ? "" : host;
     }
 }

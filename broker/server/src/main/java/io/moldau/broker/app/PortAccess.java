@@ -34,7 +34,8 @@ public record PortAccess(String name, HostPort address, String access) {
 
     /// Describes the inter-node port and the admin endpoint.
     public static List<PortAccess> ofNode(StartPlan plan) {
-        var cluster = plan.cluster().config().cluster();
+        var config = plan.cluster().config();
+        var cluster = config.cluster();
         var peerAddress =
                 plan.peers().movesToLoopback()
                         ? new HostPort("127.0.0.1", cluster.listen().port())
@@ -42,10 +43,7 @@ public record PortAccess(String name, HostPort address, String access) {
         var ports = new ArrayList<PortAccess>();
         ports.add(new PortAccess("cluster", peerAddress, plan.peers().policy().description()));
         cluster.admin()
-                .ifPresent(admin ->
-                        ports.add(
-                                new PortAccess(
-                                        "admin", admin, adminAccess(plan.cluster().config()))));
+                .ifPresent(admin -> ports.add(new PortAccess("admin", admin, adminAccess(config))));
         return ports;
     }
 

@@ -19,16 +19,8 @@ import org.slf4j.LoggerFactory;
 
 /// Adapts the metadata quorum to the [ClusterMembers] interface, which handles nodes that join and
 /// leave.
-final class QuorumMembers implements ClusterMembers {
+record QuorumMembers(MetadataQuorum quorum, ClusterPeer self) implements ClusterMembers {
     private static final Logger LOGGER = LoggerFactory.getLogger(QuorumMembers.class);
-
-    private final MetadataQuorum quorum;
-    private final ClusterPeer self;
-
-    QuorumMembers(MetadataQuorum quorum, ClusterPeer self) {
-        this.quorum = quorum;
-        this.self = self;
-    }
 
     @Override
     public boolean isLeader() {
@@ -72,9 +64,8 @@ final class QuorumMembers implements ClusterMembers {
         return members.stream()
                 .flatMap(member ->
                         address(member.nodeId())
-                                .map(peerAddress ->
-                                        new ClusterPeer(
-                                                member.nodeId(), member.directoryId(), peerAddress))
+                                .map(at ->
+                                        new ClusterPeer(member.nodeId(), member.directoryId(), at))
                                 .stream())
                 .toList();
     }
@@ -108,7 +99,7 @@ final class QuorumMembers implements ClusterMembers {
         return quorum.image().featureLevel();
     }
 
-    private static QuorumMember member(ClusterPeer peer) {
+    static QuorumMember member(ClusterPeer peer) {
         return new QuorumMember(peer.nodeId(), peer.directoryId(), peer.address());
     }
 

@@ -33,10 +33,7 @@ record RecoveryMarker(List<Uuid> previousIds, boolean rejoining) {
                             .toList(),
                     Boolean.parseBoolean(values.get("rejoining")));
         } catch (IOException | IllegalArgumentException e) {
-            throw new StartupException(
-                    ExitReason.DATA_DIRECTORY,
-                    "%s cannot be read (%s): check its permissions".formatted(file, e.getMessage()),
-                    e);
+            throw StartupException.unreadable(file.toString(), e);
         }
     }
 

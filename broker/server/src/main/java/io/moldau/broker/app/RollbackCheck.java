@@ -80,8 +80,7 @@ final class RollbackCheck {
                 config.logDirs().stream()
                         .map(directory -> directory.resolve(MetaProperties.FILE).toString())
                         .collect(Collectors.joining(" and "));
-        return new StartupException(
-                ExitReason.DATA_DIRECTORY,
+        return StartupException.dataDirectory(
                 "the metadata in %s is an older copy, as after a restore from a backup or a snapshot (%s): put the current directories back. If they are lost, delete %s and %s, and start with --join; the node then joins as a new member and keeps its assigned replicas"
                         .formatted(config.quorumDir(), evidence, config.quorumDir(), files));
     }

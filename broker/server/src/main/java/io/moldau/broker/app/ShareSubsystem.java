@@ -62,15 +62,14 @@ record ShareSubsystem(
                         config.getInt(ShareSettings.DELIVERY_COUNT_LIMIT),
                         config.getInt(ShareSettings.PARTITION_MAX_RECORD_LOCKS));
         var manager =
-                node.components()
-                        .add(
-                                new SharePartitionManager(
-                                        partitions,
-                                        node.quorum(),
-                                        defaults,
-                                        deadLetters,
-                                        Futures.BACKGROUND_EXECUTOR,
-                                        node.clock()));
+                new SharePartitionManager(
+                        partitions,
+                        node.quorum(),
+                        defaults,
+                        deadLetters,
+                        Futures.BACKGROUND_EXECUTOR,
+                        node.clock());
+        node.components().add(manager);
         var sessions =
                 new ShareSessions(
                         config.getInt(ShareSettings.MAX_SHARE_SESSIONS),

@@ -3,15 +3,13 @@ package io.moldau.broker.app;
 import io.moldau.broker.disk.DataDir;
 import io.moldau.broker.net.SocketServer;
 import io.moldau.broker.partition.ReplicaManager;
+import io.moldau.env.DaemonThreads;
 import io.moldau.env.RateLimitedLogger;
 import io.moldau.metadata.Impairment;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Executor;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
@@ -47,14 +45,7 @@ final class StalledDiskHandler {
 
     /// The log may be on the disk that hangs, and the watchdog must keep measuring. The thread
     /// exits when it is idle.
-    private final Executor logWriter =
-            new ThreadPoolExecutor(
-                    0,
-                    1,
-                    1,
-                    TimeUnit.SECONDS,
-                    new LinkedBlockingQueue<>(),
-                    Thread.ofPlatform().name("disk-watchdog-log").daemon(true).factory());
+    private final Executor logWriter = DaemonThreads.pool("disk-watchdog-log", 1, 1);
 
     StalledDiskHandler(ReplicaManager replicaManager, SocketServer server, long stallTimeoutMs) {
         this.stallTimeoutMs = stallTimeoutMs;
@@ -97,14 +88,11 @@ final class StalledDiskHandler {
 
     private boolean isImpaired(DataDir directory) {
         var self = replicaManager.image().node(replicaManager.nodeId());
+        var root = directory.root().toString();
         return self != null
                 && self.impairments().stream()
-                        .anyMatch(impairment ->
-                                impairment.cause() == Impairment.Cause.DISK_STALLED
-                                        && directory
-                                                .root()
-                                                .toString()
-                                                .equals(impairment.directory()));
+                        .filter(impairment -> impairment.cause() == Impairment.Cause.DISK_STALLED)
+                        .anyMatch(impairment -> root.equals(impairment.directory()));
     }
 
     private void setBlocked(DataDir directory, boolean isBlocked) {

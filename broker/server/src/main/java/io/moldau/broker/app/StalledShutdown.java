@@ -1,6 +1,7 @@
 package io.moldau.broker.app;
 
 import io.moldau.broker.disk.DataDir;
+import io.moldau.env.DaemonThreads;
 import io.moldau.env.Tasks;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -59,6 +60,6 @@ final class StalledShutdown {
     private static CompletableFuture<Void> start(Runnable step) {
         return CompletableFuture.runAsync(
                 () -> Tasks.runSafely(step, LOGGER, "shutdown failed"),
-                Thread.ofPlatform().name("shutdown").daemon(true)::start);
+                DaemonThreads.named("shutdown")::start);
     }
 }

@@ -1,6 +1,7 @@
 package io.moldau.broker.app;
 
 import io.moldau.broker.config.BrokerConfig;
+import io.moldau.env.DaemonThreads;
 import io.moldau.env.Disk;
 import io.moldau.env.RateLimitedLogger;
 import io.moldau.env.Tasks;
@@ -30,7 +31,7 @@ final class StartupDiskCheck {
         var write =
                 CompletableFuture.runAsync(
                         () -> disk.setLastModifiedMs(directory, disk.lastModifiedMs(directory)),
-                        Thread.ofPlatform().name("startup-disk-check").daemon(true)::start);
+                        DaemonThreads.named("startup-disk-check")::start);
         while (!Tasks.awaitCompletion(write, timeoutMs)) {
             WARNINGS.event(directory.toString())
                     .addKeyValue("directory", directory)

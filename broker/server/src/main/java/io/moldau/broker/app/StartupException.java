@@ -1,5 +1,7 @@
 package io.moldau.broker.app;
 
+import java.nio.file.Path;
+
 /// Thrown if the node cannot start. The message is one sentence for the operator that states the
 /// cause and the remedy.
 public final class StartupException extends RuntimeException {
@@ -13,6 +15,25 @@ public final class StartupException extends RuntimeException {
     public StartupException(ExitReason reason, String message, Throwable cause) {
         super(message, cause);
         this.reason = reason;
+    }
+
+    static StartupException dataDirectory(String message) {
+        return new StartupException(ExitReason.DATA_DIRECTORY, message);
+    }
+
+    static StartupException dataDirectory(String message, Throwable cause) {
+        return new StartupException(ExitReason.DATA_DIRECTORY, message, cause);
+    }
+
+    static StartupException unreadable(String subject, Exception cause) {
+        return dataDirectory(
+                "%s cannot be read (%s): check its permissions"
+                        .formatted(subject, cause.getMessage()),
+                cause);
+    }
+
+    static StartupException unreadableMetadata(Path directory, Exception cause) {
+        return unreadable("the metadata in " + directory, cause);
     }
 
     public ExitReason reason() {

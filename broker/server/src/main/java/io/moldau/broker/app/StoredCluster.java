@@ -30,13 +30,9 @@ public record StoredCluster(String clusterId, OptionalInt port) {
                     .map(QuorumIdentity::clusterId)
                     .map(id -> new StoredCluster(id, OptionalInt.empty()));
         } catch (IllegalStateException | QuorumStartException corrupt) {
-            throw new StartupException(ExitReason.DATA_DIRECTORY, corrupt.getMessage(), corrupt);
+            throw StartupException.dataDirectory(corrupt.getMessage(), corrupt);
         } catch (IOException | UncheckedIOException | IllegalArgumentException unreadable) {
-            throw new StartupException(
-                    ExitReason.DATA_DIRECTORY,
-                    "the metadata in %s cannot be read (%s): check its permissions"
-                            .formatted(directory, unreadable.getMessage()),
-                    unreadable);
+            throw StartupException.unreadableMetadata(directory, unreadable);
         }
     }
 }

@@ -72,13 +72,8 @@ public final class FollowerCursor {
     /// Tells the follower to truncate its log and open again.
     public void diverge(int epoch, long endOffset) {
         nextOffset = NONE;
-        pendingResponse =
-                update ->
-                        update.setDiverged(
-                                Diverged.newBuilder()
-                                        .setEpoch(epoch)
-                                        .setEndOffset(endOffset)
-                                        .build());
+        var diverged = Diverged.newBuilder().setEpoch(epoch).setEndOffset(endOffset).build();
+        pendingResponse = update -> update.setDiverged(diverged);
         scheduleSend();
     }
 
@@ -88,13 +83,8 @@ public final class FollowerCursor {
     /// @param leaderEpoch the leader epoch known to this node
     public void reject(Errors error, int leaderEpoch) {
         nextOffset = NONE;
-        pendingResponse =
-                update ->
-                        update.setRejected(
-                                Rejected.newBuilder()
-                                        .setError(error.code())
-                                        .setLeaderEpoch(leaderEpoch)
-                                        .build());
+        var rejected = Rejected.newBuilder().setError(error.code()).setLeaderEpoch(leaderEpoch);
+        pendingResponse = update -> update.setRejected(rejected);
         scheduleSend();
     }
 

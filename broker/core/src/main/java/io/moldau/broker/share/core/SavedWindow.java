@@ -41,12 +41,8 @@ final class SavedWindow {
             if (previous != null
                     && previous.state() == next.state()
                     && previous.deliveryCount() == next.deliveryCount()) {
-                saved.set(
-                        saved.size() - 1,
-                        new Range(
-                                previous.length() + next.length(),
-                                next.state(),
-                                next.deliveryCount()));
+                long length = previous.length() + next.length();
+                saved.set(saved.size() - 1, new Range(length, next.state(), next.deliveryCount()));
             } else {
                 saved.add(next);
             }

@@ -1,0 +1,46 @@
+package io.moldau.env;
+
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+
+/// Platform threads for background work, which do not keep the process alive.
+public final class DaemonThreads {
+    private DaemonThreads() {}
+
+    public static Thread.Builder named(String name) {
+        return Thread.ofPlatform().name(name).daemon(true);
+    }
+
+    /// Returns an executor with an unbounded queue, whose threads exit when they are idle. With one
+    /// thread, the tasks run in order.
+    public static ExecutorService pool(String name, int size, long idleSeconds) {
+        var queue = new LinkedBlockingQueue<Runnable>();
+        var factory = named(name).factory();
+        // A new core thread would run its first task ahead of the queued ones.
+        int core = size == 1 ? 0 : size;
+        var pool =
+                new ThreadPoolExecutor(core, size, idleSeconds, TimeUnit.SECONDS, queue, factory);
+        pool.allowCoreThreadTimeOut(true);
+        return pool;
+    }
+
+    public static ScheduledExecutorService scheduler(String name) {
+        return Executors.newSingleThreadScheduledExecutor(named(name).factory());
+    }
+
+    /// Runs `task` after every `delayMs` until the scheduler stops; see [Tasks#runSafely].
+    public static void repeat(
+            ScheduledExecutorService scheduler,
+            long delayMs,
+            Runnable task,
+            Logger logger,
+            String failureMessage) {
+        Runnable safeTask = () -> Tasks.runSafely(task, logger, failureMessage);
+        var _ = scheduler.scheduleWithFixedDelay(safeTask, delayMs, delayMs, TimeUnit.MILLISECONDS);
+    }
+}
