@@ -86,7 +86,8 @@ public final class InProcessNodes implements AutoCloseable {
                 IntStream.rangeClosed(1, count)
                         .mapToObj(peer -> "127.0.0.1:" + interNodePort(peer))
                         .collect(Collectors.joining(","));
-        return Map.of("cluster.listen", "127.0.0.1:" + interNodePort(number), "cluster.join", peers);
+        return Map.of(
+                "cluster.listen", "127.0.0.1:" + interNodePort(number), "cluster.join", peers);
     }
 
     /// Returns the inter-node port in [#joinSettings], which is the same after a restart.

@@ -264,7 +264,8 @@ public final class SimBroker implements ClusterAccess, ReplicationTransport {
             int timeoutMs,
             Consumer<AppendJob.Item> reply) {
         var item =
-                new AppendJob.Item(replicaManager.findLeader(topicPartitions.get(logIndex), -1), batch);
+                new AppendJob.Item(
+                        replicaManager.findLeader(topicPartitions.get(logIndex), -1), batch);
         var _ =
                 new AppendJob(List.of(item), new AppendOptions(acksAll, timeoutMs, true))
                         .start()
