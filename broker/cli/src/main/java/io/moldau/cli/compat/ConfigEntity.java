@@ -13,22 +13,14 @@ import org.jspecify.annotations.Nullable;
 record ConfigEntity(String type, @Nullable String name) {
     private static final Map<String, String> TYPES_BY_FLAG =
             Map.of(
-                    "--topic",
-                    "topics",
-                    "--broker",
-                    "brokers",
-                    "--broker-logger",
-                    "broker-loggers",
-                    "--group",
-                    "groups",
-                    "--client-metrics",
-                    "client-metrics",
-                    "--user",
-                    "users",
-                    "--client",
-                    "clients",
-                    "--ip",
-                    "ips");
+                    "--topic", "topics",
+                    "--broker", "brokers",
+                    "--broker-logger", "broker-loggers",
+                    "--group", "groups",
+                    "--client-metrics", "client-metrics",
+                    "--user", "users",
+                    "--client", "clients",
+                    "--ip", "ips");
 
     /// The n-th `--entity-name` or `--entity-default` belongs to the n-th `--entity-type`.
     static List<ConfigEntity> of(KafkaToolArgs args) {
@@ -46,12 +38,8 @@ record ConfigEntity(String type, @Nullable String name) {
         for (var flag : args.flags()) {
             var type = TYPES_BY_FLAG.get(flag.name().replaceFirst("-defaults$", ""));
             if (type != null) {
-                entities.add(
-                        new ConfigEntity(
-                                type,
-                                flag.name().endsWith("-defaults")
-                                        ? ""
-                                        : args.required(flag.name())));
+                var name = flag.name().endsWith("-defaults") ? "" : args.required(flag.name());
+                entities.add(new ConfigEntity(type, name));
             }
         }
         if (entities.isEmpty()

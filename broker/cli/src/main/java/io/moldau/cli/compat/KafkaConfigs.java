@@ -173,24 +173,15 @@ record KafkaConfigs(TextOutput out, KafkaToolArgs args, Admin admin) {
                                         entity.name()));
         var resource = new ConfigResource(type(entity), entity.name());
         var options = new DescribeConfigsOptions().includeSynonyms(true);
-        var entries =
-                new ArrayList<>(
-                        admin.describeConfigs(List.of(resource), options)
-                                .all()
-                                .get()
-                                .get(resource)
-                                .entries());
+        var configs = admin.describeConfigs(List.of(resource), options).all().get();
+        var entries = new ArrayList<>(configs.get(resource).entries());
         entries.removeIf(entry -> !all && entry.source() != dynamicSource(entity));
         entries.sort(Comparator.comparing(ConfigEntry::name));
         for (var entry : entries) {
             var synonyms =
                     entry.synonyms().stream()
                             .map(synonym ->
-                                    "%s:%s=%s"
-                                            .formatted(
-                                                    synonym.source(),
-                                                    synonym.name(),
-                                                    synonym.value()))
+                                    synonym.source() + ":" + synonym.name() + "=" + synonym.value())
                             .collect(Collectors.joining(", "));
             out.println(
                     "  %s=%s sensitive=%s synonyms={%s}"

@@ -15,16 +15,9 @@ final class KafkaConsoleArgsTranslator {
 
     KafkaConsoleArgsTranslator(KafkaToolArgs args) {
         this.args = args;
-        for (var flag : args.flags()) {
-            switch (flag.name()) {
-                case "--property", "--reader-property", "--formatter-property" -> {
-                    int equals = flag.value().indexOf('=');
-                    properties.put(
-                            flag.value().substring(0, Math.max(0, equals)),
-                            flag.value().substring(equals + 1));
-                }
-                default -> {}
-            }
+        for (var text : args.values("--property", "--reader-property", "--formatter-property")) {
+            int equals = text.indexOf('=');
+            properties.put(text.substring(0, Math.max(0, equals)), text.substring(equals + 1));
         }
     }
 

@@ -1,5 +1,8 @@
 package io.moldau.cli.compat;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.moldau.cli.common.ByteClients;
 import io.moldau.cli.common.CliErrors;
 import io.moldau.cli.common.CliException;
@@ -9,7 +12,6 @@ import io.moldau.cli.common.ExitStatus;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -50,11 +52,7 @@ final class KafkaConsoleProducer {
         topic = args.required("--topic");
         args.properties("--property", "--reader-property")
                 .forEach((name, value) ->
-                        properties.put(
-                                name,
-                                new String(
-                                        value.getBytes(StandardCharsets.UTF_8),
-                                        StandardCharsets.ISO_8859_1)));
+                        properties.put(name, new String(value.getBytes(UTF_8), ISO_8859_1)));
     }
 
     int run(ClientOptions client) throws IOException {
@@ -70,9 +68,7 @@ final class KafkaConsoleProducer {
         client.checkConnection(settings);
 
         var failure = new AtomicReference<Exception>();
-        var in =
-                new BufferedReader(
-                        new InputStreamReader(session.in(), StandardCharsets.ISO_8859_1));
+        var in = new BufferedReader(new InputStreamReader(session.in(), ISO_8859_1));
         try (var producer = ByteClients.producer(settings)) {
             String text;
             while (failure.get() == null && (text = readLine(in)) != null) {
@@ -146,10 +142,7 @@ final class KafkaConsoleProducer {
         for (var pair :
                 text.split(Pattern.quote(properties.getOrDefault("headers.separator", ",")), -1)) {
             var header = split(pair, "headers.key.separator", keySeparator, new Split(pair, null));
-            var name =
-                    new String(
-                            header.field().getBytes(StandardCharsets.ISO_8859_1),
-                            StandardCharsets.UTF_8);
+            var name = new String(header.field().getBytes(ISO_8859_1), UTF_8);
             headers.add(new RecordHeader(name, bytes(header.rest())));
         }
         return headers;
@@ -158,7 +151,7 @@ final class KafkaConsoleProducer {
     private byte @Nullable [] bytes(@Nullable String field) {
         return field == null || field.equals(properties.get("null.marker"))
                 ? null
-                : field.getBytes(StandardCharsets.ISO_8859_1);
+                : field.getBytes(ISO_8859_1);
     }
 
     private boolean isTrue(String property) {

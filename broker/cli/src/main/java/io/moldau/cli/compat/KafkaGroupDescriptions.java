@@ -10,6 +10,7 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
+import java.util.StringJoiner;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -177,16 +178,11 @@ final class KafkaGroupDescriptions {
 
     /// Such as `lines:0;orders:0,1`.
     private static String assignment(MemberAssignment assignment) {
-        var byTopic =
-                sorted(assignment.topicPartitions()).stream()
-                        .collect(
-                                Collectors.groupingBy(
-                                        TopicPartition::topic,
-                                        TreeMap::new,
-                                        Collectors.mapping(
-                                                partition ->
-                                                        Integer.toString(partition.partition()),
-                                                Collectors.joining(","))));
+        var byTopic = new TreeMap<String, StringJoiner>();
+        for (var partition : sorted(assignment.topicPartitions())) {
+            byTopic.computeIfAbsent(partition.topic(), _ -> new StringJoiner(","))
+                    .add(Integer.toString(partition.partition()));
+        }
         return byTopic.isEmpty()
                 ? MISSING
                 : byTopic.entrySet().stream()

@@ -130,12 +130,8 @@ record KafkaQuotaConfigs(Admin admin, List<ConfigEntity> entities) {
         additions.forEach((key, value) ->
                 operations.add(new ClientQuotaAlteration.Op(key, quota(key, value))));
         deletions.forEach(key -> operations.add(new ClientQuotaAlteration.Op(key, null)));
-        admin.alterClientQuotas(
-                        List.of(
-                                new ClientQuotaAlteration(
-                                        new ClientQuotaEntity(names), operations)))
-                .all()
-                .get();
+        var alteration = new ClientQuotaAlteration(new ClientQuotaEntity(names), operations);
+        admin.alterClientQuotas(List.of(alteration)).all().get();
     }
 
     /// The message omits the value, which is a password if the mechanism is misspelled.

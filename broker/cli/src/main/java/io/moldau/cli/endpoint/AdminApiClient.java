@@ -56,12 +56,8 @@ final class AdminApiClient {
         var items = new ArrayList<T>();
         Page<T> page;
         do {
-            page =
-                    call(
-                            route,
-                            request.apply(
-                                    new PageQuery(
-                                            null, null, false, items.size(), PageQuery.LIMIT_MAX)));
+            var query = new PageQuery(null, null, false, items.size(), PageQuery.LIMIT_MAX);
+            page = call(route, request.apply(query));
             items.addAll(page.items());
         } while (items.size() < page.total() && !page.items().isEmpty());
         return new Page<>(items, items.size(), page.unavailableNodes());
@@ -75,14 +71,15 @@ final class AdminApiClient {
         CliException failure = CliException.failure("No node of the cluster is alive.");
         if (known != null) {
             try {
-                return get(route, known, target);
+                return read(route, known, http.get(known, target));
             } catch (CliException unreachable) {
                 current = null;
             }
         }
         for (var endpoint : candidates()) {
             try {
-                return get(route, endpoint.call(), target);
+                var url = endpoint.call();
+                return read(route, url, http.get(url, target));
             } catch (CliException unreachable) {
                 failure = unreachable;
             }
@@ -114,10 +111,6 @@ final class AdminApiClient {
                 .sorted(Comparator.comparingInt(Node::id))
                 .<Callable<String>>map(node -> () -> locator.urlOf(node))
                 .toList();
-    }
-
-    private <S> S get(ApiRoute<?, S> route, String endpoint, String target) throws Exception {
-        return read(route, endpoint, http.get(endpoint, target));
     }
 
     private <S> S read(ApiRoute<?, S> route, String endpoint, EndpointHttp.Response response)

@@ -15,6 +15,7 @@ import io.moldau.broker.admin.model.TopicModel.SegmentsRequest;
 import io.moldau.broker.admin.model.TopicModel.TopicSegment;
 import io.moldau.broker.admin.model.TrashModel.DeletedTopic;
 import io.moldau.broker.admin.model.TrashModel.DeletedTopicRequest;
+import io.moldau.broker.admin.route.ApiRoute;
 import io.moldau.broker.admin.route.ApiRoutes;
 import io.moldau.cli.common.CliException;
 import java.util.ArrayList;
@@ -86,20 +87,14 @@ public final class Diagnostics {
 
     public List<Rebalance> rebalances(String group, Node coordinator) throws Exception {
         return fromOne(
-                () ->
-                        api.list(ApiRoutes.REBALANCES, page -> new GroupListRequest(group, page))
-                                .items(),
+                () -> listOf(ApiRoutes.REBALANCES, group),
                 () -> List.of(coordinator),
                 pages -> pages.rebalances(group));
     }
 
     public List<OffsetSnapshot> offsetHistory(String group) throws Exception {
         return fromOne(
-                () ->
-                        api.list(
-                                        ApiRoutes.OFFSET_HISTORY,
-                                        page -> new GroupListRequest(group, page))
-                                .items(),
+                () -> listOf(ApiRoutes.OFFSET_HISTORY, group),
                 this::nodes,
                 pages -> pages.offsetHistory(group));
     }
@@ -108,12 +103,7 @@ public final class Diagnostics {
     public List<GroupOffset> sharePartitions(String group, Node coordinator) throws Exception {
         return fromOne(
                 () ->
-                        api
-                                .list(
-                                        ApiRoutes.GROUP_OFFSETS,
-                                        page -> new GroupListRequest(group, page))
-                                .items()
-                                .stream()
+                        listOf(ApiRoutes.GROUP_OFFSETS, group).stream()
                                 .filter(offset -> offset.share() != null)
                                 .toList(),
                 () -> List.of(coordinator),
@@ -176,31 +166,31 @@ public final class Diagnostics {
 
     /// Returns the deleted topics that can be restored, newest first.
     public List<DeletedTopic> trash() throws Exception {
-        try {
-            return api.list(ApiRoutes.TRASH, page -> page).items();
-        } catch (AdminApiClient.RejectedException rejected) {
-            throw CliException.failure(rejected.getMessage());
-        }
+        return withoutFallback(() -> api.list(ApiRoutes.TRASH, page -> page)).items();
     }
 
     public void purge(DeletedTopicRequest topic) throws Exception {
+        var _ = trash(); // Finds an endpoint of this cluster.
+        var _ = withoutFallback(() -> api.delete(ApiRoutes.PURGE_TOPIC, topic));
+    }
+
+    private <T> List<T> listOf(ApiRoute<GroupListRequest, Page<T>> route, String group)
+            throws Exception {
+        return api.list(route, page -> new GroupListRequest(group, page)).items();
+    }
+
+    private static <T> T withoutFallback(Callable<T> fromApi) throws Exception {
         try {
-            var _ = trash(); // Finds an endpoint of this cluster.
-            var _ = api.delete(ApiRoutes.PURGE_TOPIC, topic);
+            return fromApi.call();
         } catch (AdminApiClient.RejectedException rejected) {
             throw CliException.failure(rejected.getMessage());
         }
     }
 
     private List<String> metricsFromApi(Node node) throws Exception {
-        try {
-            return api.call(ApiRoutes.NODE_METRICS, new NodeRequest(node.id()))
-                    .text()
-                    .lines()
-                    .toList();
-        } catch (AdminApiClient.RejectedException rejected) {
-            throw CliException.failure(rejected.getMessage());
-        }
+        var metrics =
+                withoutFallback(() -> api.call(ApiRoutes.NODE_METRICS, new NodeRequest(node.id())));
+        return metrics.text().lines().toList();
     }
 
     private Optional<List<String>> tryMetricsFromApi(Node node) throws Exception {
@@ -277,12 +267,8 @@ public final class Diagnostics {
             var node =
                     nodes.call().stream().filter(each -> each.id() == missing.node()).findFirst();
             try {
-                result.items()
-                        .addAll(
-                                fromPage.apply(
-                                        pagesOf(
-                                                node.orElseThrow(() ->
-                                                        CliException.failure(missing.reason())))));
+                var pages = pagesOf(node.orElseThrow(() -> CliException.failure(missing.reason())));
+                result.items().addAll(fromPage.apply(pages));
             } catch (CliException _) {
                 result.errors().add(missing.reason());
             }

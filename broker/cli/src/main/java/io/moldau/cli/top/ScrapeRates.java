@@ -2,7 +2,6 @@ package io.moldau.cli.top;
 
 import java.util.HashMap;
 import java.util.Map;
-import java.util.OptionalDouble;
 import java.util.concurrent.TimeUnit;
 import java.util.function.ToDoubleFunction;
 
@@ -14,17 +13,15 @@ record ScrapeRates(ClusterScrape earlier, ClusterScrape later) {
     }
 
     /// @param counter extracts the counter from a node's metrics
-    /// @return empty unless the node responded to both scrapes
-    OptionalDouble ofNode(int nodeId, ToDoubleFunction<ScrapedMetrics> counter) {
+    /// @return NaN unless the node responded to both scrapes
+    double ofNode(int nodeId, ToDoubleFunction<ScrapedMetrics> counter) {
         var now = later.metricsOf(nodeId);
         var before = earlier.metricsOf(nodeId);
-        return now.isEmpty() || before.isEmpty()
-                ? OptionalDouble.empty()
-                : OptionalDouble.of(
-                        increase(
-                                        counter.applyAsDouble(before.get()),
-                                        counter.applyAsDouble(now.get()))
-                                / seconds());
+        if (now.isEmpty() || before.isEmpty()) {
+            return Double.NaN;
+        }
+        double old = counter.applyAsDouble(before.get());
+        return increase(old, counter.applyAsDouble(now.get())) / seconds();
     }
 
     /// Returns the rate of each series of a counter, summed over all nodes.

@@ -19,7 +19,7 @@ public final class ScrapedMetrics {
         for (var line : lines) {
             int end = endOfName(line);
             var name = line.substring(0, end);
-            if (TopMetricNames.ALL.contains(name)) {
+            if (TopMetricNames.isUsed(name)) {
                 metrics.add(name, line, end);
             }
         }
@@ -66,7 +66,7 @@ public final class ScrapedMetrics {
         return at + 1;
     }
 
-    private static double number(String text) {
+    static double number(String text) {
         return switch (text) {
             case "+Inf" -> Double.POSITIVE_INFINITY;
             case "-Inf" -> Double.NEGATIVE_INFINITY;

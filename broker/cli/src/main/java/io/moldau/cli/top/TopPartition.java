@@ -1,5 +1,10 @@
 package io.moldau.cli.top;
 
+import static io.moldau.cli.top.ColumnUnit.BYTES;
+import static io.moldau.cli.top.ColumnUnit.COUNT;
+import static io.moldau.cli.top.ColumnUnit.PER_SECOND;
+import static io.moldau.cli.top.ColumnUnit.TEXT;
+
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -34,6 +39,18 @@ record TopPartition(
                                             sizes.getOrDefault(labels, 0.0))));
         }
         return partitions;
+    }
+
+    static TopTable table(String title, List<TopPartition> partitions) {
+        return new TopTable.Builder<TopPartition>()
+                .column("partition", "PARTITION", TEXT, TopPartition::name)
+                .column("leader", "LEADER", COUNT, TopPartition::leader)
+                .column("inSync", "IN SYNC", COUNT, TopPartition::inSync)
+                .column("replicas", "REPLICAS", COUNT, TopPartition::replicas)
+                .tenths("recordsPerSecond", "RECORDS", PER_SECOND, TopPartition::recordsPerSecond)
+                .sortsByDefault()
+                .integer("sizeBytes", "SIZE", BYTES, TopPartition::sizeBytes)
+                .build(title, partitions);
     }
 
     private static int count(Map<Map<String, String>, Double> series, Map<String, String> labels) {

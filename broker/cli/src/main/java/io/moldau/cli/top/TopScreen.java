@@ -59,15 +59,13 @@ public final class TopScreen {
 
     private void addSummary(int problemsMax) {
         var problems = snapshot.problems();
-        lines.add(
-                new ScreenLine(
-                        "%s  %s, %s, %s"
-                                .formatted(
-                                        TIME_FORMAT.format(snapshot.time()),
-                                        count(TopSection.NODES, "node"),
-                                        count(TopSection.TOPICS, "topic"),
-                                        count(TopSection.GROUPS, "group")),
-                        Style.PLAIN));
+        var counts =
+                String.join(
+                        ", ",
+                        count(TopSection.NODES, "node"),
+                        count(TopSection.TOPICS, "topic"),
+                        count(TopSection.GROUPS, "group"));
+        lines.add(new ScreenLine(TIME_FORMAT.format(snapshot.time()) + "  " + counts, Style.PLAIN));
         if (!snapshot.omission().isEmpty()) {
             lines.add(new ScreenLine(snapshot.omission(), Style.DIM));
         } else if (problems.isEmpty()) {

@@ -72,11 +72,11 @@ public final class TopSnapshot {
     TopTable details(TopSection section, Object name) {
         return switch (section) {
             case NODES ->
-                    TopPartitionTable.of(
+                    TopPartition.table(
                             "Partitions led by node %s".formatted(name),
                             partitions.stream().filter(p -> name.equals(p.leader())).toList());
             case TOPICS ->
-                    TopPartitionTable.of(
+                    TopPartition.table(
                             "Partitions of " + name,
                             partitions.stream().filter(p -> name.equals(p.topic())).toList());
             case GROUPS ->

@@ -1,10 +1,12 @@
 package io.moldau.cli.top;
 
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// A table of `moldau top`. The first column identifies the row.
@@ -17,6 +19,52 @@ record TopTable(
         List<List<@Nullable Object>> rows) {
     private static final Comparator<List<@Nullable Object>> BY_NAME =
             Comparator.comparing(row -> row.getFirst(), TopTable::compareNames);
+
+    /// Builds a table with one row per item, column by column. Metrics are rounded for both the
+    /// screen and JSON; missing and non-finite ones become null.
+    static final class Builder<T> {
+        private final List<TopColumn> columns = new ArrayList<>();
+        private final List<Function<T, @Nullable Object>> cells = new ArrayList<>();
+        private int sortColumn;
+
+        Builder<T> column(
+                String name, String title, ColumnUnit unit, Function<T, @Nullable Object> cell) {
+            columns.add(new TopColumn(name, title, unit));
+            cells.add(cell);
+            return this;
+        }
+
+        Builder<T> integer(
+                String name, String title, ColumnUnit unit, Function<T, @Nullable Double> metric) {
+            return column(
+                    name, title, unit, metric.andThen(v -> isKnown(v) ? Math.round(v) : null));
+        }
+
+        /// Keeps one decimal place, so that a low rate is not shown as zero.
+        Builder<T> tenths(
+                String name, String title, ColumnUnit unit, Function<T, @Nullable Double> metric) {
+            return column(
+                    name,
+                    title,
+                    unit,
+                    metric.andThen(v -> isKnown(v) ? Math.round(v * 10) / 10.0 : null));
+        }
+
+        private static boolean isKnown(@Nullable Double value) {
+            return value != null && Double.isFinite(value);
+        }
+
+        /// Makes the column that was added last the default sort column.
+        Builder<T> sortsByDefault() {
+            sortColumn = columns.size() - 1;
+            return this;
+        }
+
+        TopTable build(String title, Collection<T> items) {
+            var rows = items.stream().map(item -> cells.stream().map(c -> c.apply(item)).toList());
+            return new TopTable(title, columns, sortColumn, rows.toList());
+        }
+    }
 
     /// Sorts text and node ids in ascending order and other numbers in descending order, unless
     /// `reversed` is set.

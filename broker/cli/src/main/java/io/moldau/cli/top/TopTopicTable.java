@@ -1,46 +1,42 @@
 package io.moldau.cli.top;
 
-import java.util.Arrays;
+import static io.moldau.cli.top.ColumnUnit.BYTES;
+import static io.moldau.cli.top.ColumnUnit.BYTES_PER_SECOND;
+import static io.moldau.cli.top.ColumnUnit.COUNT;
+import static io.moldau.cli.top.ColumnUnit.PER_SECOND;
+import static io.moldau.cli.top.ColumnUnit.TEXT;
+
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;
+import java.util.function.Function;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 
 /// Builds the table of topics.
 final class TopTopicTable {
-    private static final List<TopColumn> COLUMNS =
-            List.of(
-                    new TopColumn("topic", "TOPIC", ColumnUnit.TEXT),
-                    new TopColumn("recordsPerSecond", "RECORDS", ColumnUnit.PER_SECOND),
-                    new TopColumn("receivedBytesPerSecond", "IN", ColumnUnit.BYTES_PER_SECOND),
-                    new TopColumn("sentBytesPerSecond", "OUT", ColumnUnit.BYTES_PER_SECOND),
-                    new TopColumn("sizeBytes", "SIZE", ColumnUnit.BYTES),
-                    new TopColumn("partitions", "PARTITIONS", ColumnUnit.COUNT),
-                    new TopColumn("outOfSync", "OUT OF SYNC", ColumnUnit.COUNT));
-    private static final int BYTES_IN_INDEX = 2;
-
-    private final Map<String, Double> records;
-    private final Map<String, Double> bytesIn;
-    private final Map<String, Double> bytesOut;
-    private final Map<String, Double> counts;
-    private final Map<String, List<TopPartition>> partitions;
-
-    private TopTopicTable(ScrapeRates rates, List<TopPartition> partitions) {
-        records = byTopic(rates.ofCounter(TopMetricNames.RECORDS_IN));
-        bytesIn = byTopic(rates.ofCounter(TopMetricNames.BYTES_IN));
-        bytesOut = byTopic(rates.ofCounter(TopMetricNames.BYTES_OUT));
-        counts = byTopic(rates.later().series(TopMetricNames.TOPIC_PARTITIONS));
-        this.partitions = partitions.stream().collect(Collectors.groupingBy(TopPartition::topic));
-    }
+    private TopTopicTable() {}
 
     static TopTable of(ScrapeRates rates, List<TopPartition> partitions) {
-        var table = new TopTopicTable(rates, partitions);
-        var names = new TreeSet<>(table.counts.keySet());
-        names.addAll(table.partitions.keySet());
-        return new TopTable(
-                "Topics", COLUMNS, BYTES_IN_INDEX, names.stream().map(table::row).toList());
+        var records = rate(rates, TopMetricNames.RECORDS_IN);
+        var bytesIn = rate(rates, TopMetricNames.BYTES_IN);
+        var bytesOut = rate(rates, TopMetricNames.BYTES_OUT);
+        var counts = byTopic(rates.later().series(TopMetricNames.TOPIC_PARTITIONS));
+        var led =
+                new HashMap<>(
+                        partitions.stream().collect(Collectors.groupingBy(TopPartition::topic)));
+        led.forEach((topic, withLeader) -> counts.putIfAbsent(topic, (double) withLeader.size()));
+        counts.keySet().forEach(topic -> led.putIfAbsent(topic, List.of()));
+        return new TopTable.Builder<String>()
+                .column("topic", "TOPIC", TEXT, topic -> topic)
+                .tenths("recordsPerSecond", "RECORDS", PER_SECOND, records)
+                .integer("receivedBytesPerSecond", "IN", BYTES_PER_SECOND, bytesIn)
+                .sortsByDefault()
+                .integer("sentBytesPerSecond", "OUT", BYTES_PER_SECOND, bytesOut)
+                .integer("sizeBytes", "SIZE", BYTES, topic -> sizeBytes(led.get(topic)))
+                .integer("partitions", "PARTITIONS", COUNT, counts::get)
+                .column("outOfSync", "OUT OF SYNC", COUNT, topic -> outOfSync(led.get(topic)))
+                .build("Topics", new TreeSet<>(counts.keySet()));
     }
 
     private static Map<String, Double> byTopic(Map<Map<String, String>, Double> rows) {
@@ -53,17 +49,16 @@ final class TopTopicTable {
         return topics;
     }
 
-    private List<@Nullable Object> row(String topic) {
-        var withLeader = partitions.getOrDefault(topic, List.of());
-        double size = withLeader.stream().mapToDouble(TopPartition::sizeBytes).sum();
-        long outOfSync = withLeader.stream().filter(p -> p.inSync() < p.replicas()).count();
-        return Arrays.asList(
-                topic,
-                MetricRounding.toTenths(records.getOrDefault(topic, 0.0)),
-                MetricRounding.toInteger(bytesIn.getOrDefault(topic, 0.0)),
-                MetricRounding.toInteger(bytesOut.getOrDefault(topic, 0.0)),
-                MetricRounding.toInteger(size),
-                MetricRounding.toInteger(counts.getOrDefault(topic, (double) withLeader.size())),
-                outOfSync);
+    private static Function<String, Double> rate(ScrapeRates rates, String counter) {
+        var topics = byTopic(rates.ofCounter(counter));
+        return topic -> topics.getOrDefault(topic, 0.0);
+    }
+
+    private static double sizeBytes(List<TopPartition> partitions) {
+        return partitions.stream().mapToDouble(TopPartition::sizeBytes).sum();
+    }
+
+    private static long outOfSync(List<TopPartition> partitions) {
+        return partitions.stream().filter(p -> p.inSync() < p.replicas()).count();
     }
 }
