@@ -92,12 +92,7 @@ final class ConsumerOffsetsLog extends CoordinatorLog {
                             batch, record.offset(), decodeKey(new OffsetCommitKey(), key), value);
             case CLASSIC_GROUP -> {
                 var id = decodeKey(new GroupMetadataKey(), key).group();
-                putGroup(
-                        type,
-                        id,
-                        value == null
-                                ? null
-                                : classicGroup(id, decodeValue(new GroupMetadataValue(), value)));
+                putGroup(type, id, value == null ? null : classicGroup(id, value));
             }
             case CONSUMER_GROUP -> {
                 var id = decodeKey(new ConsumerGroupMetadataKey(), key).groupId();
@@ -110,12 +105,8 @@ final class ConsumerOffsetsLog extends CoordinatorLog {
             }
             case SHARE_GROUP -> {
                 var id = decodeKey(new ShareGroupMetadataKey(), key).groupId();
-                putGroup(
-                        type,
-                        id,
-                        value == null
-                                ? null
-                                : new ImportEntry.ShareGroup(ShareGroupImage.empty(id)));
+                var group = new ImportEntry.ShareGroup(ShareGroupImage.empty(id));
+                putGroup(type, id, value == null ? null : group);
             }
             default -> {} // Members and assignments.
         }
@@ -173,7 +164,8 @@ final class ConsumerOffsetsLog extends CoordinatorLog {
     }
 
     /// Kafka writes a record without a protocol type for a group that only commits offsets.
-    private @Nullable ImportEntry classicGroup(String id, GroupMetadataValue group) {
+    private @Nullable ImportEntry classicGroup(String id, ByteBuffer value) {
+        var group = decodeValue(new GroupMetadataValue(), value);
         if (group.protocolType().isEmpty()) {
             return null;
         }

@@ -91,10 +91,8 @@ public final class ImportLoader {
                 .isInProgress()) {
             var resolved = new LinkedHashMap<String, List<ImportEntry>>();
             for (var part : ownParts(progress())) {
-                resolved.put(
-                        part,
-                        resolver.resolve(
-                                part, entries.getOrDefault(part, List.of()), store.image()));
+                var own = entries.getOrDefault(part, List.of());
+                resolved.put(part, resolver.resolve(part, own, store.image()));
             }
             uncertain.checkDecided();
             for (var part : resolved.entrySet()) {

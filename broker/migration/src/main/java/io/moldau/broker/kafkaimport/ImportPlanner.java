@@ -181,11 +181,9 @@ public final class ImportPlanner {
                 } else if (parsed.matches()) {
                     var partition =
                             new TopicPartition(parsed.group(1), Integer.parseInt(parsed.group(2)));
+                    var files = KafkaLogFiles.names(path);
                     var other =
-                            found.put(
-                                    name,
-                                    new KafkaPartition(
-                                            directory, partition, path, KafkaLogFiles.names(path)));
+                            found.put(name, new KafkaPartition(directory, partition, path, files));
                     if (other != null) {
                         findings.reject(
                                 "partition " + partition,
@@ -219,10 +217,7 @@ public final class ImportPlanner {
             }
         }
         if (!missing.isEmpty()) {
-            var named =
-                    String.join(
-                            ", ",
-                            missing.subList(0, Math.min(missing.size(), NAMED_PARTITIONS_MAX)));
+            var named = String.join(", ", missing.stream().limit(NAMED_PARTITIONS_MAX).toList());
             findings.reject(
                     missing.size() == 1
                             ? "partition " + named
@@ -284,15 +279,9 @@ public final class ImportPlanner {
     /// The broker's default policy is not known here, but the cleaner's checkpoint shows its
     /// effect.
     private boolean mayBeCompacted(KafkaPartition partition) {
-        var overrides =
-                metadata.configs()
-                        .get(
-                                new ConfigResource(
-                                        ConfigResource.Type.TOPIC, partition.partition().topic()));
-        var policy =
-                overrides == null
-                        ? ""
-                        : overrides.getOrDefault(TopicConfig.CLEANUP_POLICY_CONFIG, "");
+        var topic = new ConfigResource(ConfigResource.Type.TOPIC, partition.partition().topic());
+        var overrides = metadata.configs().getOrDefault(topic, new TreeMap<>());
+        var policy = overrides.getOrDefault(TopicConfig.CLEANUP_POLICY_CONFIG, "");
         return policy.contains(TopicConfig.CLEANUP_POLICY_COMPACT)
                 || partition.directory().cleanedUpTo().containsKey(partition.partition());
     }

@@ -116,13 +116,7 @@ final class KafkaLogFiles {
     static @Nullable InvalidBatch scan(Path file, Consumer<RecordBatch> visitor)
             throws IOException {
         try (var channel = FileChannel.open(file, StandardOpenOption.READ)) {
-            var scanner =
-                    new BatchScanner(
-                            (target, position) -> read(channel, target, position),
-                            ByteBuffer.allocate(SCAN_BYTES),
-                            0,
-                            channel.size(),
-                            true);
+            var scanner = scanner(channel, SCAN_BYTES, true);
             while (scanner.next()) {
                 var buffered = scanner.header();
                 var batch =
@@ -168,13 +162,7 @@ final class KafkaLogFiles {
     /// one if there is none before the first corrupt batch. Reads all batch headers.
     static byte firstOldMagic(Path file) throws IOException {
         try (var channel = FileChannel.open(file, StandardOpenOption.READ)) {
-            var scanner =
-                    new BatchScanner(
-                            (target, position) -> read(channel, target, position),
-                            ByteBuffer.allocate(HEADER_SCAN_BYTES),
-                            0,
-                            channel.size(),
-                            false);
+            var scanner = scanner(channel, HEADER_SCAN_BYTES, false);
             while (scanner.next()) {
                 // The scanner stops at a batch in any other format.
             }
@@ -213,6 +201,13 @@ final class KafkaLogFiles {
                     && tail.getLong(Long.BYTES) == 0
                     && tail.getInt(Integer.BYTES) == 0;
         }
+    }
+
+    private static BatchScanner scanner(FileChannel channel, int bufferBytes, boolean checksCrc)
+            throws IOException {
+        var buffer = ByteBuffer.allocate(bufferBytes);
+        return new BatchScanner(
+                (target, at) -> read(channel, target, at), buffer, 0, channel.size(), checksCrc);
     }
 
     private static int read(FileChannel channel, ByteBuffer target, long position) {

@@ -161,12 +161,9 @@ final class KafkaLogTail {
                 markerMs = markersBySegment.get(i).get(open.getKey());
             }
             if (markerMs == null) {
+                var cleaned = partition.directory().cleanedUpTo();
                 boolean hasReadAll =
-                        baseOffsets.get(first) == 0
-                                && !partition
-                                        .directory()
-                                        .cleanedUpTo()
-                                        .containsKey(partition.partition());
+                        baseOffsets.get(first) == 0 && !cleaned.containsKey(partition.partition());
                 markerMs = hasReadAll ? Unended.NO_MARKER : Unended.UNKNOWN;
             }
             unended.add(

@@ -102,10 +102,8 @@ final class KafkaMetadataLog {
         for (int i = 0; i < baseOffsets.size(); i++) {
             boolean isLast = i + 1 == baseOffsets.size();
             if (isLast || baseOffsets.get(i + 1) > position.endOffset()) {
-                var invalid =
-                        KafkaLogFiles.scan(
-                                KafkaLogFiles.segment(directory, baseOffsets.get(i)),
-                                this::replayNext);
+                var segment = KafkaLogFiles.segment(directory, baseOffsets.get(i));
+                var invalid = KafkaLogFiles.scan(segment, this::replayNext);
                 if (invalid != null) {
                     if (!isLast || !invalid.isTornTail()) {
                         throw invalid.toException();

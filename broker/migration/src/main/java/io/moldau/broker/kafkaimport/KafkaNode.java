@@ -105,17 +105,12 @@ public final class KafkaNode implements AutoCloseable {
         }
         long modifiedMs = 0;
         for (var name : metadataSizes.keySet()) {
-            modifiedMs =
-                    Math.max(
-                            modifiedMs,
-                            Files.getLastModifiedTime(directory.metadataLog().resolve(name))
-                                    .toMillis());
+            var modified = Files.getLastModifiedTime(directory.metadataLog().resolve(name));
+            modifiedMs = Math.max(modifiedMs, modified.toMillis());
         }
         try {
-            TimeUnit.MILLISECONDS.sleep(
-                    Math.min(
-                            IDLE_METADATA_MS,
-                            modifiedMs + IDLE_METADATA_MS - System.currentTimeMillis()));
+            long remainingMs = modifiedMs + IDLE_METADATA_MS - System.currentTimeMillis();
+            TimeUnit.MILLISECONDS.sleep(Math.min(IDLE_METADATA_MS, remainingMs));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new ImportException("the import was interrupted: repeat it", e);

@@ -46,11 +46,8 @@ record KafkaPartition(
     /// Returns the ID in `partition.metadata`; zero if Kafka had not written it yet.
     Uuid topicId() throws IOException {
         var file = path.resolve("partition.metadata");
-        var id =
-                TOPIC_ID.matcher(
-                        Files.exists(file)
-                                ? Files.readString(file, StandardCharsets.ISO_8859_1) + "\n"
-                                : "");
+        var text = Files.exists(file) ? Files.readString(file, StandardCharsets.ISO_8859_1) : "";
+        var id = TOPIC_ID.matcher(text + "\n");
         return id.find() ? Uuid.fromString(id.group(1)) : Uuid.ZERO_UUID;
     }
 

@@ -129,13 +129,10 @@ final class TransactionStateLog extends CoordinatorLog {
                         new ImportEntry.Markers(
                                 id, writer, stored.epoch(), isCommit, topics(state)));
             }
-            case COMPLETE_COMMIT, COMPLETE_ABORT ->
-                    entries.add(
-                            transaction(
-                                    id,
-                                    state,
-                                    stored,
-                                    lastOperation(writerOf(state), status == COMPLETE_COMMIT)));
+            case COMPLETE_COMMIT, COMPLETE_ABORT -> {
+                var last = lastOperation(writerOf(state), status == COMPLETE_COMMIT);
+                entries.add(transaction(id, state, stored, last));
+            }
             case DEAD -> {}
             default ->
                     findings.reject(

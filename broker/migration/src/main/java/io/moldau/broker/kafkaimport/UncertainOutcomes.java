@@ -90,11 +90,8 @@ final class UncertainOutcomes {
     }
 
     private static String entry(Open open, boolean isCommit) {
-        return "%s:%s:%s"
-                .formatted(
-                        open.partition(),
-                        open.records().producer().producerId(),
-                        outcome(isCommit));
+        long producerId = open.records().producer().producerId();
+        return "%s:%s:%s".formatted(open.partition(), producerId, outcome(isCommit));
     }
 
     private static String outcome(boolean isCommit) {

@@ -24,7 +24,6 @@ import io.moldau.proto.link.LinkedTopic;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.concurrent.ThreadLocalRandom;
-import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import org.apache.kafka.common.Uuid;
 
@@ -157,16 +156,12 @@ record LinkOperations(LinkContext link) {
         }
     }
 
-    private List<String> namesOf(Predicate<LinkedTopic> condition) {
-        return link.topics().stream().filter(condition).map(LinkedTopic::getName).toList();
-    }
-
     LinkResponse.Builder delete(DeleteRequest request) throws LinkException {
         var current = require(link);
         var response = LinkResponse.newBuilder();
-        var fenced = namesOf(LinkedTopic::getFenced);
-        var reversed = namesOf(Links::isReversed);
-        var failed = namesOf(topic -> Links.isCopy(topic) && !topic.getFailure().isEmpty());
+        var fenced = link.topicNames(LinkedTopic::getFenced);
+        var reversed = link.topicNames(Links::isReversed);
+        var failed = link.topicNames(topic -> Links.isCopy(topic) && !topic.getFailure().isEmpty());
         if (!request.getDeleteTopics() && !failed.isEmpty()) {
             throw new LinkException(
                     "These topics have failed, and may hold records that the source no longer has: %s. Keep them with 'moldau link promote --force --topics', or delete all topics that are not promoted with --delete-topics."

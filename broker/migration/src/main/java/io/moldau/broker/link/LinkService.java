@@ -40,36 +40,33 @@ public final class LinkService {
 
     private LinkResponse run(LinkRequest request) {
         var context = contexts.apply(request.getLink());
-        var operations = new LinkOperations(context);
         try {
             context.awaitCurrentImage();
-            var response =
-                    switch (request.getKindCase()) {
-                        case DESCRIBE -> operations.describe(request.getDescribe());
-                        case CREATE -> operations.create(request.getCreate());
-                        case ALTER -> operations.alter(request.getAlter());
-                        case DELETE -> operations.delete(request.getDelete());
-                        case VERIFY ->
-                                new VerifyOperations(context, request)
-                                        .verify(request.getVerify(), replicaManager);
-                        case COMPARE ->
-                                new VerifyOperations(context, request)
-                                        .compare(request.getCompare());
-                        case SAVE_COMPARISON ->
-                                new VerifyOperations(context, request)
-                                        .save(request.getSaveComparison());
-                        case PROMOTE ->
-                                new CutoverOperations(context).promote(request.getPromote());
-                        case REVERSE ->
-                                new CutoverOperations(context).reverse(request.getReverse());
-                        case KIND_NOT_SET ->
-                                throw new LinkException(
-                                        "This node does not support the request; upgrade it.");
-                    };
-            return response.setNowMs(context.clock().wallMs()).build();
+            return dispatch(context, request).setNowMs(context.clock().wallMs()).build();
         } catch (LinkException e) {
             return error(e.getMessage(), e.isRetriable());
         }
+    }
+
+    private LinkResponse.Builder dispatch(LinkContext context, LinkRequest request)
+            throws LinkException {
+        var operations = new LinkOperations(context);
+        return switch (request.getKindCase()) {
+            case DESCRIBE -> operations.describe(request.getDescribe());
+            case CREATE -> operations.create(request.getCreate());
+            case ALTER -> operations.alter(request.getAlter());
+            case DELETE -> operations.delete(request.getDelete());
+            case VERIFY ->
+                    new VerifyOperations(context, request)
+                            .verify(request.getVerify(), replicaManager);
+            case COMPARE -> new VerifyOperations(context, request).compare(request.getCompare());
+            case SAVE_COMPARISON ->
+                    new VerifyOperations(context, request).save(request.getSaveComparison());
+            case PROMOTE -> new CutoverOperations(context).promote(request.getPromote());
+            case REVERSE -> new CutoverOperations(context).reverse(request.getReverse());
+            case KIND_NOT_SET ->
+                    throw new LinkException("This node does not support the request; upgrade it.");
+        };
     }
 
     private static LinkResponse error(String message, boolean isRetriable) {

@@ -124,15 +124,10 @@ final class VerifyOperations {
             throw LinkException.retriable("The leader of %s has changed.".formatted(name));
         }
         try {
-            return LinkResponse.newBuilder()
-                    .setVerified(
-                            PartitionVerifier.verify(
-                                    link,
-                                    source,
-                                    topic,
-                                    partition,
-                                    request.getFromOffset(),
-                                    request.getToOffset()));
+            long from = request.getFromOffset();
+            long to = request.getToOffset();
+            var range = PartitionVerifier.verify(link, source, topic, partition, from, to);
+            return LinkResponse.newBuilder().setVerified(range);
         } catch (IOException e) {
             throw LinkException.retriable(
                     "Cannot verify %s: %s.".formatted(name, source.describe(e)));

@@ -20,6 +20,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
@@ -54,6 +55,10 @@ public record LinkContext(
 
     public List<LinkedTopic> topics() {
         return image().links().topicsOf(name);
+    }
+
+    public List<String> topicNames(Predicate<LinkedTopic> condition) {
+        return topics().stream().filter(condition).map(LinkedTopic::getName).toList();
     }
 
     /// Returns the partitions that the topics have in this cluster.

@@ -125,11 +125,8 @@ final class TopicComparison {
                                 "read the settings of " + name);
                 compareValues(topic, config, differs, note);
                 if (!Links.movesToSource(topic)) {
-                    compareReplicas(
-                            source.get(descriptions.get(name), "describe " + name),
-                            config,
-                            differs,
-                            note);
+                    var description = source.get(descriptions.get(name), "describe " + name);
+                    compareReplicas(description, config, differs, note);
                 }
                 findings.compared();
             } catch (LinkException e) {
@@ -190,21 +187,14 @@ final class TopicComparison {
         if (local == null) {
             return;
         }
-        int here =
-                local.partitions().stream()
-                        .mapToInt(each -> each.replicas().size())
-                        .min()
-                        .orElse(0);
+        int here = local.partitions().stream().mapToInt(p -> p.replicas().size()).min().orElse(0);
         int there =
                 description.partitions().stream()
-                        .mapToInt(each -> each.replicas().size())
+                        .mapToInt(p -> p.replicas().size())
                         .min()
                         .orElse(0);
-        int minIsr =
-                Integer.parseInt(
-                        TopicConfigs.valuesOf(config)
-                                .getOrDefault(TopicConfigs.MIN_ISR, "1")
-                                .strip());
+        var setting = TopicConfigs.valuesOf(config).getOrDefault(TopicConfigs.MIN_ISR, "1");
+        int minIsr = Integer.parseInt(setting.strip());
         if (here < there) {
             (here < minIsr ? differs : note)
                     .accept(

@@ -17,7 +17,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.ToLongFunction;
 import org.apache.kafka.common.message.FetchResponseData.PartitionData;
 import org.apache.kafka.common.protocol.Errors;
-import org.apache.kafka.common.requests.ListOffsetsRequest;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -149,18 +148,11 @@ final class CopySession extends BrokerSession<CopySession.Copy> {
     private void validate(ClusterClient client, List<Copy> unvalidated) throws IOException {
         refreshPositions(unvalidated);
         var partitions = unvalidated.stream().filter(copy -> !copy.released).toList();
-        var starts =
-                SourceOffsets.list(
-                        client, broker, partitions, ListOffsetsRequest.EARLIEST_TIMESTAMP);
+        var offsets = new SourceOffsets<>(client, broker, partitions);
+        var starts = offsets.logStarts();
         var ends =
-                SourceOffsets.epochEnds(
-                        client,
-                        broker,
-                        partitions,
-                        copy ->
-                                copy.local.lastEpoch() < 0
-                                        ? copy.leader.epoch()
-                                        : copy.local.lastEpoch());
+                offsets.epochEnds(copy ->
+                        copy.local.lastEpoch() < 0 ? copy.leader.epoch() : copy.local.lastEpoch());
         for (var copy : partitions) {
             var start = starts.of(copy);
             var end = ends.of(copy);
@@ -221,20 +213,14 @@ final class CopySession extends BrokerSession<CopySession.Copy> {
 
     private void observe(ClusterClient client, Link link, List<Copy> partitions)
             throws IOException {
-        var ends =
-                SourceOffsets.list(client, broker, partitions, ListOffsetsRequest.LATEST_TIMESTAMP);
+        var ends = new SourceOffsets<>(client, broker, partitions).highWatermarks();
         refreshPositions(partitions);
         for (var copy : partitions) {
             var end = ends.of(copy);
             if (end.isError()) {
                 releaseForError(copy, end.errorCode());
             } else if (!copy.released) {
-                recordProgress(
-                        copy,
-                        link.getCutoverId(),
-                        copy.sourceStart,
-                        copy.local.highWatermark(),
-                        end.offset());
+                recordProgress(copy, link, end.offset());
             }
         }
         signal.await(PAUSED_INTERVAL_MS);
@@ -453,11 +439,11 @@ final class CopySession extends BrokerSession<CopySession.Copy> {
             context.onCopied(appended.sizeBytes());
         }
         copy.local = applied.position();
-        recordProgress(
-                copy,
-                link.getCutoverId(),
-                copy.sourceStart,
-                copy.local.highWatermark(),
-                pending.sourceEnd());
+        recordProgress(copy, link, pending.sourceEnd());
+    }
+
+    private void recordProgress(Copy copy, Link link, long sourceEnd) {
+        long copied = copy.local.highWatermark();
+        recordProgress(copy, link.getCutoverId(), copy.sourceStart, copied, sourceEnd);
     }
 }

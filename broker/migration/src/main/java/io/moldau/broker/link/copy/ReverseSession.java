@@ -24,7 +24,6 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.message.ProduceResponseData.PartitionProduceResponse;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.DefaultRecordBatch;
-import org.apache.kafka.common.requests.ListOffsetsRequest;
 
 /// Writes the records of promoted topics back to one broker of the source, so that they get the
 /// same offsets there. That works as long as no other client writes to those topics.
@@ -134,9 +133,8 @@ final class ReverseSession extends BrokerSession<ReverseSession.Reverse> {
         var producers =
                 requests.describeProducer(
                         partitions.stream().map(each -> each.task.name()).toList());
-        var committed =
-                SourceOffsets.list(client, broker, partitions, ListOffsetsRequest.LATEST_TIMESTAMP);
-        var ends = SourceOffsets.logEnds(client, broker, partitions);
+        var committed = new SourceOffsets<>(client, broker, partitions).highWatermarks();
+        var ends = new SourceOffsets<>(client, broker, partitions).logEnds();
         for (var each : partitions) {
             var producer = producers.get(each.task.name());
             var end = ends.of(each);
@@ -373,7 +371,7 @@ final class ReverseSession extends BrokerSession<ReverseSession.Reverse> {
         // A marker's response has no offset. Progress is recorded with the next batch or
         // confirmation.
         var written = active(due);
-        var ends = SourceOffsets.logEnds(requests.client(), broker, written);
+        var ends = new SourceOffsets<>(requests.client(), broker, written).logEnds();
         written.stream().filter(each -> ends.of(each).offset() != each.next).forEach(this::retry);
         return true;
     }
@@ -383,8 +381,7 @@ final class ReverseSession extends BrokerSession<ReverseSession.Reverse> {
             throws IOException {
         var positions =
                 partitions.stream().map(each -> each.task.onShard(LinkedLog::position)).toList();
-        var ends =
-                SourceOffsets.list(client, broker, partitions, ListOffsetsRequest.LATEST_TIMESTAMP);
+        var ends = new SourceOffsets<>(client, broker, partitions).highWatermarks();
         for (int i = 0; i < partitions.size(); i++) {
             var each = partitions.get(i);
             var local = positions.get(i).join();

@@ -12,7 +12,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.requests.ListOffsetsRequest;
 
 /// The bounds of some logs of the source, from their leaders.
 ///
@@ -53,11 +52,11 @@ public record SourceLogs(Map<TopicPartition, Bounds> bounds, Map<TopicPartition,
 
     private void readFrom(ClusterClient client, HostPort broker, List<Located> led)
             throws IOException {
-        var starts = SourceOffsets.list(client, broker, led, ListOffsetsRequest.EARLIEST_TIMESTAMP);
-        var stable = SourceOffsets.stableEnds(client, broker, led);
-        var committed =
-                SourceOffsets.list(client, broker, led, ListOffsetsRequest.LATEST_TIMESTAMP);
-        var ends = SourceOffsets.logEnds(client, broker, led);
+        var lookup = new SourceOffsets<>(client, broker, led);
+        var starts = lookup.logStarts();
+        var stable = lookup.stableEnds();
+        var committed = lookup.highWatermarks();
+        var ends = lookup.logEnds();
         for (var each : led) {
             var error =
                     Stream.of(starts, stable, committed, ends)

@@ -24,7 +24,8 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.ListOffsetsRequest;
 
 /// Looks up offsets on one broker of the source, in the leader epochs of the partitions.
-final class SourceOffsets {
+record SourceOffsets<P extends SourcePartition>(
+        ClusterClient client, HostPort broker, Collection<P> partitions) {
     private static final int LIST_OFFSETS_VERSION = 6;
     private static final int EPOCH_VERSION = 4;
     private static final int CONSUMER_REPLICA_ID = -1;
@@ -38,36 +39,25 @@ final class SourceOffsets {
         }
     }
 
-    private final Map<TopicPartition, Result> results = new HashMap<>();
-
-    private SourceOffsets() {}
-
-    Result of(SourcePartition partition) {
-        return results.getOrDefault(partition.name(), Result.MISSING);
+    record Offsets(Map<TopicPartition, Result> results) {
+        Result of(SourcePartition partition) {
+            return results.getOrDefault(partition.name(), Result.MISSING);
+        }
     }
 
-    /// @param timestamp the constant for the log start offset or the high watermark
-    static SourceOffsets list(
-            ClusterClient client,
-            HostPort broker,
-            Collection<? extends SourcePartition> partitions,
-            long timestamp)
-            throws IOException {
-        return list(
-                client,
-                broker,
-                partitions,
-                timestamp,
-                new ListOffsetsRequestData().setReplicaId(CONSUMER_REPLICA_ID));
+    Offsets logStarts() throws IOException {
+        return list(ListOffsetsRequest.EARLIEST_TIMESTAMP, consumerRequest());
     }
 
-    private static SourceOffsets list(
-            ClusterClient client,
-            HostPort broker,
-            Collection<? extends SourcePartition> partitions,
-            long timestamp,
-            ListOffsetsRequestData request)
-            throws IOException {
+    Offsets highWatermarks() throws IOException {
+        return list(ListOffsetsRequest.LATEST_TIMESTAMP, consumerRequest());
+    }
+
+    private static ListOffsetsRequestData consumerRequest() {
+        return new ListOffsetsRequestData().setReplicaId(CONSUMER_REPLICA_ID);
+    }
+
+    private Offsets list(long timestamp, ListOffsetsRequestData request) throws IOException {
         for (var topic : byTopic(partitions).entrySet()) {
             var query = new ListOffsetsTopic().setName(topic.getKey());
             for (var each : topic.getValue()) {
@@ -83,7 +73,7 @@ final class SourceOffsets {
 
         var response =
                 client.send(broker, request, LIST_OFFSETS_VERSION, ListOffsetsResponseData.class);
-        var offsets = new SourceOffsets();
+        var offsets = new Offsets(new HashMap<>());
         for (var topic : response.topics()) {
             for (var each : topic.partitions()) {
                 offsets.results.put(
@@ -95,25 +85,17 @@ final class SourceOffsets {
     }
 
     /// Returns the last stable offsets.
-    static SourceOffsets stableEnds(
-            ClusterClient client, HostPort broker, Collection<? extends SourcePartition> partitions)
-            throws IOException {
-        return list(
-                client,
-                broker,
-                partitions,
-                ListOffsetsRequest.LATEST_TIMESTAMP,
-                new ListOffsetsRequestData()
-                        .setReplicaId(CONSUMER_REPLICA_ID)
-                        .setIsolationLevel(IsolationLevel.READ_COMMITTED.id()));
+    Offsets stableEnds() throws IOException {
+        var request = consumerRequest().setIsolationLevel(IsolationLevel.READ_COMMITTED.id());
+        return list(ListOffsetsRequest.LATEST_TIMESTAMP, request);
     }
 
     /// Returns the log start offset of one partition.
     static long logStart(ClusterClient client, Leader leader, TopicPartition name)
             throws IOException {
         var partition = new SourcePartition.Located(name, leader);
-        long earliest = ListOffsetsRequest.EARLIEST_TIMESTAMP;
-        var result = list(client, leader.address(), List.of(partition), earliest).of(partition);
+        var offsets = new SourceOffsets<>(client, leader.address(), List.of(partition));
+        var result = offsets.logStarts().of(partition);
         if (result.isError()) {
             throw new IOException(
                     "the source responded with " + ClusterClient.describe(result.errorCode()));
@@ -122,10 +104,8 @@ final class SourceOffsets {
     }
 
     /// Returns the log end offsets, which include uncommitted records.
-    static SourceOffsets logEnds(
-            ClusterClient client, HostPort broker, Collection<? extends SourcePartition> partitions)
-            throws IOException {
-        return epochEnds(client, broker, partitions, each -> each.leader().epoch());
+    Offsets logEnds() throws IOException {
+        return epochEnds(each -> each.leader().epoch());
     }
 
     /// Returns where a leader epoch ends in each partition (KIP-320).
@@ -133,9 +113,7 @@ final class SourceOffsets {
     /// Kafka forgets the epochs without records when it moves a log to another directory, even the
     /// current one. For an epoch above all that it knows, the result is the log end offset, with
     /// epoch -1.
-    static <P extends SourcePartition> SourceOffsets epochEnds(
-            ClusterClient client, HostPort broker, Collection<P> partitions, ToIntFunction<P> epoch)
-            throws IOException {
+    Offsets epochEnds(ToIntFunction<P> epoch) throws IOException {
         var request = new OffsetForLeaderEpochRequestData().setReplicaId(CONSUMER_REPLICA_ID);
         for (var topic : byTopic(partitions).entrySet()) {
             var query = new OffsetForLeaderTopic().setTopic(topic.getKey());
@@ -151,7 +129,7 @@ final class SourceOffsets {
         }
         var response =
                 client.send(broker, request, EPOCH_VERSION, OffsetForLeaderEpochResponseData.class);
-        var offsets = new SourceOffsets();
+        var offsets = new Offsets(new HashMap<>());
         for (var topic : response.topics()) {
             for (var each : topic.partitions()) {
                 offsets.results.put(
@@ -166,14 +144,12 @@ final class SourceOffsets {
                         .toList();
         if (!unknown.isEmpty()) {
             // With this replica ID, Kafka does not stop at the high watermark.
+            var query =
+                    new ListOffsetsRequestData()
+                            .setReplicaId(ListOffsetsRequest.DEBUGGING_REPLICA_ID);
             var ends =
-                    list(
-                            client,
-                            broker,
-                            unknown,
-                            ListOffsetsRequest.LATEST_TIMESTAMP,
-                            new ListOffsetsRequestData()
-                                    .setReplicaId(ListOffsetsRequest.DEBUGGING_REPLICA_ID));
+                    new SourceOffsets<>(client, broker, unknown)
+                            .list(ListOffsetsRequest.LATEST_TIMESTAMP, query);
             for (var each : unknown) {
                 var end = ends.of(each);
                 offsets.results.put(each.name(), new Result(end.errorCode(), end.offset(), -1));

@@ -9,8 +9,6 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Gatherers;
 import java.util.stream.IntStream;
-import org.apache.kafka.clients.admin.ListConsumerGroupOffsetsOptions;
-import org.apache.kafka.clients.admin.ListConsumerGroupOffsetsSpec;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.GroupAuthorizationException;
@@ -73,14 +71,7 @@ record PendingOffsets(SourceCluster source, List<TopicPartition> partitions) {
         if (groups.isEmpty()) {
             return counts;
         }
-        var query = new HashMap<String, ListConsumerGroupOffsetsSpec>();
-        groups.forEach(group ->
-                query.put(group, new ListConsumerGroupOffsetsSpec().topicPartitions(partitions)));
-        var result =
-                source.admin()
-                        .listConsumerGroupOffsets(
-                                query,
-                                new ListConsumerGroupOffsetsOptions().requireStable(requireStable));
+        var result = source.groupOffsets(groups, partitions, requireStable);
         for (var group : groups) {
             var future = result.partitionsToOffsetAndMetadata(group);
             var failure = SourceCluster.attempt(future).failure();

@@ -14,6 +14,9 @@ import java.util.concurrent.ExecutionException;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.Config;
+import org.apache.kafka.clients.admin.ListConsumerGroupOffsetsOptions;
+import org.apache.kafka.clients.admin.ListConsumerGroupOffsetsResult;
+import org.apache.kafka.clients.admin.ListConsumerGroupOffsetsSpec;
 import org.apache.kafka.clients.admin.ListOffsetsOptions;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.admin.TopicDescription;
@@ -112,6 +115,17 @@ public final class SourceCluster implements AutoCloseable {
     public Map<ConfigResource, KafkaFuture<Config>> topicConfigs(Collection<String> names) {
         var resources = names.stream().map(TopicConfigs::resourceOf).toList();
         return admin.describeConfigs(resources).values();
+    }
+
+    /// @param partitions null for all that have a committed offset
+    ListConsumerGroupOffsetsResult groupOffsets(
+            Collection<String> groups,
+            @Nullable List<TopicPartition> partitions,
+            boolean isStable) {
+        var spec = new ListConsumerGroupOffsetsSpec().topicPartitions(partitions);
+        return admin.listConsumerGroupOffsets(
+                groups.stream().collect(Collectors.toMap(id -> id, _ -> spec)),
+                new ListConsumerGroupOffsetsOptions().requireStable(isStable));
     }
 
     /// Returns the high watermarks or the last stable offsets.

@@ -16,8 +16,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
-import org.apache.kafka.clients.admin.ListConsumerGroupOffsetsOptions;
-import org.apache.kafka.clients.admin.ListConsumerGroupOffsetsSpec;
 import org.apache.kafka.clients.admin.ListShareGroupOffsetsSpec;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
@@ -142,16 +140,7 @@ public final class SourceGroups {
         if (groups.isEmpty()) {
             return offsets;
         }
-        var query =
-                groups.stream()
-                        .collect(
-                                Collectors.toMap(
-                                        id -> id, _ -> new ListConsumerGroupOffsetsSpec()));
-        var result =
-                source.admin()
-                        .listConsumerGroupOffsets(
-                                query,
-                                new ListConsumerGroupOffsetsOptions().requireStable(requireStable));
+        var result = source.groupOffsets(groups, null, requireStable);
         var denied = new TreeSet<String>();
         for (var group : groups) {
             var future = result.partitionsToOffsetAndMetadata(group);

@@ -30,6 +30,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Gatherers;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.internals.Topic;
 import org.jspecify.annotations.Nullable;
@@ -127,20 +128,20 @@ public final class AccessSync {
         if (latest == null || latest.getPaused() || latest.getPromoted()) {
             return notices; // The deletion of a link pauses it, and then deletes its copies.
         }
-        for (int i = 0; i < added.size(); i += KEYS_PER_COMMAND) {
-            track(TrackCopies.newBuilder().addAllAdded(part(added, i)));
+        for (var keys : parts(added)) {
+            track(TrackCopies.newBuilder().addAllAdded(keys));
         }
         submitAll(creations);
         if (submitAll(deletions)) {
-            for (int i = 0; i < removed.size(); i += KEYS_PER_COMMAND) {
-                track(TrackCopies.newBuilder().addAllRemoved(part(removed, i)));
+            for (var keys : parts(removed)) {
+                track(TrackCopies.newBuilder().addAllRemoved(keys));
             }
         }
         return notices;
     }
 
-    private static List<String> part(List<String> keys, int from) {
-        return keys.subList(from, Math.min(keys.size(), from + KEYS_PER_COMMAND));
+    private static List<List<String>> parts(List<String> keys) {
+        return keys.stream().gather(Gatherers.windowFixed(KEYS_PER_COMMAND)).toList();
     }
 
     private void track(TrackCopies.Builder change) throws LinkException {
@@ -166,13 +167,7 @@ public final class AccessSync {
         var all = new HashSet<>(wanted);
         local.forEach(all::add);
         var released = new TopicAcls(promoted, all);
-        var stillCopied =
-                new TopicAcls(
-                        link.topics().stream()
-                                .filter(Links::isCopy)
-                                .map(LinkedTopic::getName)
-                                .toList(),
-                        all);
+        var stillCopied = new TopicAcls(link.topicNames(Links::isCopy), all);
         int diverged = 0;
         for (var acl : all) {
             var key = keyOf(acl);

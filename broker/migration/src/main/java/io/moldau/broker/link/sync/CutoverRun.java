@@ -87,13 +87,18 @@ final class CutoverRun {
     /// Ends the cutover if it can complete, has failed or has timed out.
     void step(SourceCluster source, Link current) throws LinkException {
         var failed = topicsOf(current).stream().filter(topic -> !Links.isActive(topic)).toList();
+        boolean hasTimedOut = link.clock().wallMs() >= current.getCutover().getDeadlineMs();
         if (!failed.isEmpty()) {
             var first = failed.getFirst();
             rollBack(
                     source,
                     current,
                     "%s has failed (%s)".formatted(first.getName(), first.getFailure()));
-        } else if (link.clock().wallMs() >= current.getCutover().getDeadlineMs()) {
+        } else if (blocked != null
+                && (hasTimedOut || comparedAtMs - blockedSinceMs >= DIFFERENCE_MS_MIN)) {
+            var accepted = Acceptance.of(current.getCutover());
+            rollBack(source, current, Comparisons.describeObstacles(blocked, accepted));
+        } else if (hasTimedOut) {
             var topics = waitingTopics.isEmpty() ? "" : " (%s)".formatted(summary(waitingTopics));
             var problem =
                     partitionsOf(current).stream()
@@ -102,18 +107,7 @@ final class CutoverRun {
                             .findFirst()
                             .map(text -> ": " + text)
                             .orElse(waitingFor.equals(TRANSACTIONS_TO_END) ? HANGING_ADVICE : "");
-            rollBack(
-                    source,
-                    current,
-                    blocked != null
-                            ? Comparisons.describeObstacles(
-                                    blocked, Acceptance.of(current.getCutover()))
-                            : "it timed out waiting for " + waitingFor + topics + problem);
-        } else if (blocked != null && comparedAtMs - blockedSinceMs >= DIFFERENCE_MS_MIN) {
-            rollBack(
-                    source,
-                    current,
-                    Comparisons.describeObstacles(blocked, Acceptance.of(current.getCutover())));
+            rollBack(source, current, "it timed out waiting for " + waitingFor + topics + problem);
         } else if ((blocked == null || link.nowMs() - comparedAtMs >= COMPARISON_INTERVAL_MS)
                 && (current.getCutover().getToSource() || tryFence(source, current))) {
             try {
@@ -247,13 +241,10 @@ final class CutoverRun {
                 return;
             }
             var notices = new OffsetSync(link, source, topics, true).copyToSource();
+            var groups = SourceGroups.read(link, source, topics, false);
             var comparison =
                     ClusterComparison.forCutover(
-                            link,
-                            source,
-                            current.getCutover(),
-                            topics,
-                            SourceGroups.read(link, source, topics, false));
+                            link, source, current.getCutover(), topics, groups);
             if (passes(comparison)) {
                 complete(partitions, notices, comparison);
             }

@@ -55,8 +55,7 @@ final class TopicSync {
     }
 
     Result run(SourceCluster source, Link current) throws LinkException {
-        var names = new TreeSet<String>();
-        link.topics().stream().filter(Links::isActive).forEach(topic -> names.add(topic.getName()));
+        var names = new TreeSet<>(link.topicNames(Links::isActive));
         missingSinceMs.keySet().retainAll(names);
         if (!current.getPromoted()) {
             source.selectedTopics().stream().filter(this::isNew).forEach(names::add);
