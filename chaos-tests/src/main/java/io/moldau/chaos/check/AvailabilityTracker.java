@@ -156,10 +156,8 @@ final class AvailabilityTracker {
     /// operation.
     void finish() {
         for (int keyIndex = 0; keyIndex < keyStates.size(); keyIndex++) {
-            recordInterval(
-                    keyIndex,
-                    keyStates.get(keyIndex).sinceNanos,
-                    keyStates.get(keyIndex).latestNanos);
+            var state = keyStates.get(keyIndex);
+            recordInterval(keyIndex, state.sinceNanos, state.latestNanos);
         }
         pendingRecoveries.forEach(
                 fault -> recoveries.add(new Recovery(fault.fault(), Recovery.NEVER)));

@@ -66,7 +66,7 @@ final class ExcerptCollector {
         for (int finding : findingsForKeysOf(op)) {
             var microOps = matching(op, findings.get(finding).filters());
             if (!microOps.isEmpty()) {
-                add(finding, op, withMicroOps(op, microOps));
+                add(finding, op, op.withValue(new OperationValue.MicroOps(microOps)));
             }
         }
     }
@@ -157,17 +157,6 @@ final class ExcerptCollector {
             }
         }
         return false;
-    }
-
-    private static Operation withMicroOps(Operation op, List<MicroOp> microOps) {
-        return new Operation(
-                op.index(),
-                op.timeNanos(),
-                op.process(),
-                op.type(),
-                op.f(),
-                new OperationValue.MicroOps(microOps),
-                op.annotations());
     }
 
     private static int recordCount(Operation op) {

@@ -47,17 +47,7 @@ final class HistoryChecker {
 
     /// A completion without a value applies to the whole value of its invocation.
     private static Operation withValue(Operation op, Operation invocation) {
-        if (!(op.value() instanceof OperationValue.None)) {
-            return op;
-        }
-        return new Operation(
-                op.index(),
-                op.timeNanos(),
-                op.process(),
-                op.type(),
-                op.f(),
-                invocation.value(),
-                op.annotations());
+        return op.value() instanceof OperationValue.None ? op.withValue(invocation.value()) : op;
     }
 
     private void onInvoke(Operation op) {

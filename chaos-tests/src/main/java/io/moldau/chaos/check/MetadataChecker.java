@@ -171,14 +171,7 @@ public final class MetadataChecker {
     /// Returns the anomalies with their excerpts.
     public List<Anomaly> anomalies() {
         var all = new ArrayList<>(anomalies);
-        findings.retained()
-                .forEach(finding ->
-                        all.add(
-                                new Anomaly(
-                                        finding.kind(),
-                                        finding.index(),
-                                        finding.detail(),
-                                        List.of())));
+        all.addAll(new ExcerptCollector(findings.retained()).anomalies());
         return all;
     }
 

@@ -102,7 +102,4 @@ final class BatchFuzzTarget implements FuzzTarget {
         }
         return count;
     }
-
-    @Override
-    public void close() {}
 }

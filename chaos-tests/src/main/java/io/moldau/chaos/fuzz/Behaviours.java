@@ -16,12 +16,7 @@ final class Behaviours {
 
     /// Returns the first plain words of a message that may quote the input.
     static String firstWords(String message) {
-        return String.join(
-                " ",
-                WORD.matcher(message)
-                        .results()
-                        .limit(WORDS_MAX)
-                        .map(word -> word.group())
-                        .toList());
+        var words = WORD.matcher(message).results().limit(WORDS_MAX);
+        return String.join(" ", words.map(word -> word.group()).toList());
     }
 }

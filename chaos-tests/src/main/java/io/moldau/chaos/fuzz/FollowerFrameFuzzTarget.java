@@ -82,11 +82,6 @@ final class FollowerFrameFuzzTarget implements FuzzTarget {
     }
 
     @Override
-    public byte[] mutate(byte[] input, Random random) {
-        return ByteMutations.mutate(input, random);
-    }
-
-    @Override
     public String run(byte[] input) {
         if (++inputs % INPUTS_PER_PROBE == 0) {
             topic.checkReplication();

@@ -86,12 +86,8 @@ public final class FuzzCommand implements Callable<Integer> {
             for (var kind : selected) {
                 try (var target = kind.open(scratch.resolve(kind.label()))) {
                     var inputs = Corpus.open(corpusDirectory.resolve(kind.label()));
-                    failed +=
-                            fuzz(
-                                    kind.label(),
-                                    new Fuzzer(target, inputs, effectiveSeed),
-                                    nanosPerTarget,
-                                    out);
+                    var fuzzer = new Fuzzer(target, inputs, effectiveSeed);
+                    failed += fuzz(kind.label(), fuzzer, nanosPerTarget, out);
                 }
             }
             out.println(failed == 0 ? "chaos: passed" : "chaos: FAILED");

@@ -9,7 +9,9 @@ interface FuzzTarget extends AutoCloseable {
 
     /// Mutates an input with [ByteMutations]. A target may then repair lengths or checksums, so
     /// that its first check does not reject the input.
-    byte[] mutate(byte[] input, Random random);
+    default byte[] mutate(byte[] input, Random random) {
+        return ByteMutations.mutate(input, random);
+    }
 
     /// Runs the target with one input.
     ///
@@ -19,7 +21,7 @@ interface FuzzTarget extends AutoCloseable {
     String run(byte[] input);
 
     @Override
-    void close();
+    default void close() {}
 
     /// Thrown if an input exposes a bug in the target.
     final class FuzzFailureException extends RuntimeException {

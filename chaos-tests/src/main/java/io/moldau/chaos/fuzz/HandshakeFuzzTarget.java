@@ -51,12 +51,9 @@ final class HandshakeFuzzTarget implements FuzzTarget {
         this.node = node;
         this.ports =
                 Map.of(
-                        ListenerKind.LOGIN,
-                        node.listeners().get(1).port(),
-                        ListenerKind.TLS,
-                        node.listeners().get(2).port(),
-                        ListenerKind.NODE,
-                        interNodePort);
+                        ListenerKind.LOGIN, node.listeners().get(1).port(),
+                        ListenerKind.TLS, node.listeners().get(2).port(),
+                        ListenerKind.NODE, interNodePort);
     }
 
     /// Starts a single-node broker.

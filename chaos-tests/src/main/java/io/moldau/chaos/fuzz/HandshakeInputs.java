@@ -1,5 +1,7 @@
 package io.moldau.chaos.fuzz;
 
+import static io.moldau.chaos.fuzz.RandomRequests.framed;
+
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -8,12 +10,12 @@ import java.util.List;
 import java.util.Random;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLException;
-import org.apache.kafka.common.message.RequestHeaderData;
 import org.apache.kafka.common.message.SaslAuthenticateRequestData;
 import org.apache.kafka.common.message.SaslHandshakeRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.MessageUtil;
+import org.apache.kafka.common.requests.RequestHeader;
 
 /// Generates valid or almost valid opening bytes for listeners that require a handshake.
 final class HandshakeInputs {
@@ -48,13 +50,13 @@ final class HandshakeInputs {
         var out = new ByteArrayOutputStream();
         boolean rawTokens = random.nextBoolean();
         var mechanism = new SaslHandshakeRequestData().setMechanism(pick(MECHANISMS));
-        writeFrame(out, request(ApiKeys.SASL_HANDSHAKE, mechanism, rawTokens ? 0 : 1));
+        out.writeBytes(framed(request(ApiKeys.SASL_HANDSHAKE, mechanism, rawTokens ? 0 : 1)));
         for (int i = random.nextInt(3); i >= 0; i--) {
             var token = pick(TOKENS).getBytes(StandardCharsets.UTF_8);
-            writeFrame(out, rawTokens ? token : authenticate(token));
+            out.writeBytes(framed(rawTokens ? token : authenticate(token)));
         }
         for (int i = random.nextInt(3); i > 0; i--) {
-            writeFrame(out, requests.next());
+            out.writeBytes(framed(requests.next()));
         }
         return out.toByteArray();
     }
@@ -69,24 +71,9 @@ final class HandshakeInputs {
     }
 
     private static byte[] request(ApiKeys key, ApiMessage body, int version) {
-        var header =
-                new RequestHeaderData()
-                        .setRequestApiKey(key.id)
-                        .setRequestApiVersion((short) version)
-                        .setClientId("fuzz");
-        var headerBytes =
-                MessageUtil.toByteBufferAccessor(header, key.requestHeaderVersion((short) version))
-                        .buffer();
-        var bodyBytes = MessageUtil.toByteBufferAccessor(body, (short) version).buffer();
-        return ByteBuffer.allocate(headerBytes.remaining() + bodyBytes.remaining())
-                .put(headerBytes)
-                .put(bodyBytes)
-                .array();
-    }
-
-    private static void writeFrame(ByteArrayOutputStream out, byte[] frame) {
-        out.writeBytes(ByteBuffer.allocate(Integer.BYTES).putInt(frame.length).array());
-        out.writeBytes(frame);
+        return RandomRequests.serialize(
+                new RequestHeader(key, (short) version, "fuzz", 0),
+                MessageUtil.toByteBufferAccessor(body, (short) version).buffer());
     }
 
     /// Generates input for a TLS listener: the ClientHello of the JDK's TLS client.

@@ -40,22 +40,8 @@ final class ImportFuzzTarget implements FuzzTarget {
         switch (random.nextInt(8)) {
             case 0 -> entries.set(index, entries.get(random.nextInt(entries.size())));
             case 1 -> entries.add(new Entry(entry.file(), false, entry.key(), entry.value()));
-            case 2 ->
-                    entries.set(
-                            index,
-                            new Entry(
-                                    entry.file(),
-                                    entry.isRecord(),
-                                    mutate(entry.key(), random),
-                                    entry.value()));
-            default ->
-                    entries.set(
-                            index,
-                            new Entry(
-                                    entry.file(),
-                                    entry.isRecord(),
-                                    entry.key(),
-                                    mutate(entry.value(), random)));
+            case 2 -> entries.set(index, entry.with(mutate(entry.key(), random), entry.value()));
+            default -> entries.set(index, entry.with(entry.key(), mutate(entry.value(), random)));
         }
         return new KafkaDirectoryInput(entries).toBytes();
     }
@@ -95,7 +81,4 @@ final class ImportFuzzTarget implements FuzzTarget {
             return "imported " + types;
         }
     }
-
-    @Override
-    public void close() {}
 }

@@ -45,7 +45,11 @@ record KafkaDirectoryInput(List<Entry> entries) {
     ///
     /// @param key empty if the record has none
     /// @param value empty for a tombstone
-    record Entry(File file, boolean isRecord, ByteBuffer key, ByteBuffer value) {}
+    record Entry(File file, boolean isRecord, ByteBuffer key, ByteBuffer value) {
+        Entry with(ByteBuffer newKey, ByteBuffer newValue) {
+            return new Entry(file, isRecord, newKey, newValue);
+        }
+    }
 
     /// Parses the result of [#toBytes()].
     static KafkaDirectoryInput parse(byte[] bytes) {

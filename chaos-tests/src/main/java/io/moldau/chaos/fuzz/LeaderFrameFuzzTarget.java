@@ -51,11 +51,6 @@ final class LeaderFrameFuzzTarget implements FuzzTarget {
     }
 
     @Override
-    public byte[] mutate(byte[] input, Random random) {
-        return ByteMutations.mutate(input, random);
-    }
-
-    @Override
     public String run(byte[] input) {
         var bytes = Unpooled.copiedBuffer(input);
         String behaviour;
@@ -87,7 +82,4 @@ final class LeaderFrameFuzzTarget implements FuzzTarget {
         }
         return "accepted with %s updates".formatted(Math.min(frame.updates().size(), UPDATES_MAX));
     }
-
-    @Override
-    public void close() {}
 }

@@ -4,9 +4,9 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
-import org.apache.kafka.common.message.RequestHeaderData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.MessageUtil;
+import org.apache.kafka.common.requests.RequestHeader;
 
 /// Generates requests of every API key and version from Kafka's schemas.
 final class RandomRequests {
@@ -24,16 +24,22 @@ final class RandomRequests {
     byte[] next() {
         var key = keys.get(random.nextInt(keys.size()));
         short version = (short) random.nextInt(key.oldestVersion(), key.latestVersion(true) + 1);
-        var header =
-                new RequestHeaderData()
-                        .setRequestApiKey(key.id)
-                        .setRequestApiVersion(version)
-                        .setCorrelationId(random.nextInt())
-                        .setClientId(messages.text());
+        int correlationId = random.nextInt();
+        var header = new RequestHeader(key, version, messages.text(), correlationId);
+        return serialize(header, messages.next(key.messageType.requestSchemas()[version]));
+    }
+
+    /// Adds the size prefix.
+    static byte[] framed(byte[] body) {
+        return ByteBuffer.allocate(Integer.BYTES + body.length)
+                .putInt(body.length)
+                .put(body)
+                .array();
+    }
+
+    static byte[] serialize(RequestHeader header, ByteBuffer body) {
         var headerBytes =
-                MessageUtil.toByteBufferAccessor(header, key.requestHeaderVersion(version))
-                        .buffer();
-        var body = messages.next(key.messageType.requestSchemas()[version]);
+                MessageUtil.toByteBufferAccessor(header.data(), header.headerVersion()).buffer();
         return ByteBuffer.allocate(headerBytes.remaining() + body.remaining())
                 .put(headerBytes)
                 .put(body)

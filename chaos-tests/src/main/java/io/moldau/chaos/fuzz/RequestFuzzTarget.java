@@ -61,7 +61,7 @@ final class RequestFuzzTarget implements FuzzTarget {
 
     @Override
     public byte[] generate(Random random) {
-        return framed(new RandomRequests(random).next());
+        return RandomRequests.framed(new RandomRequests(random).next());
     }
 
     /// Usually corrects the size prefix after the mutation, because a wrong size would prevent the
@@ -73,13 +73,6 @@ final class RequestFuzzTarget implements FuzzTarget {
             ByteBuffer.wrap(bytes).putInt(0, bytes.length - Integer.BYTES);
         }
         return bytes;
-    }
-
-    private static byte[] framed(byte[] content) {
-        return ByteBuffer.allocate(Integer.BYTES + content.length)
-                .putInt(content.length)
-                .put(content)
-                .array();
     }
 
     @Override

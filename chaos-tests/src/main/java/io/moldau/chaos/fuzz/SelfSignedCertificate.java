@@ -40,15 +40,8 @@ public final class SelfSignedCertificate {
             generator.initialize(new ECGenParameterSpec("secp256r1"));
             var keys = generator.generateKeyPair();
             var algorithm = der(SEQUENCE, der(OBJECT, ECDSA_WITH_SHA256));
-            var name =
-                    der(
-                            SEQUENCE,
-                            der(
-                                    SET,
-                                    der(
-                                            SEQUENCE,
-                                            der(OBJECT, COMMON_NAME),
-                                            der(UTF8, bytes("node")))));
+            var commonName = der(SEQUENCE, der(OBJECT, COMMON_NAME), der(UTF8, bytes("node")));
+            var name = der(SEQUENCE, der(SET, commonName));
             var validity = der(SEQUENCE, time(Duration.ofDays(-1)), time(Duration.ofDays(60)));
             var content =
                     der(
@@ -62,12 +55,8 @@ public final class SelfSignedCertificate {
             var signature = Signature.getInstance("SHA256withECDSA");
             signature.initSign(keys.getPrivate());
             signature.update(content);
-            var certificate =
-                    der(
-                            SEQUENCE,
-                            content,
-                            algorithm,
-                            der(BIT_STRING, new byte[1], signature.sign()));
+            var signed = der(BIT_STRING, new byte[1], signature.sign());
+            var certificate = der(SEQUENCE, content, algorithm, signed);
             return pem("PRIVATE KEY", keys.getPrivate().getEncoded())
                     + pem("CERTIFICATE", certificate);
         } catch (GeneralSecurityException impossible) {

@@ -42,6 +42,10 @@ public record Operation(
         return process >= 0;
     }
 
+    public Operation withValue(OperationValue other) {
+        return new Operation(index, timeNanos, process, type, f, other, annotations);
+    }
+
     /// Returns the sends and polls of this operation, or nothing if it has another kind of value.
     public Iterable<MicroOp> microOps() {
         return value instanceof OperationValue.MicroOps(var microOps) ? microOps : List.of();

@@ -56,11 +56,8 @@ final class FaultTable {
     }
 
     private static String targets(List<FaultSpan> faults) {
-        var counts =
-                faults.stream()
-                        .collect(
-                                Collectors.groupingBy(
-                                        FaultSpan::target, TreeMap::new, Collectors.counting()));
+        var counts = new TreeMap<String, Long>();
+        faults.forEach(fault -> counts.merge(fault.target(), 1L, Long::sum));
         var shown =
                 counts.entrySet().stream()
                         .sorted(Map.Entry.<String, Long>comparingByValue().reversed())

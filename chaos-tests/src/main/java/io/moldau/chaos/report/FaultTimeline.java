@@ -30,13 +30,8 @@ final class FaultTimeline {
         double y = top + HEADER_HEIGHT - 6;
         for (var entry : byKind.entrySet()) {
             svg.text(TimeAxis.LEFT - 8, y + 11, "end", "name", entry.getKey());
-            svg.rect(
-                    TimeAxis.LEFT,
-                    y + 1,
-                    axis.right() - TimeAxis.LEFT,
-                    ROW_HEIGHT - 4,
-                    "track",
-                    "");
+            double trackWidth = axis.right() - TimeAxis.LEFT;
+            svg.rect(TimeAxis.LEFT, y + 1, trackWidth, ROW_HEIGHT - 4, "track", "");
             for (var fault : entry.getValue()) {
                 double x = axis.x(fault.startNanos());
                 double width = Math.max(2.5, axis.x(fault.endNanos()) - x);

@@ -41,13 +41,10 @@ final class Html {
     /// Formats the time since the start of the run as `m:ss` or `h:mm:ss`.
     static String elapsedTime(long nanos) {
         long seconds = nanos / SECOND;
-        return seconds < 3600
-                ? String.format(Locale.ROOT, "%s:%02d", seconds / 60, seconds % 60)
+        long minutes = seconds / 60;
+        return minutes < 60
+                ? String.format(Locale.ROOT, "%s:%02d", minutes, seconds % 60)
                 : String.format(
-                        Locale.ROOT,
-                        "%s:%02d:%02d",
-                        seconds / 3600,
-                        seconds / 60 % 60,
-                        seconds % 60);
+                        Locale.ROOT, "%s:%02d:%02d", minutes / 60, minutes % 60, seconds % 60);
     }
 }

@@ -76,15 +76,8 @@ final class LoadCharts {
         gridLine(svg, top, 0.5, Html.count(Math.round(scale / 2)));
         var line = line(top, c -> c.acknowledged() / scale);
         if (!line.isEmpty()) {
-            svg.path(
-                    line
-                            + "L%s %sL%s %sZ"
-                                    .formatted(
-                                            Svg.number(axis.xOfSecond(columns.getLast().second())),
-                                            Svg.number(top + HEIGHT),
-                                            Svg.number(axis.xOfSecond(columns.getFirst().second())),
-                                            Svg.number(top + HEIGHT)),
-                    "acked");
+            var right = point(columns.getLast(), top, 0);
+            svg.path(line + "L" + right + "L" + point(columns.getFirst(), top, 0) + "Z", "acked");
         }
         svg.path(line(top, c -> c.polled() / scale), "polled");
     }
@@ -137,13 +130,15 @@ final class LoadCharts {
                 drawing = false;
                 continue;
             }
-            path.append(drawing ? 'L' : 'M')
-                    .append(Svg.number(axis.xOfSecond(column.second())))
-                    .append(' ')
-                    .append(Svg.number(top + HEIGHT * (1 - Math.min(value, 1))));
+            path.append(drawing ? 'L' : 'M').append(point(column, top, value));
             drawing = true;
         }
         return path.toString();
+    }
+
+    private String point(Column column, double top, double fraction) {
+        double y = top + HEIGHT * (1 - Math.min(fraction, 1));
+        return Svg.number(axis.xOfSecond(column.second())) + " " + Svg.number(y);
     }
 
     /// Rounds up to the next value in the series 1, 2, 5, 10, …

@@ -127,12 +127,9 @@ final class PartitionTimeline {
     private void markUnavailable(Svg svg, double y, int key, List<UnavailableInterval> intervals) {
         for (var interval : intervals) {
             if (interval.key() == key) {
-                svg.line(
-                        axis.x(interval.fromNanos()),
-                        y + ROW_HEIGHT / 2 - 1,
-                        Math.max(axis.x(interval.fromNanos()) + 1, axis.x(interval.toNanos())),
-                        y + ROW_HEIGHT / 2 - 1,
-                        "wait");
+                double x = axis.x(interval.fromNanos());
+                double middle = y + ROW_HEIGHT / 2 - 1;
+                svg.line(x, middle, Math.max(x + 1, axis.x(interval.toNanos())), middle, "wait");
             }
         }
     }

@@ -4,7 +4,6 @@ import io.moldau.chaos.check.Anomaly;
 import io.moldau.chaos.check.HistoryCheckResult.Recovery;
 import io.moldau.chaos.check.HistoryCheckResult.UnavailableInterval;
 import io.moldau.chaos.timeline.FaultSpan;
-import io.moldau.chaos.timeline.LoadSample;
 import io.moldau.chaos.timeline.Outage.Service;
 import java.io.IOException;
 import java.io.InputStream;
@@ -67,7 +66,7 @@ public final class ReportPage {
         out.append("<main class=\"").append(report.passed() ? "passed" : "failed").append("\">\n");
         head();
         tiles();
-        problems();
+        list("Other problems", "problems", report.problems());
         timeline();
         anomalies();
         out.append("<div class=\"columns\">\n<div>\n");
@@ -76,7 +75,7 @@ public final class ReportPage {
         operations();
         unavailableIntervals();
         out.append("</div>\n</div>\n");
-        skipped();
+        list("Skipped", "", report.info().skipped());
         replay();
         out.append("</main>\n</body>\n</html>\n");
         return out.toString();
@@ -84,10 +83,7 @@ public final class ReportPage {
 
     private String headline() {
         if (!report.checkResult().anomalies().isEmpty()) {
-            long total =
-                    report.checkResult().counts().values().stream()
-                            .mapToLong(Long::longValue)
-                            .sum();
+            long total = report.anomalyCount();
             return total == 1 ? "A guarantee was violated" : "Guarantees were violated";
         }
         return report.problems().isEmpty()
@@ -117,7 +113,7 @@ public final class ReportPage {
 
     private void tiles() {
         var checkResult = report.checkResult();
-        long anomalies = checkResult.counts().values().stream().mapToLong(Long::longValue).sum();
+        long anomalies = report.anomalyCount();
         out.append("<div class=\"tiles\">\n");
         tile("", Html.count(checkResult.acknowledgedRecords()), "records acknowledged");
         tile(anomalies == 0 ? "good" : "bad", Html.count(anomalies), "anomalies");
@@ -139,7 +135,7 @@ public final class ReportPage {
                         .formatted(
                                 Html.duration(checkResult.recoveryNanos(0.99)),
                                 Html.duration(checkResult.recoveryNanos(1))));
-        tile("", Html.count(maxLag()), "maximum consumer group lag");
+        tile("", Html.count(report.maxLag()), "maximum consumer group lag");
         out.append("</div>\n");
     }
 
@@ -151,18 +147,6 @@ public final class ReportPage {
 
     private long kinds() {
         return report.faults().stream().map(FaultSpan::kind).distinct().count();
-    }
-
-    private long maxLag() {
-        return report.load().stream().mapToLong(LoadSample::lag).max().orElse(0);
-    }
-
-    private void problems() {
-        list("Other problems", "problems", report.problems());
-    }
-
-    private void skipped() {
-        list("Skipped", "", report.info().skipped());
     }
 
     private void list(String title, String style, List<String> lines) {

@@ -1,7 +1,6 @@
 package io.moldau.chaos.report;
 
 import io.moldau.chaos.check.HistoryCheckFormatter;
-import io.moldau.chaos.timeline.LoadSample;
 import io.moldau.chaos.timeline.Outage.Service;
 import java.util.ArrayList;
 import java.util.List;
@@ -43,10 +42,7 @@ public final class ReportText {
                                         commits.get(row.kind()) / 1e9,
                                         row.targets())));
         lines.addAll(HistoryCheckFormatter.of(report.checkResult()));
-        lines.add(
-                "max lag           %s"
-                        .formatted(
-                                report.load().stream().mapToLong(LoadSample::lag).max().orElse(0)));
+        lines.add("max lag           " + report.maxLag());
         info.skipped().forEach(reason -> lines.add("skipped           " + reason));
         report.problems().forEach(problem -> lines.add("chaos: FAILED  " + problem));
         if (!report.checkResult().anomalies().isEmpty()) {

@@ -41,6 +41,14 @@ public record RunReport(
         return checkResult.anomalies().isEmpty() && problems.isEmpty();
     }
 
+    long maxLag() {
+        return load.stream().mapToLong(LoadSample::lag).max().orElse(0);
+    }
+
+    long anomalyCount() {
+        return checkResult.counts().values().stream().mapToLong(Long::longValue).sum();
+    }
+
     /// Returns for each kind of fault the longest outage of a service that overlapped with a fault
     /// of that kind, counted from the start of the fault.
     public SortedMap<String, Long> longestOutageNanos(Outage.Service service) {

@@ -20,9 +20,7 @@ final class Svg {
     }
 
     void line(double x1, double y1, double x2, double y2, String style) {
-        out.append("<path d=\"M").append(number(x1)).append(' ').append(number(y1));
-        out.append('L').append(number(x2)).append(' ').append(number(y2));
-        out.append("\" class=\"").append(style).append("\"/>\n");
+        path("M%s %sL%s %s".formatted(number(x1), number(y1), number(x2), number(y2)), style);
     }
 
     void path(String path, String style) {
