@@ -16,7 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.stream.IntStream;
+import java.util.concurrent.Executor;
 
 /// The voters of one metadata quorum and their peer connections, all in this process.
 record QuorumNodes(List<MetadataQuorum> all, List<PeerServer> servers, List<PeerChannels> channels)
@@ -38,27 +38,17 @@ record QuorumNodes(List<MetadataQuorum> all, List<PeerServer> servers, List<Peer
                             QuorumIdentity.readOrCreate(nodeDirectory(directory, id)).directoryId(),
                             new HostPort("127.0.0.1", server.address().getPort())));
         }
-        var starting =
-                IntStream.rangeClosed(1, count)
-                        .mapToObj(id ->
-                                CompletableFuture.supplyAsync(
-                                        () ->
-                                                MetadataQuorum.start(
-                                                        QuorumConfig.of(
-                                                                        nodeDirectory(
-                                                                                directory, id),
-                                                                        id)
-                                                                .withGroup(
-                                                                        new Group.Bootstrapping(
-                                                                                CLUSTER, members))
-                                                                .withPeers(
-                                                                        servers.get(id - 1),
-                                                                        channels.get(id - 1))
-                                                                .withAddress(
-                                                                        members.get(id - 1)
-                                                                                .address())),
-                                        task -> Thread.ofPlatform().start(task)))
-                        .toList();
+        var starting = new ArrayList<CompletableFuture<MetadataQuorum>>();
+        Executor newThread = task -> Thread.ofPlatform().start(task);
+        for (int id = 1; id <= count; id++) {
+            var config =
+                    QuorumConfig.of(nodeDirectory(directory, id), id)
+                            .withGroup(new Group.Bootstrapping(CLUSTER, members))
+                            .withPeers(servers.get(id - 1), channels.get(id - 1))
+                            .withAddress(members.get(id - 1).address());
+            starting.add(
+                    CompletableFuture.supplyAsync(() -> MetadataQuorum.start(config), newThread));
+        }
         return new QuorumNodes(
                 starting.stream().map(CompletableFuture::join).toList(), servers, channels);
     }

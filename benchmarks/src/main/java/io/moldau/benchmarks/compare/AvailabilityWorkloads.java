@@ -124,10 +124,7 @@ record AvailabilityWorkloads(
         timeStart("after_kill", topic);
 
         clients.awaitInSync(topic);
-        Measurement.expect(
-                "records in the topic",
-                fill + 3L * STARTUP_PARTITIONS,
-                clients.recordCount(Clients.partitions(topic, STARTUP_PARTITIONS)));
+        clients.expectRecords(topic, STARTUP_PARTITIONS, fill + 3L * STARTUP_PARTITIONS);
         clients.deleteTopics(List.of(topic));
     }
 

@@ -42,16 +42,12 @@ final class Clients implements AutoCloseable {
         this.bootstrapServers = bootstrapServers;
         this.options = options;
         // The short backoff matters because startup is timed through this client.
-        this.admin =
-                Admin.create(
-                        settings(
-                                Map.of(
-                                        "default.api.timeout.ms",
-                                        TIMEOUT_S * 1000,
-                                        "request.timeout.ms",
-                                        60_000,
-                                        "reconnect.backoff.max.ms",
-                                        50)));
+        var timeouts =
+                Map.of(
+                        "default.api.timeout.ms", TIMEOUT_S * 1000,
+                        "request.timeout.ms", 60_000,
+                        "reconnect.backoff.max.ms", 50);
+        this.admin = Admin.create(settings(timeouts));
     }
 
     private Map<String, Object> settings(Map<String, ?> specific) {
@@ -172,6 +168,12 @@ final class Clients implements AutoCloseable {
         }
         timeout.initCause(lastError);
         throw timeout;
+    }
+
+    /// Fails the workload unless the topic has this number of records.
+    void expectRecords(String topic, int partitions, long expected) {
+        Measurement.expect(
+                "records in the topic", expected, recordCount(partitions(topic, partitions)));
     }
 
     /// Returns the sum of the partitions' end offsets.

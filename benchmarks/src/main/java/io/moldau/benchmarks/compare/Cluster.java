@@ -19,6 +19,7 @@ final class Cluster implements AutoCloseable {
     private static final int STOP_TIMEOUT_S = 15;
 
     private final BrokerType type;
+    private final Options options;
     private final int size;
     private final Path home;
     private final ClusterProcess processes;
@@ -33,6 +34,7 @@ final class Cluster implements AutoCloseable {
     /// Creates the cluster's directory but starts no process.
     Cluster(BrokerType type, Options options, Path home) throws IOException {
         this.type = type;
+        this.options = options;
         this.size = options.nodes;
         this.home = Files.createDirectories(home);
         this.processes =
@@ -48,6 +50,16 @@ final class Cluster implements AutoCloseable {
 
     String bootstrapServers() {
         return commands.bootstrapServers();
+    }
+
+    /// Formats and starts the stopped nodes, and waits until all have registered.
+    Void startEmpty() throws Exception {
+        format();
+        start();
+        try (var clients = new Clients(bootstrapServers(), options)) {
+            clients.awaitAllNodes();
+        }
+        return null;
     }
 
     /// Replaces the data of the stopped nodes with that of an empty cluster.

@@ -8,7 +8,6 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.stream.IntStream;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.KafkaProducer;
@@ -23,17 +22,11 @@ record CommitWorkloads(Options options, Clients clients, Measurement metrics) {
     void offsets(int groups, int partitionCount, int threads) throws Exception {
         var topic = clients.createTopic(partitionCount);
         var partitions = Clients.partitions(topic, partitionCount);
-        var members =
-                IntStream.range(0, groups)
-                        .mapToObj(group ->
-                                clients.consumer(
-                                        partitions,
-                                        Map.of(
-                                                "group.id",
-                                                topic + "-" + group,
-                                                "enable.auto.commit",
-                                                false)))
-                        .toList();
+        var members = new ArrayList<KafkaConsumer<byte[], byte[]>>();
+        for (int group = 0; group < groups; group++) {
+            var settings = Map.of("group.id", topic + "-" + group, "enable.auto.commit", false);
+            members.add(clients.consumer(partitions, settings));
+        }
         commitOffsets(options.loadBeforeRoundSeconds(), members, threads, new Latencies());
 
         var latencies = new Latencies();

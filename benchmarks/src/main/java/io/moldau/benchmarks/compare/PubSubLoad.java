@@ -146,11 +146,8 @@ final class PubSubLoad {
                 interval.received.addAndGet(records.count());
             } else if (Measurement.secondsSince(interval.lastReceivedNs) > Clients.TIMEOUT_S) {
                 throw new TimeoutException(
-                        "received only "
-                                + interval.received
-                                + " of "
-                                + interval.records
-                                + " records");
+                        "received only %s of %s records"
+                                .formatted(interval.received, interval.records));
             }
         }
         return null;

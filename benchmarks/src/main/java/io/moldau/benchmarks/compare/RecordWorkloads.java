@@ -40,10 +40,7 @@ record RecordWorkloads(Options options, Clients clients, Measurement metrics) {
         metrics.putCpuPer("million_records", records / 1e6);
         metrics.putPercentiles("ack", latencies);
 
-        Measurement.expect(
-                "records in the topic",
-                warmupRecords + records,
-                clients.recordCount(Clients.partitions(topic, PARTITIONS)));
+        clients.expectRecords(topic, PARTITIONS, warmupRecords + records);
         clients.deleteTopics(List.of(topic));
     }
 
@@ -82,14 +79,7 @@ record RecordWorkloads(Options options, Clients clients, Measurement metrics) {
     void latency(Map<String, ?> producerSettings) throws Exception {
         var topic = clients.createTopic(PARTITIONS);
         int seconds = options.loadBeforeRoundSeconds() + options.durationSeconds;
-        try (var load =
-                new FixedRateLoad(
-                        clients,
-                        Clients.partitions(topic, PARTITIONS),
-                        LATENCY_RATE,
-                        seconds,
-                        RECORD_BYTES,
-                        producerSettings)) {
+        try (var load = startLoad(topic, seconds, producerSettings)) {
             TimeUnit.SECONDS.sleep(options.loadBeforeRoundSeconds());
             metrics.begin();
             TimeUnit.SECONDS.sleep(options.durationSeconds);
@@ -102,6 +92,12 @@ record RecordWorkloads(Options options, Clients clients, Measurement metrics) {
         clients.deleteTopics(List.of(topic));
     }
 
+    private FixedRateLoad startLoad(String topic, int seconds, Map<String, ?> settings) {
+        var partitions = Clients.partitions(topic, PARTITIONS);
+        return new FixedRateLoad(
+                clients, partitions, LATENCY_RATE, seconds, RECORD_BYTES, settings);
+    }
+
     /// Reads a topic from disk while a steady load runs on another topic.
     void coldRead(Cluster cluster) throws Exception {
         var coldTopic = clients.createTopic(PARTITIONS);
@@ -109,14 +105,7 @@ record RecordWorkloads(Options options, Clients clients, Measurement metrics) {
         var consumer = clients.consumer(Clients.partitions(coldTopic, PARTITIONS), Map.of());
         var topic = clients.createTopic(PARTITIONS);
 
-        try (var load =
-                new FixedRateLoad(
-                        clients,
-                        Clients.partitions(topic, PARTITIONS),
-                        LATENCY_RATE,
-                        Clients.TIMEOUT_S,
-                        RECORD_BYTES,
-                        Map.of())) {
+        try (var load = startLoad(topic, Clients.TIMEOUT_S, Map.of())) {
             long startNs = System.nanoTime();
             cluster.dropCachedPages(coldTopic);
             TimeUnit.SECONDS.sleep(COLD_AGE_SECONDS);

@@ -25,27 +25,13 @@ final class Report {
         }
         var table =
                 new StringBuilder(
-                        String.format(
-                                Locale.ROOT,
-                                ROW,
-                                "WORKLOAD",
-                                "METRIC",
-                                "KAFKA",
-                                "MOLDAU",
-                                "MOLDAU/KAFKA"));
+                        ROW.formatted("WORKLOAD", "METRIC", "KAFKA", "MOLDAU", "MOLDAU/KAFKA"));
         metricsByWorkload.forEach((workload, metrics) -> {
             for (var metric : metrics) {
                 double kafka = median(results, BrokerType.KAFKA, workload, metric);
                 double moldau = median(results, BrokerType.MOLDAU, workload, metric);
-                table.append(
-                        String.format(
-                                Locale.ROOT,
-                                ROW,
-                                workload,
-                                metric,
-                                number(kafka),
-                                number(moldau),
-                                number(moldau / kafka)));
+                var ratio = number(moldau / kafka);
+                table.append(ROW.formatted(workload, metric, number(kafka), number(moldau), ratio));
             }
         });
         return table + failures(results);

@@ -35,25 +35,16 @@ final class ResultsPage {
         if (to < 0 || text.substring(from, to).contains(START)) {
             throw new IOException("the section " + name + " has no end; add the line " + END);
         }
-        var section =
-                "\n\n"
-                        + report.replaceAll(" +\\|", " |")
-                        + "\n![Chart of "
-                        + title
-                        + "]("
-                        + chart
-                        + ")\n\n";
+        var table = report.replaceAll(" +\\|", " |");
+        var section = "\n\n%s\n![Chart of %s](%s)\n\n".formatted(table, title, chart);
         Files.createDirectories(page.resolveSibling(CHARTS));
         Files.writeString(page.resolveSibling(chart), Chart.svg(comparison));
         Files.writeString(page, text.substring(0, from) + section + text.substring(to));
     }
 
     private static String title(Options options, Workload workload) {
-        var parts =
-                new ArrayList<>(
-                        List.of(
-                                workload.toString(),
-                                options.nodes == 1 ? "1 node" : options.nodes + " nodes"));
+        var nodes = options.nodes == 1 ? "1 node" : options.nodes + " nodes";
+        var parts = new ArrayList<>(List.of(workload.toString(), nodes));
         if (options.tls) {
             parts.add("TLS");
         }

@@ -102,11 +102,7 @@ final class ScaleOutWorkload {
             report((toNs - fromNs) / 1e9);
         }
         cluster.killAll();
-        cluster.format();
-        cluster.start();
-        try (var fresh = new Clients(cluster.bootstrapServers(), options)) {
-            fresh.awaitAllNodes();
-        }
+        cluster.startEmpty();
     }
 
     private void fill() throws Exception {

@@ -40,10 +40,7 @@ record ShareWorkloads(Options options, Clients clients, Measurement metrics) {
                                     topic, i % PARTITIONS, null, values[i % values.length]));
         }
         producer.flush();
-        Measurement.expect(
-                "records in the topic",
-                records,
-                clients.recordCount(Clients.partitions(topic, PARTITIONS)));
+        clients.expectRecords(topic, PARTITIONS, records);
         var committer =
                 clients.consumer(
                         Clients.partitions(topic, 1),
@@ -114,13 +111,8 @@ record ShareWorkloads(Options options, Clients clients, Measurement metrics) {
                     new AlterConfigOp(
                             new ConfigEntry("share.auto.offset.reset", "earliest"),
                             AlterConfigOp.OpType.SET);
-            clients.admin()
-                    .incrementalAlterConfigs(
-                            Map.of(
-                                    new ConfigResource(ConfigResource.Type.GROUP, id),
-                                    List.of(reset)))
-                    .all()
-                    .get();
+            var group = new ConfigResource(ConfigResource.Type.GROUP, id);
+            clients.admin().incrementalAlterConfigs(Map.of(group, List.of(reset))).all().get();
             var settings =
                     Map.of(
                             "group.id",

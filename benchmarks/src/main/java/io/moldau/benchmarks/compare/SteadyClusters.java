@@ -43,7 +43,7 @@ final class SteadyClusters implements SteadySchedule.Systems, AutoCloseable {
         var cluster = new Cluster(system, options, home);
         clusters.put(system, cluster);
         System.err.println("Starting " + system + " on " + cluster.bootstrapServers());
-        WorkloadRunner.supervise(cluster, () -> WorkloadRunner.start(cluster, options));
+        WorkloadRunner.supervise(cluster, cluster::startEmpty);
         return cluster;
     }
 

@@ -53,11 +53,8 @@ record Warmup(
             if (metric.matches(COMPARED_METRICS)
                     && Math.max(before, after) > RATIO_MAX * Math.min(before, after)) {
                 return Optional.of(
-                        metric
-                                + " changed from "
-                                + Report.number(before)
-                                + " to "
-                                + Report.number(after));
+                        "%s changed from %s to %s"
+                                .formatted(metric, Report.number(before), Report.number(after)));
             }
         }
         return Optional.empty();

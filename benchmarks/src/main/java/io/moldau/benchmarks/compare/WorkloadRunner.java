@@ -46,7 +46,7 @@ final class WorkloadRunner {
         try (var cluster = new Cluster(system, options, home)) {
             System.err.println("Starting " + system + " on " + cluster.bootstrapServers());
             try {
-                supervise(cluster, () -> start(cluster, options));
+                supervise(cluster, cluster::startEmpty);
             } catch (ExecutionException e) {
                 var error = "the cluster did not start: " + saveError(home, e.getCause());
                 schedule.subList(first, schedule.size())
@@ -63,15 +63,11 @@ final class WorkloadRunner {
                         system,
                         workload);
                 try {
-                    results.add(
-                            Result.success(
-                                    system,
-                                    workload,
-                                    supervise(
-                                            cluster,
-                                            () ->
-                                                    WorkloadDispatcher.run(
-                                                            workload, options, cluster))));
+                    var metrics =
+                            supervise(
+                                    cluster,
+                                    () -> WorkloadDispatcher.run(workload, options, cluster));
+                    results.add(Result.success(system, workload, metrics));
                 } catch (ExecutionException e) {
                     results.add(Result.failure(system, workload, saveError(home, e.getCause())));
                     return i + 1;
@@ -79,15 +75,6 @@ final class WorkloadRunner {
             }
             return schedule.size();
         }
-    }
-
-    static Void start(Cluster cluster, Options options) throws Exception {
-        cluster.format();
-        cluster.start();
-        try (var clients = new Clients(cluster.bootstrapServers(), options)) {
-            clients.awaitAllNodes();
-        }
-        return null;
     }
 
     /// Runs a task and interrupts it when a node exits, so that no client timeout has to expire.

@@ -5,13 +5,11 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.ByteBuffer;
-import org.apache.kafka.common.message.RequestHeaderData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
-import org.apache.kafka.common.protocol.ByteBufferAccessor;
-import org.apache.kafka.common.protocol.MessageUtil;
 import org.apache.kafka.common.requests.AbstractResponse;
-import org.apache.kafka.common.requests.ResponseHeader;
+import org.apache.kafka.common.requests.RequestHeader;
+import org.apache.kafka.common.requests.RequestUtils;
 
 /// A connection with one request in flight at a time. Calls block, so use it from a virtual thread.
 final class BlockingConnection implements AutoCloseable {
@@ -32,30 +30,19 @@ final class BlockingConnection implements AutoCloseable {
 
     /// Sends a request and waits for its response.
     ///
-    /// @param type the response class of `key`
-    <T extends ApiMessage> T send(ApiKeys key, short version, ApiMessage request, Class<T> type)
+    /// @param type the response class of the request
+    <T extends ApiMessage> T send(ApiMessage request, short version, Class<T> type)
             throws IOException {
-        var header =
-                new RequestHeaderData()
-                        .setRequestApiKey(key.id)
-                        .setRequestApiVersion(version)
-                        .setCorrelationId(++correlationId)
-                        .setClientId(clientId);
-        var head =
-                MessageUtil.toByteBufferAccessor(header, key.requestHeaderVersion(version))
-                        .buffer();
-        var body = MessageUtil.toByteBufferAccessor(request, version).buffer();
-        int length = head.remaining() + body.remaining();
-        var frame = ByteBuffer.allocate(Integer.BYTES + length).putInt(length).put(head).put(body);
+        var key = ApiKeys.forId(request.apiKey());
+        var header = new RequestHeader(key, version, clientId, ++correlationId);
+        var bytes = RequestUtils.serialize(header.data(), header.headerVersion(), request, version);
+        int length = bytes.remaining();
+        var frame = ByteBuffer.allocate(Integer.BYTES + length).putInt(length).put(bytes);
         socket.getOutputStream().write(frame.array());
 
         var response = new byte[in.readInt()];
         in.readFully(response);
-        var buffer = ByteBuffer.wrap(response);
-        ResponseHeader.parse(buffer, key.responseHeaderVersion(version));
-        return type.cast(
-                AbstractResponse.parseResponse(key, new ByteBufferAccessor(buffer), version)
-                        .data());
+        return type.cast(AbstractResponse.parseResponse(ByteBuffer.wrap(response), header).data());
     }
 
     @Override

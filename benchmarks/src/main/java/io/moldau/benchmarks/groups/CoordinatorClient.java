@@ -16,7 +16,6 @@ import org.apache.kafka.common.message.OffsetCommitRequestData;
 import org.apache.kafka.common.message.OffsetCommitRequestData.OffsetCommitRequestPartition;
 import org.apache.kafka.common.message.OffsetCommitRequestData.OffsetCommitRequestTopic;
 import org.apache.kafka.common.message.OffsetCommitResponseData;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.FindCoordinatorRequest.CoordinatorType;
 
@@ -51,24 +50,15 @@ final class CoordinatorClient implements AutoCloseable {
                             .setCommittedOffset(offset)
                             .setCommittedLeaderEpoch(0));
         }
-        var request =
-                new OffsetCommitRequestData()
-                        .setGroupId(group)
-                        .setTopics(
-                                List.of(
-                                        new OffsetCommitRequestTopic()
-                                                .setName(topic)
-                                                .setPartitions(partitions)));
+        var offsets = new OffsetCommitRequestTopic().setName(topic).setPartitions(partitions);
+        var request = new OffsetCommitRequestData().setGroupId(group).setTopics(List.of(offsets));
         send(
                 CoordinatorType.GROUP,
                 group,
                 coordinator -> {
                     var response =
                             coordinator.send(
-                                    ApiKeys.OFFSET_COMMIT,
-                                    OFFSET_COMMIT_VERSION,
-                                    request,
-                                    OffsetCommitResponseData.class);
+                                    request, OFFSET_COMMIT_VERSION, OffsetCommitResponseData.class);
                     for (var partition : response.topics().getFirst().partitions()) {
                         if (partition.errorCode() != Errors.NONE.code()) {
                             return Errors.forCode(partition.errorCode());
@@ -90,9 +80,8 @@ final class CoordinatorClient implements AutoCloseable {
                         Errors.forCode(
                                 coordinator
                                         .send(
-                                                ApiKeys.INIT_PRODUCER_ID,
-                                                INIT_PRODUCER_ID_VERSION,
                                                 request,
+                                                INIT_PRODUCER_ID_VERSION,
                                                 InitProducerIdResponseData.class)
                                         .errorCode()));
     }
@@ -118,11 +107,7 @@ final class CoordinatorClient implements AutoCloseable {
         var request = new FindCoordinatorRequestData().setKeyType(type.id()).setKey(key);
         var response =
                 connection(1 + Math.floorMod(key.hashCode(), cluster.size()))
-                        .send(
-                                ApiKeys.FIND_COORDINATOR,
-                                FIND_COORDINATOR_VERSION,
-                                request,
-                                FindCoordinatorResponseData.class);
+                        .send(request, FIND_COORDINATOR_VERSION, FindCoordinatorResponseData.class);
         if (response.errorCode() == Errors.NONE.code()) {
             coordinators.put(key, response.nodeId());
         }

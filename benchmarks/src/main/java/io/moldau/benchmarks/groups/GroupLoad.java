@@ -11,7 +11,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
@@ -45,14 +44,7 @@ public final class GroupLoad {
         this.options = options;
         this.broker = new BrokerResourceUsage(options.number("pid", 0));
         this.partitionCount = options.number("partitions", 1_000) * topics.size();
-        this.shared =
-                new SharedContext(
-                        options.broker(),
-                        topics,
-                        options.number("commit.ms", 0),
-                        new RequestLatencies(),
-                        new RequestLatencies(),
-                        new LongAdder());
+        this.shared = new SharedContext(options.broker(), topics, options.number("commit.ms", 0));
     }
 
     public static void main(String[] arguments) throws Exception {

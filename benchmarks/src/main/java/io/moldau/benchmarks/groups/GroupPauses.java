@@ -9,7 +9,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
@@ -98,13 +97,7 @@ public final class GroupPauses {
             var created = admin.createTopics(List.of(new NewTopic(topic, partitions(), (short) 1)));
             var topics = Map.of(created.topicId(topic).get(), topic);
             admin.listConsumerGroupOffsets(GROUP).all().get();
-            return new SharedContext(
-                    options.broker(),
-                    topics,
-                    0,
-                    new RequestLatencies(),
-                    new RequestLatencies(),
-                    new LongAdder());
+            return new SharedContext(options.broker(), topics, 0);
         }
     }
 

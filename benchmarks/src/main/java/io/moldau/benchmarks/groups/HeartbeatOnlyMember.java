@@ -18,7 +18,6 @@ import org.apache.kafka.common.message.OffsetCommitRequestData;
 import org.apache.kafka.common.message.OffsetCommitRequestData.OffsetCommitRequestPartition;
 import org.apache.kafka.common.message.OffsetCommitRequestData.OffsetCommitRequestTopic;
 import org.apache.kafka.common.message.OffsetCommitResponseData;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
 /// A consumer group member (KIP-848) that does not fetch, so that thousands fit into one process.
@@ -42,13 +41,22 @@ final class HeartbeatOnlyMember {
             long commitMs,
             RequestLatencies heartbeats,
             RequestLatencies commits,
-            LongAdder errors) {}
+            LongAdder errors) {
+        SharedContext(InetSocketAddress broker, Map<Uuid, String> topics, long commitMs) {
+            this(
+                    broker,
+                    topics,
+                    commitMs,
+                    new RequestLatencies(),
+                    new RequestLatencies(),
+                    new LongAdder());
+        }
+    }
 
     private final SharedContext shared;
     private final String group;
     private final String id = Uuid.randomUuid().toString();
     private final CountDownLatch leaveRequested = new CountDownLatch(1);
-    private final CountDownLatch stopped = new CountDownLatch(1);
     private final Thread thread;
     private Set<Partition> owned = new HashSet<>();
     private long commitAtNanos;
@@ -76,7 +84,7 @@ final class HeartbeatOnlyMember {
     }
 
     private void run() {
-        while (!isLeaving() && !currentThread().isInterrupted()) {
+        while (!isLeaving() && !Thread.currentThread().isInterrupted()) {
             try (var connection = new BlockingConnection(shared.broker, "bare")) {
                 heartbeatLoop(connection);
             } catch (IOException e) {
@@ -84,16 +92,11 @@ final class HeartbeatOnlyMember {
                 sleep(RETRY_MS);
             }
         }
-        stopped.countDown();
-    }
-
-    private static Thread currentThread() {
-        return Thread.currentThread();
     }
 
     private void heartbeatLoop(BlockingConnection connection) throws IOException {
         boolean ownedChanged = true;
-        while (!currentThread().isInterrupted()) {
+        while (!Thread.currentThread().isInterrupted()) {
             if (isLeaving()) {
                 var _ =
                         sendHeartbeat(
@@ -170,7 +173,7 @@ final class HeartbeatOnlyMember {
         try {
             var _ = leaveRequested.await(ms, TimeUnit.MILLISECONDS);
         } catch (InterruptedException e) {
-            currentThread().interrupt();
+            Thread.currentThread().interrupt();
         }
     }
 
@@ -209,10 +212,7 @@ final class HeartbeatOnlyMember {
         long startNanos = System.nanoTime();
         var response =
                 connection.send(
-                        ApiKeys.CONSUMER_GROUP_HEARTBEAT,
-                        HEARTBEAT_VERSION,
-                        request,
-                        ConsumerGroupHeartbeatResponseData.class);
+                        request, HEARTBEAT_VERSION, ConsumerGroupHeartbeatResponseData.class);
         shared.heartbeats.add(System.nanoTime() - startNanos);
         return response;
     }
@@ -240,12 +240,7 @@ final class HeartbeatOnlyMember {
                         .setGenerationIdOrMemberEpoch(epoch)
                         .setTopics(List.copyOf(byTopic.values()));
         long startNanos = System.nanoTime();
-        var response =
-                connection.send(
-                        ApiKeys.OFFSET_COMMIT,
-                        COMMIT_VERSION,
-                        request,
-                        OffsetCommitResponseData.class);
+        var response = connection.send(request, COMMIT_VERSION, OffsetCommitResponseData.class);
         shared.commits.add(System.nanoTime() - startNanos);
         boolean succeeded =
                 response.topics().stream()
@@ -264,6 +259,6 @@ final class HeartbeatOnlyMember {
     /// Leaves the group and waits until the member has stopped.
     void leave() throws InterruptedException {
         leaveRequested.countDown();
-        stopped.await();
+        thread.join();
     }
 }

@@ -16,7 +16,6 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.message.MetadataRequestData;
 import org.apache.kafka.common.message.MetadataResponseData;
 import org.apache.kafka.common.message.MetadataResponseData.MetadataResponsePartition;
-import org.apache.kafka.common.protocol.ApiKeys;
 
 /// Measures the collection pauses and the commit latency of nodes that hold a large state.
 ///
@@ -215,7 +214,7 @@ public final class LargeStateLoad {
         try (var connection = new BlockingConnection(cluster.address(1), "load")) {
             var request = new MetadataRequestData().setTopics(null);
             return connection
-                    .send(ApiKeys.METADATA, METADATA_VERSION, request, MetadataResponseData.class)
+                    .send(request, METADATA_VERSION, MetadataResponseData.class)
                     .topics()
                     .stream()
                     .flatMap(topic -> topic.partitions().stream());
