@@ -7,6 +7,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
 import java.util.stream.Collectors;
 
 /// The state of a [PlannedFault] while it is being injected. Confined to the injecting thread.
@@ -20,23 +21,18 @@ final class ActiveFault {
     private final PlannedFault planned;
     private final FaultContext context;
     private final Random random;
-    private final StartListener listener;
+    private final BiConsumer<FaultKind, String> onStarted;
     private final List<String> details = new ArrayList<>();
     private final List<String> violations = new ArrayList<>();
     private String target = "";
     private long startNanos = -1;
 
-    /// Is notified when the fault starts.
-    @FunctionalInterface
-    interface StartListener {
-        void onStarted(FaultKind kind, String target);
-    }
-
-    ActiveFault(PlannedFault planned, FaultContext context, StartListener listener) {
+    ActiveFault(
+            PlannedFault planned, FaultContext context, BiConsumer<FaultKind, String> onStarted) {
         this.planned = planned;
         this.context = context;
         this.random = new Random(planned.seed());
-        this.listener = listener;
+        this.onStarted = onStarted;
     }
 
     PlannedFault planned() {
@@ -62,7 +58,7 @@ final class ActiveFault {
         affect(affectedNodes);
         target = description;
         startNanos = context.clock().nanos();
-        listener.onStarted(planned.kind(), description);
+        onStarted.accept(planned.kind(), description);
     }
 
     /// Waits for the planned duration of the fault, or until the run ends.

@@ -73,15 +73,9 @@ final class AdminFaultInjector {
     private static void alterReassignments(
             ActiveFault fault, Map<TopicPartition, List<Integer>> targets)
             throws InterruptedException {
-        var moves =
-                targets.entrySet().stream()
-                        .collect(
-                                Collectors.toMap(
-                                        Map.Entry::getKey,
-                                        to ->
-                                                Optional.of(
-                                                        new NewPartitionReassignment(
-                                                                to.getValue()))));
+        var moves = new HashMap<TopicPartition, Optional<NewPartitionReassignment>>();
+        targets.forEach((partition, replicas) ->
+                moves.put(partition, Optional.of(new NewPartitionReassignment(replicas))));
         var admin = fault.context().monitor().admin();
         var failure = outcome(admin.alterPartitionReassignments(moves).all());
         if (!failure.isEmpty()) {
@@ -188,13 +182,9 @@ final class AdminFaultInjector {
                                         "cannot describe the voters of the metadata quorum"));
         fault.start("voter " + chosen.replicaId());
         try {
-            var removalError =
-                    outcome(
-                            context.monitor()
-                                    .admin()
-                                    .removeRaftVoter(
-                                            chosen.replicaId(), chosen.replicaDirectoryId())
-                                    .all());
+            var admin = context.monitor().admin();
+            var removal = admin.removeRaftVoter(chosen.replicaId(), chosen.replicaDirectoryId());
+            var removalError = outcome(removal.all());
             fault.addDetail(
                     removalError.isEmpty()
                             ? "voter removed"
@@ -218,17 +208,10 @@ final class AdminFaultInjector {
             throws InterruptedException {
         var admin = fault.context().monitor().admin();
         var endpoints = Set.of(new RaftVoterEndpoint("CONTROLLER", "localhost", 1));
-        boolean confirmed =
-                addUntilConfirmed(
-                        () ->
-                                outcome(
-                                        admin.addRaftVoter(
-                                                        voter.replicaId(),
-                                                        voter.replicaDirectoryId(),
-                                                        endpoints)
-                                                .all()),
-                        RETRY_MS);
-        if (!confirmed) {
+        var directoryId = voter.replicaDirectoryId();
+        AdminRequest add =
+                () -> outcome(admin.addRaftVoter(voter.replicaId(), directoryId, endpoints).all());
+        if (!addUntilConfirmed(add, RETRY_MS)) {
             throw new IllegalStateException(
                     "failed to add voter %s back".formatted(voter.replicaId()));
         }

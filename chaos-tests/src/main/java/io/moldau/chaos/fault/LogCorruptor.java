@@ -2,13 +2,11 @@ package io.moldau.chaos.fault;
 
 import io.moldau.chaos.run.ManagedCluster;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -166,14 +164,11 @@ final class LogCorruptor {
         }
     }
 
-    private static void copyDirectory(Path source, Path target) throws IOException {
-        Files.createDirectories(target);
-        try (var files = Files.list(source)) {
-            for (var file : files.toList()) {
-                Files.copy(
-                        file,
-                        target.resolve(file.getFileName()),
-                        StandardCopyOption.REPLACE_EXISTING);
+    /// Copies a directory recursively. The target must not exist.
+    static void copyDirectory(Path source, Path target) throws IOException {
+        try (var paths = Files.walk(source)) {
+            for (var path : paths.toList()) {
+                Files.copy(path, target.resolve(source.relativize(path)));
             }
         }
     }
@@ -271,14 +266,10 @@ final class LogCorruptor {
 
     /// Deletes the indexes of a segment, because their entries for the lost batches were not synced
     /// either.
-    private static void deleteSegmentIndexes(Path segment) {
+    private static void deleteSegmentIndexes(Path segment) throws IOException {
         var name = segment.getFileName().toString().replace(LOG_SUFFIX, "");
         for (var suffix : List.of(".index", ".timeindex")) {
-            try {
-                Files.deleteIfExists(segment.resolveSibling(name + suffix));
-            } catch (IOException e) {
-                throw new UncheckedIOException(e);
-            }
+            Files.deleteIfExists(segment.resolveSibling(name + suffix));
         }
     }
 }

@@ -5,7 +5,6 @@ import io.moldau.chaos.proxy.ProxyLink.ImpairmentHandle;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Set;
-import java.util.function.Function;
 
 /// Injects faults into the network between nodes. Clients can always reach every node.
 final class NetworkFaultInjector {
@@ -50,10 +49,10 @@ final class NetworkFaultInjector {
         holdAndRevert(fault, network.between(pair[0], pair[1], Impairment.PARTITION));
     }
 
-    private static void impairTargets(
-            ActiveFault fault, Function<Set<Integer>, ImpairmentHandle> impair)
+    private static void impairTargets(ActiveFault fault, Impairment impairment)
             throws InterruptedException {
-        holdAndRevert(fault, impair.apply(startAroundTargets(fault)));
+        var network = fault.context().managedCluster().network();
+        holdAndRevert(fault, network.impairAround(startAroundTargets(fault), impairment));
     }
 
     private static Set<Integer> startAroundTargets(ActiveFault fault) {
@@ -79,21 +78,18 @@ final class NetworkFaultInjector {
     }
 
     static void delay(ActiveFault fault) throws InterruptedException {
-        var network = fault.context().managedCluster().network();
         int delayMs = 1 + fault.random().nextInt(DELAY_MS_MAX);
         int jitterMs = fault.random().nextInt(JITTER_MS_MAX);
         fault.addDetail("%s to %s ms".formatted(delayMs, delayMs + jitterMs));
-        impairTargets(
-                fault, group -> network.impairAround(group, Impairment.delay(delayMs, jitterMs)));
+        impairTargets(fault, Impairment.delay(delayMs, jitterMs));
     }
 
     static void throttle(ActiveFault fault) throws InterruptedException {
-        var network = fault.context().managedCluster().network();
         int rate =
                 SLOWEST_BYTES_PER_S
                         + fault.random().nextInt(FASTEST_BYTES_PER_S - SLOWEST_BYTES_PER_S);
         fault.addDetail("%s KiB/s".formatted(rate >> 10));
-        impairTargets(fault, group -> network.impairAround(group, Impairment.throttle(rate)));
+        impairTargets(fault, Impairment.throttle(rate));
     }
 
     static void reset(ActiveFault fault) throws InterruptedException {

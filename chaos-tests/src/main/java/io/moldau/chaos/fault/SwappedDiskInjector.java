@@ -70,7 +70,7 @@ final class SwappedDiskInjector {
         var copy = sibling(directory);
         cluster.pause(id);
         try {
-            copyTree(directory, copy);
+            LogCorruptor.copyDirectory(directory, copy);
         } finally {
             cluster.resume(id);
         }
@@ -129,13 +129,5 @@ final class SwappedDiskInjector {
                         }
                     }
                 });
-    }
-
-    private static void copyTree(Path source, Path target) throws IOException {
-        try (var paths = Files.walk(source)) {
-            for (var path : paths.toList()) {
-                Files.copy(path, target.resolve(source.relativize(path)));
-            }
-        }
     }
 }

@@ -22,7 +22,9 @@ import java.util.stream.Collectors;
 import org.apache.kafka.common.Node;
 
 /// The cluster of a run: either one that the harness starts, or an external one.
-final class ClusterUnderTest implements AutoCloseable {
+record ClusterUnderTest(
+        ClusterControl nodes, String name, Path baseDirectory, Optional<RunSecurity> security)
+        implements AutoCloseable {
     private static final int SMALL_DISK_MB_MIN = 512;
     private static final int RECORD_BYTES = 400;
 
@@ -38,19 +40,6 @@ final class ClusterUnderTest implements AutoCloseable {
                     "default.replication.factor=3",
                     "min.insync.replicas=2",
                     "group.initial.rebalance.delay.ms=200");
-
-    private final ClusterControl nodes;
-    private final String name;
-    private final Path baseDirectory;
-    private final Optional<RunSecurity> security;
-
-    private ClusterUnderTest(
-            ClusterControl nodes, String name, Path baseDirectory, Optional<RunSecurity> security) {
-        this.security = security;
-        this.nodes = nodes;
-        this.name = name;
-        this.baseDirectory = baseDirectory;
-    }
 
     static ClusterUnderTest start(ChaosRunConfig config) throws IOException {
         return config.target().isPresent()
@@ -105,18 +94,6 @@ final class ClusterUnderTest implements AutoCloseable {
                     config.outputDirectory(),
                     Optional.empty());
         }
-    }
-
-    Optional<RunSecurity> security() {
-        return security;
-    }
-
-    ClusterControl nodes() {
-        return nodes;
-    }
-
-    String name() {
-        return name;
     }
 
     /// Returns the fault kinds in `kinds` that these nodes support.

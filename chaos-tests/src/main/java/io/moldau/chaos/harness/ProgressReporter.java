@@ -1,7 +1,6 @@
 package io.moldau.chaos.harness;
 
 import io.moldau.chaos.fault.FaultKind;
-import io.moldau.chaos.fault.FaultTarget;
 import io.moldau.chaos.fault.Nemesis;
 import io.moldau.chaos.run.ClusterMonitor;
 import io.moldau.chaos.timeline.ClusterSample;
@@ -62,13 +61,13 @@ final class ProgressReporter implements Nemesis.Listener {
     }
 
     @Override
-    public void onFailed(FaultKind kind, FaultTarget target, String reason) {
+    public void onFailed(FaultKind kind, String reason) {
         failures.add(kind.label() + ": " + reason);
         print("%-17s FAILED: %s".formatted(kind.label(), reason));
     }
 
     @Override
-    public void onSkipped(FaultKind kind, FaultTarget target, String reason) {
+    public void onSkipped(FaultKind kind, String reason) {
         synchronized (skipCounts) {
             skipCounts.merge(kind, 1, Integer::sum);
             lastSkipReasons.put(kind, reason);

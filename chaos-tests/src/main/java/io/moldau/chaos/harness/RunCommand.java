@@ -16,7 +16,7 @@ import java.util.EnumSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
@@ -223,18 +223,13 @@ public final class RunCommand implements Callable<Integer> {
 
         private ChaosRunConfig.Target target() {
             var commands = new EnumMap<Action, String>(Action.class);
-            put(commands, Action.KILL, kill);
-            put(commands, Action.STOP, stop);
-            put(commands, Action.START, start);
-            put(commands, Action.PAUSE, pause);
-            put(commands, Action.RESUME, resume);
+            commands.put(Action.KILL, kill);
+            commands.put(Action.STOP, stop);
+            commands.put(Action.START, start);
+            commands.put(Action.PAUSE, pause);
+            commands.put(Action.RESUME, resume);
+            commands.values().removeIf(Objects::isNull);
             return new ChaosRunConfig.Target(name, bootstrap, commands);
-        }
-
-        private static void put(Map<Action, String> commands, Action action, String line) {
-            if (line != null) {
-                commands.put(action, line);
-            }
         }
     }
 

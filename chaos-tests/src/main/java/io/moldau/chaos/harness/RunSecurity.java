@@ -108,14 +108,9 @@ final class RunSecurity {
                 operator.createAcls(workloadAcls()).all().get();
                 // This ACL is created last and each node checks it locally, so a node that has it
                 // also has the others.
-                operator.createAcls(
-                                List.of(
-                                        allow(
-                                                ResourceType.CLUSTER,
-                                                "kafka-cluster",
-                                                AclOperation.DESCRIBE_CONFIGS)))
-                        .all()
-                        .get();
+                var last =
+                        allow(ResourceType.CLUSTER, "kafka-cluster", AclOperation.DESCRIBE_CONFIGS);
+                operator.createAcls(List.of(last)).all().get();
                 client.describeConfigs(brokers).all().get();
                 return;
             } catch (ExecutionException e) {

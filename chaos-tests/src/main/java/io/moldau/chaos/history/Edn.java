@@ -1,6 +1,5 @@
 package io.moldau.chaos.history;
 
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -60,11 +59,7 @@ public final class Edn {
 
     private static List<Object> sequence(EdnCursor cursor, char open, char close) {
         cursor.expect(open);
-        var values = new ArrayList<>();
-        while (!cursor.tryConsume(close)) {
-            values.add(read(cursor));
-        }
-        return values;
+        return cursor.readUntil(close, () -> read(cursor));
     }
 
     private static Map<Object, Object> map(EdnCursor cursor) {
@@ -80,19 +75,10 @@ public final class Edn {
     private static Object setOrTaggedValue(EdnCursor cursor) {
         cursor.expect('#');
         if (cursor.peek() == '{') {
-            return set(cursor);
+            return new LinkedHashSet<>(sequence(cursor, '{', '}'));
         }
         cursor.symbol();
         return read(cursor);
-    }
-
-    private static Set<Object> set(EdnCursor cursor) {
-        cursor.expect('{');
-        var set = new LinkedHashSet<>();
-        while (!cursor.tryConsume('}')) {
-            set.add(read(cursor));
-        }
-        return set;
     }
 
     /// Prints a value in the form that [#parse(String)] accepts.

@@ -1,5 +1,8 @@
 package io.moldau.chaos.history;
 
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// A position in a line of EDN. Methods that look for the next token first skip whitespace and
@@ -35,6 +38,15 @@ final class EdnCursor {
         if (!tryConsume(c)) {
             throw syntaxError("'" + c + "'");
         }
+    }
+
+    /// Reads elements up to and including the character `close`.
+    <T> List<T> readUntil(char close, Supplier<T> element) {
+        var elements = new ArrayList<T>();
+        while (!tryConsume(close)) {
+            elements.add(element.get());
+        }
+        return elements;
     }
 
     boolean atNumber() {

@@ -65,6 +65,11 @@ public final class HistoryWriter implements AutoCloseable {
         return write(process, type, f, value, annotations);
     }
 
+    /// Records a completion whose only annotation is `error`, which may be empty.
+    public void complete(int process, Stage type, String f, OperationValue value, String error) {
+        write(process, type, f, value, OperationAnnotations.ofError(error));
+    }
+
     /// Records a successful completion without annotations.
     public void succeed(int process, String f, OperationValue value) {
         complete(process, Stage.OK, f, value, OperationAnnotations.NONE);

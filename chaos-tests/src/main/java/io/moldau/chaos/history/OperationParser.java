@@ -109,16 +109,12 @@ final class OperationParser {
             return other(Edn.read(cursor));
         }
         if (cursor.atNumber()) {
-            return keys();
+            return new OperationValue.Keys(cursor.readUntil(']', cursor::integer));
         }
         if (cursor.peek() != '[' && cursor.peek() != ']') {
-            return other(remainingElements());
+            return other(cursor.readUntil(']', () -> Edn.read(cursor)));
         }
-        var microOps = new ArrayList<MicroOp>();
-        while (!cursor.tryConsume(']')) {
-            microOps.add(microOp());
-        }
-        return new OperationValue.MicroOps(microOps);
+        return new OperationValue.MicroOps(cursor.readUntil(']', this::microOp));
     }
 
     private static OperationValue other(Object edn) {
@@ -128,22 +124,6 @@ final class OperationParser {
                     new OperationValue.Keys(set.stream().map(Long.class::cast).sorted().toList());
             default -> new OperationValue.Other(edn);
         };
-    }
-
-    private List<Object> remainingElements() {
-        var values = new ArrayList<>();
-        while (!cursor.tryConsume(']')) {
-            values.add(Edn.read(cursor));
-        }
-        return values;
-    }
-
-    private OperationValue keys() {
-        var keys = new ArrayList<Long>();
-        while (!cursor.tryConsume(']')) {
-            keys.add(cursor.integer());
-        }
-        return new OperationValue.Keys(keys);
     }
 
     private MicroOp microOp() {
@@ -207,11 +187,7 @@ final class OperationParser {
 
     private List<Commit> commits() {
         cursor.expect('{');
-        var result = new ArrayList<Commit>();
-        while (!cursor.tryConsume('}')) {
-            result.add(new Commit(cursor.integer(), cursor.integer()));
-        }
-        return result;
+        return cursor.readUntil('}', () -> new Commit(cursor.integer(), cursor.integer()));
     }
 
     private static String error(Object edn) {

@@ -8,6 +8,7 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.BooleanSupplier;
 
 /// Holds the current impairments of a link, and delays or blocks data accordingly. Thread-safe.
 final class TrafficShaper {
@@ -75,14 +76,14 @@ final class TrafficShaper {
 
     /// Blocks until `bytes` bytes may be forwarded and `dueNanos` has passed, or until the
     /// connection is closed.
-    void awaitPermit(ProxyDirection direction, int bytes, long dueNanos, ConnectionState connection)
+    void awaitPermit(ProxyDirection direction, int bytes, long dueNanos, BooleanSupplier isOpen)
             throws InterruptedException {
         lock.lock();
         try {
             // Bandwidth is reserved only once. Later callers wait until this reservation has
             // elapsed.
             long reservedUntilNanos = 0;
-            while (connection.isAlive()) {
+            while (isOpen.getAsBoolean()) {
                 if (current.blocks(direction)) {
                     changed.await();
                     continue;
@@ -103,12 +104,6 @@ final class TrafficShaper {
         } finally {
             lock.unlock();
         }
-    }
-
-    /// Reports whether the connection of a waiting thread is still open.
-    @FunctionalInterface
-    interface ConnectionState {
-        boolean isAlive();
     }
 
     private long reserveBandwidth(ProxyDirection direction, int bytes) {

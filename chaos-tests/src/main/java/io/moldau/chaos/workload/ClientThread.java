@@ -2,7 +2,7 @@ package io.moldau.chaos.workload;
 
 /// The base class of clients that run on their own thread. It holds the name, the thread, and the
 /// stop and crash requests.
-abstract class ClientThread implements LoadClient {
+abstract class ClientThread implements AutoCloseable {
     private final String name;
     private Thread thread;
     private volatile boolean crashRequested;
@@ -43,21 +43,23 @@ abstract class ClientThread implements LoadClient {
         return true;
     }
 
-    @Override
     public final String name() {
         return name;
     }
 
-    @Override
+    /// Requests that the client crash without a clean shutdown and restart with a new process
+    /// number. The crash is asynchronous. May be called from any thread.
     public void crash() {
         crashRequested = true;
     }
 
-    @Override
+    /// Requests that the client start no more operations.
     public void stop() {
         stopRequested = true;
     }
 
+    /// Stops the client and waits until it has ended. Requests that are still in flight then never
+    /// complete.
     @Override
     public void close() {
         stop();

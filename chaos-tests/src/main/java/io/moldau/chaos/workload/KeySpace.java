@@ -8,6 +8,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicLongArray;
+import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 
 /// Maps the partitions of a run to history keys and tracks their acknowledged offsets. Thread-safe.
@@ -87,6 +88,11 @@ final class KeySpace {
     /// the log.
     long readableEnd(int key) {
         return Math.min(acknowledgedEnd(key), logEnds.get(key));
+    }
+
+    ProducerRecord<byte[], byte[]> recordOf(int key, long value) {
+        var partition = partition(key);
+        return new ProducerRecord<>(partition.topic(), partition.partition(), null, bytesOf(value));
     }
 
     static byte[] bytesOf(long value) {

@@ -9,7 +9,6 @@ import io.moldau.chaos.history.OperationValue;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.kafka.clients.producer.Producer;
-import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.clients.producer.RecordMetadata;
 import org.jspecify.annotations.Nullable;
 
@@ -74,13 +73,7 @@ final class PartitionSender {
     }
 
     private void sendRecord(Producer<byte[], byte[]> producer, int index) {
-        var partition = context.keys().partition(key);
-        var record =
-                new ProducerRecord<byte[], byte[]>(
-                        partition.topic(),
-                        partition.partition(),
-                        null,
-                        KeySpace.bytesOf(values[index]));
+        var record = context.keys().recordOf(key, values[index]);
         sendingThread = Thread.currentThread();
         try {
             var _ =
@@ -124,15 +117,8 @@ final class PartitionSender {
             return;
         }
         var type = outcome();
-        var annotations =
-                error.isEmpty() ? OperationAnnotations.NONE : OperationAnnotations.ofError(error);
-        context.history()
-                .complete(
-                        process,
-                        type,
-                        "send",
-                        new OperationValue.MicroOps(microOps(type)),
-                        annotations);
+        var value = new OperationValue.MicroOps(microOps(type));
+        context.history().complete(process, type, "send", value, error);
         if (type == Stage.INFO) {
             process = context.history().newProcess();
         }

@@ -1,7 +1,6 @@
 package io.moldau.chaos.workload;
 
 import io.moldau.chaos.history.Operation.Stage;
-import io.moldau.chaos.history.OperationAnnotations;
 import io.moldau.chaos.history.OperationValue;
 import java.time.Duration;
 import java.util.Random;
@@ -53,7 +52,7 @@ abstract class PythonClientThread extends ClientThread {
     private void crashClient() {
         context.history().invoke(process, "crash", new OperationValue.None());
         replace();
-        complete(Stage.INFO, "crash", new OperationValue.None(), OperationAnnotations.NONE);
+        complete(Stage.INFO, "crash", new OperationValue.None(), "");
         process = context.history().newProcess();
         onReplaced();
     }
@@ -75,9 +74,8 @@ abstract class PythonClientThread extends ClientThread {
     void onReplaced() {}
 
     /// Records the completion of the current operation.
-    final void complete(
-            Stage type, String f, OperationValue value, OperationAnnotations annotations) {
-        context.history().complete(process, type, f, value, annotations);
+    final void complete(Stage type, String f, OperationValue value, String error) {
+        context.history().complete(process, type, f, value, error);
     }
 
     final WorkloadContext context() {

@@ -5,7 +5,6 @@ import io.moldau.chaos.history.MicroOp.Poll;
 import io.moldau.chaos.history.MicroOp.Polled;
 import io.moldau.chaos.history.MicroOp.PolledRecord;
 import io.moldau.chaos.history.Operation.Stage;
-import io.moldau.chaos.history.OperationAnnotations;
 import io.moldau.chaos.history.OperationValue;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -56,11 +55,8 @@ final class PythonConsumer extends PythonClientThread {
                         });
         var response = client.request("assign " + PythonClientProcess.joined(positions));
         boolean done = response.equals("assigned");
-        complete(
-                done ? Stage.OK : Stage.INFO,
-                "assign",
-                new OperationValue.Keys(keys),
-                done ? OperationAnnotations.NONE : OperationAnnotations.ofError(response));
+        var error = done ? "" : response;
+        complete(done ? Stage.OK : Stage.INFO, "assign", new OperationValue.Keys(keys), error);
         return done;
     }
 
@@ -69,7 +65,7 @@ final class PythonConsumer extends PythonClientThread {
         context().history().invoke(process(), "poll", request);
         var response = client.request("poll " + POLL_MS);
         if (!response.startsWith("polled")) {
-            complete(Stage.INFO, "poll", request, OperationAnnotations.ofError(response));
+            complete(Stage.INFO, "poll", request, response);
             return false;
         }
         var batches = batches(response);

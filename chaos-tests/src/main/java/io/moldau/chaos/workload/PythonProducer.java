@@ -4,7 +4,6 @@ import io.moldau.chaos.history.MicroOp;
 import io.moldau.chaos.history.MicroOp.Send;
 import io.moldau.chaos.history.MicroOp.Sent;
 import io.moldau.chaos.history.Operation.Stage;
-import io.moldau.chaos.history.OperationAnnotations;
 import io.moldau.chaos.history.OperationValue;
 import java.util.ArrayList;
 import java.util.Random;
@@ -74,9 +73,7 @@ final class PythonProducer extends PythonClientThread {
                         ? Stage.FAIL
                         : known == values.length ? Stage.OK : Stage.INFO;
         var error = parts.length == 2 ? parts[1] : validResponse ? "" : response;
-        var annotations =
-                error.isEmpty() ? OperationAnnotations.NONE : OperationAnnotations.ofError(error);
-        complete(type, "send", new OperationValue.MicroOps(microOps), annotations);
+        complete(type, "send", new OperationValue.MicroOps(microOps), error);
         return type != Stage.INFO;
     }
 

@@ -72,9 +72,9 @@ final class ShareWorkload {
         return Admin.create(ClientSettings.admin(context.config(), "share-admin", 10));
     }
 
-    List<LoadClient> startMembers(Random random) {
+    List<ClientThread> startMembers(Random random) {
         return IntStream.range(0, MEMBERS)
-                .<LoadClient>mapToObj(i ->
+                .<ClientThread>mapToObj(i ->
                         new WorkloadShareMember(
                                 context, "share-member-" + i, ledger, random.nextLong()))
                 .toList();

@@ -2,7 +2,6 @@ package io.moldau.chaos.workload;
 
 import io.moldau.chaos.history.HistoryWriter;
 import io.moldau.chaos.history.Operation.Stage;
-import io.moldau.chaos.history.OperationAnnotations;
 import io.moldau.chaos.history.OperationValue;
 import java.time.Duration;
 import java.util.Arrays;
@@ -115,7 +114,7 @@ final class TopicAdmin extends ClientThread {
                             Stage.FAIL;
                     default -> Stage.INFO;
                 };
-        history.complete(process, type, f, request, OperationAnnotations.ofError(reason(failure)));
+        history.complete(process, type, f, request, reason(failure));
         if (type == Stage.INFO) {
             process = history.newProcess();
         }
@@ -157,8 +156,8 @@ final class TopicAdmin extends ClientThread {
             if (e.getCause() instanceof UnknownTopicOrPartitionException) {
                 history.succeed(process, "describe-topic", request);
             } else {
-                var annotations = OperationAnnotations.ofError(e.getCause().toString());
-                history.complete(process, Stage.FAIL, "describe-topic", request, annotations);
+                var error = e.getCause().toString();
+                history.complete(process, Stage.FAIL, "describe-topic", request, error);
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

@@ -17,7 +17,6 @@ import java.util.concurrent.Future;
 import org.apache.kafka.clients.consumer.CloseOptions;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
-import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.common.KafkaException;
 
@@ -119,7 +118,8 @@ final class TransactionalClient extends ClientThread {
         try {
             producer.beginTransaction();
             for (var send : sends) {
-                pendingSends.add(new PendingSend(send, producer.send(recordOf(send))));
+                var record = context.keys().recordOf((int) send.key(), send.value());
+                pendingSends.add(new PendingSend(send, producer.send(record)));
             }
             if (polls) {
                 polled.addAll(poll(consumer));
@@ -150,12 +150,6 @@ final class TransactionalClient extends ClientThread {
         return sends;
     }
 
-    private ProducerRecord<byte[], byte[]> recordOf(Send send) {
-        var partition = context.keys().partition((int) send.key());
-        return new ProducerRecord<>(
-                partition.topic(), partition.partition(), null, KeySpace.bytesOf(send.value()));
-    }
-
     private List<MicroOp> poll(KafkaConsumer<byte[], byte[]> consumer) {
         var records = consumer.poll(POLL_TIMEOUT);
         context.meter().onPolled(records.count());
@@ -176,17 +170,9 @@ final class TransactionalClient extends ClientThread {
             aborted = false;
         }
         context.meter().onFailed();
-        var annotations =
-                cause == null
-                        ? OperationAnnotations.ofError("aborted by the workload")
-                        : OperationAnnotations.ofError(cause.toString());
-        context.history()
-                .complete(
-                        process,
-                        Stage.FAIL,
-                        "txn",
-                        new OperationValue.MicroOps(requested),
-                        annotations);
+        var error = cause == null ? "aborted by the workload" : cause.toString();
+        var value = new OperationValue.MicroOps(requested);
+        context.history().complete(process, Stage.FAIL, "txn", value, error);
         return aborted;
     }
 
@@ -224,13 +210,8 @@ final class TransactionalClient extends ClientThread {
             } else {
                 context.meter().onUnknown();
             }
-            context.history()
-                    .complete(
-                            process,
-                            type,
-                            "txn",
-                            new OperationValue.MicroOps(results),
-                            OperationAnnotations.ofError(failure.toString()));
+            var value = new OperationValue.MicroOps(results);
+            context.history().complete(process, type, "txn", value, failure.toString());
             return false;
         }
         for (var microOp : results) {

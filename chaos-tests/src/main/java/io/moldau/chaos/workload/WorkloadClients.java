@@ -25,9 +25,9 @@ final class WorkloadClients implements AutoCloseable {
     private final WorkloadContext context;
     private final HistoryWriter metadataHistory;
     private final GroupProgress progress;
-    private final List<LoadClient> producers = new ArrayList<>();
-    private final List<LoadClient> consumers = new ArrayList<>();
-    private final List<LoadClient> members = new ArrayList<>();
+    private final List<ClientThread> producers = new ArrayList<>();
+    private final List<ClientThread> consumers = new ArrayList<>();
+    private final List<ClientThread> members = new ArrayList<>();
     private final List<TopicAdmin> admins = new ArrayList<>();
     private final List<ShareWorkload> shareGroups = new ArrayList<>();
     private final List<String> skipped = new ArrayList<>();
@@ -137,7 +137,7 @@ final class WorkloadClients implements AutoCloseable {
     }
 
     String crashOne(Random random) {
-        var crashable = new ArrayList<LoadClient>(producers);
+        var crashable = new ArrayList<ClientThread>(producers);
         crashable.addAll(consumers);
         crashable.addAll(members);
         if (crashable.isEmpty()) {
@@ -150,10 +150,10 @@ final class WorkloadClients implements AutoCloseable {
 
     /// Stops the producers and admin clients, and waits for their outstanding responses.
     void stopProducing() {
-        producers.forEach(LoadClient::stop);
-        admins.forEach(LoadClient::stop);
-        producers.forEach(LoadClient::close);
-        admins.forEach(LoadClient::close);
+        producers.forEach(ClientThread::stop);
+        admins.forEach(ClientThread::stop);
+        producers.forEach(ClientThread::close);
+        admins.forEach(ClientThread::close);
     }
 
     /// Waits until the group has committed all acknowledged records.
@@ -171,10 +171,10 @@ final class WorkloadClients implements AutoCloseable {
     }
 
     void stopConsuming() {
-        consumers.forEach(LoadClient::stop);
-        members.forEach(LoadClient::stop);
-        consumers.forEach(LoadClient::close);
-        members.forEach(LoadClient::close);
+        consumers.forEach(ClientThread::stop);
+        members.forEach(ClientThread::stop);
+        consumers.forEach(ClientThread::close);
+        members.forEach(ClientThread::close);
     }
 
     /// Describes the final state of the topics that the admin clients changed.

@@ -91,6 +91,7 @@ class NemesisTest {
     }
 
     private static final class RecordingListener implements Nemesis.Listener {
+        private final List<FaultSpan> spans = Collections.synchronizedList(new ArrayList<>());
         private final List<String> events = Collections.synchronizedList(new ArrayList<>());
 
         @Override
@@ -100,16 +101,17 @@ class NemesisTest {
 
         @Override
         public void onEnded(FaultSpan span) {
+            spans.add(span);
             events.add("ended " + span.kind());
         }
 
         @Override
-        public void onFailed(FaultKind kind, FaultTarget target, String reason) {
+        public void onFailed(FaultKind kind, String reason) {
             events.add("failed %s: %s".formatted(kind.label(), reason));
         }
 
         @Override
-        public void onSkipped(FaultKind kind, FaultTarget target, String reason) {
+        public void onSkipped(FaultKind kind, String reason) {
             events.add("skipped %s: %s".formatted(kind.label(), reason));
         }
     }
@@ -124,7 +126,8 @@ class NemesisTest {
     }
 
     private List<FaultSpan> runEpisode(PlannedFault... faults) {
-        return nemesis.run(new FaultEpisode(1, List.of(faults), 0));
+        nemesis.run(new FaultEpisode(1, List.of(faults), 0));
+        return List.copyOf(listener.spans);
     }
 
     @Test
