@@ -1,5 +1,6 @@
 package io.moldau.broker.admin;
 
+import io.moldau.broker.admin.route.ApiException;
 import io.moldau.broker.admin.route.NameFilter;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
@@ -24,19 +25,10 @@ record AdminRequest(
         boolean usesAlias,
         NameFilter names) {
 
-    /// Thrown if a request is invalid. The client receives status 400 and the message.
-    static final class BadRequestException extends RuntimeException {
-        private static final long serialVersionUID = 1;
-
-        BadRequestException(String message) {
-            super(message);
-        }
-    }
-
     /// Returns a required parameter from the path, or else from the query. The query is
     /// form-encoded, so `+` is a space. Other query parameters are ignored.
     ///
-    /// @throws BadRequestException if the parameter is missing or repeated
+    /// @throws ApiException if the parameter is missing or repeated
     String parameter(String name) {
         var fromPath = pathParameters.get(name);
         if (fromPath != null) {
@@ -44,7 +36,7 @@ record AdminRequest(
         }
         var values = queryValues(name);
         if (values.size() != 1) {
-            throw new BadRequestException(
+            throw ApiException.invalid(
                     "The query parameter '%s' is %s."
                             .formatted(name, values.isEmpty() ? "required" : "repeated"));
         }

@@ -93,13 +93,11 @@ public final class AdminServer implements AutoCloseable {
             Optional<ListenerHttps> https,
             HttpTimeouts timeouts) {
         try {
-            var server =
-                    new AdminServer(
-                            https.isPresent()
-                                    ? bindHttps(listen, https.get())
-                                    : HttpServer.create(listen, BACKLOG),
-                            hosts,
-                            routes);
+            var bound =
+                    https.isPresent()
+                            ? bindHttps(listen, https.get())
+                            : HttpServer.create(listen, BACKLOG);
+            var server = new AdminServer(bound, hosts, routes);
             server.serve(api, timeouts);
             return server;
         } catch (IOException e) {

@@ -1,5 +1,8 @@
 package io.moldau.broker.admin;
 
+import static org.apache.kafka.common.resource.ResourceType.GROUP;
+import static org.apache.kafka.common.resource.ResourceType.TOPIC;
+
 import io.moldau.broker.access.RecentDenials;
 import io.moldau.broker.admin.cluster.ApiCall;
 import io.moldau.broker.admin.model.ClusterModel.Problem;
@@ -31,7 +34,6 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.protocol.Errors;
-import org.apache.kafka.common.resource.ResourceType;
 
 /// The routes that show records of the admin API in the [PageFormats]. The functions that supply
 /// the data may block.
@@ -110,21 +112,16 @@ public final class DiagnosticPages {
     public static Route expiringOffsets(int nodeId, Supplier<List<UpcomingOffsetExpiry>> expiring) {
         Renderer renderer =
                 request -> {
-                    var all =
-                            expiring.get().stream()
-                                    .map(each ->
-                                            new OffsetExpiry(
-                                                    each.groupId(),
-                                                    each.offsets(),
-                                                    each.expiresInMs()))
-                                    .toList();
-                    var visible =
-                            request.names()
-                                    .describable(ResourceType.GROUP, all, OffsetExpiry::group);
+                    var all = expiring.get().stream().map(DiagnosticPages::expiry).toList();
+                    var visible = request.names().describable(GROUP, all, OffsetExpiry::group);
                     return PageFormats.expiringOffsets(request.usesAlias()).write(nodeId, visible);
                 };
         return page("/expiring-offsets", () -> ApiRoutes.GROUPS.permission(), renderer)
                 .withAlias("/expiring");
+    }
+
+    private static OffsetExpiry expiry(UpcomingOffsetExpiry upcoming) {
+        return new OffsetExpiry(upcoming.groupId(), upcoming.offsets(), upcoming.expiresInMs());
     }
 
     public static Route rebalances(int nodeId, Function<String, List<RebalanceEvent>> byGroup) {
@@ -179,9 +176,7 @@ public final class DiagnosticPages {
                                             Comparator.comparing(GroupOffset::topic)
                                                     .thenComparingInt(GroupOffset::partition))
                                     .toList();
-                    var visible =
-                            request.names()
-                                    .describable(ResourceType.TOPIC, all, GroupOffset::topic);
+                    var visible = request.names().describable(TOPIC, all, GroupOffset::topic);
                     return PageFormats.SHARE_PARTITIONS.write(nodeId, visible);
                 };
         return page(

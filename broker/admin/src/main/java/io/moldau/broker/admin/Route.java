@@ -10,7 +10,14 @@ import java.util.stream.Stream;
 ///
 /// A path segment of the form `{name}` matches any value, which the handler reads with
 /// [AdminRequest#parameter].
-public final class Route {
+///
+/// @param paths the documented path, followed by the aliases
+public record Route(
+        List<String> paths,
+        Access access,
+        Supplier<Permission> permission,
+        boolean isExpensive,
+        Function<AdminRequest, AdminResponse> handler) {
     /// Who may read a route.
     enum Access {
         /// Every client. The handler must filter names with [AdminRequest#names].
@@ -24,25 +31,6 @@ public final class Route {
 
         /// The users of the admin API. [AdminRequest#names] is their `ApiCall`.
         API
-    }
-
-    private final List<String> paths;
-    private final Access access;
-    private final Supplier<Permission> permission;
-    private final boolean isExpensive;
-    private final Function<AdminRequest, AdminResponse> handler;
-
-    private Route(
-            List<String> paths,
-            Access access,
-            Supplier<Permission> permission,
-            boolean isExpensive,
-            Function<AdminRequest, AdminResponse> handler) {
-        this.paths = paths;
-        this.access = access;
-        this.permission = permission;
-        this.isExpensive = isExpensive;
-        this.handler = handler;
     }
 
     /// Returns a route that every client may read.
@@ -62,22 +50,13 @@ public final class Route {
 
     /// Returns a copy that is also served under the path that earlier releases used.
     Route withAlias(String path) {
-        return new Route(
-                Stream.concat(paths.stream(), Stream.of(path)).toList(),
-                access,
-                permission,
-                isExpensive,
-                handler);
+        var all = Stream.concat(paths.stream(), Stream.of(path)).toList();
+        return new Route(all, access, permission, isExpensive, handler);
     }
 
     /// Returns a copy whose handler never runs concurrently with that of any expensive route.
     Route expensive() {
         return new Route(paths, access, permission, true, handler);
-    }
-
-    /// Returns the documented path, followed by the aliases.
-    List<String> paths() {
-        return paths;
     }
 
     boolean isLocal() {
@@ -111,14 +90,6 @@ public final class Route {
         }
         return " This route needs the login of the admin API: send credentials, use the moldau command of the node's version, or set admin.%s.login.required=false on the node."
                 .formatted(access == Access.METRICS ? "metrics" : "diagnostics");
-    }
-
-    Permission permission() {
-        return permission.get();
-    }
-
-    boolean isExpensive() {
-        return isExpensive;
     }
 
     AdminResponse handle(AdminRequest request) {

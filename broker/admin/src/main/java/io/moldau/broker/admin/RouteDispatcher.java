@@ -142,7 +142,7 @@ public final class RouteDispatcher {
             Caller caller, RouteTable.Match match, URI uri, @Nullable String accept) {
         var call = security.callOf(caller);
         var request = request(match, uri, accept, call);
-        call.authorize(match.route().permission(), request::parameter);
+        call.authorize(match.route().permission().get(), request::parameter);
         return handle(match.route(), request);
     }
 
@@ -168,8 +168,6 @@ public final class RouteDispatcher {
     private AdminResponse reportingFailures(Supplier<AdminResponse> response) {
         try {
             return response.get();
-        } catch (AdminRequest.BadRequestException e) {
-            return AdminResponse.line(400, e.getMessage());
         } catch (ApiException e) {
             return AdminResponse.rejection(e, "");
         } catch (RuntimeException | Error e) {

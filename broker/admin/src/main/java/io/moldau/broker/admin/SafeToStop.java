@@ -4,7 +4,6 @@ import io.moldau.broker.admin.route.NameFilter;
 import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.Impairment.Cause;
 import io.moldau.metadata.NodeImage;
-import io.moldau.metadata.PartitionImage;
 import io.moldau.metadata.TopicImage;
 import io.moldau.quorum.QuorumStatus;
 import java.util.ArrayList;
@@ -44,7 +43,7 @@ public record SafeToStop(List<String> offline, List<String> underMinIsr, String 
                 int remaining = partition.isr().size() - 1;
                 if (remaining == 0) {
                     offline.add(name(topic, i));
-                } else if (remaining < Math.min(minIsr, replicas(partition))) {
+                } else if (remaining < Math.min(minIsr, partition.replicas().size())) {
                     underMinIsr.add(name(topic, i));
                 }
             }
@@ -53,10 +52,6 @@ public record SafeToStop(List<String> offline, List<String> underMinIsr, String 
                 List.copyOf(offline),
                 List.copyOf(underMinIsr),
                 quorumProblem(nodeId, image, quorum));
-    }
-
-    private static int replicas(PartitionImage partition) {
-        return partition.replicas().size();
     }
 
     private static String name(TopicImage topic, int partition) {

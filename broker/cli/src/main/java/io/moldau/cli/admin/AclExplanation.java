@@ -12,16 +12,14 @@ import org.apache.kafka.common.resource.ResourceType;
 /// Explains an authorization result: the ACL that decided it, or the ACL that is missing.
 record AclExplanation(AuthorizationRequest request, AuthorizationResult result) {
     String summary() {
+        var resource = request.resource();
+        var pattern = new ResourcePattern(resource.type(), resource.name(), PatternType.LITERAL);
         return "%s %s %s %s: %s."
                 .formatted(
                         request.principal(),
                         result.isAllowed() ? "may" : "may not",
                         AclOptions.displayName(request.operation()),
-                        AclOptions.describe(
-                                new ResourcePattern(
-                                        request.resource().type(),
-                                        request.resource().name(),
-                                        PatternType.LITERAL)),
+                        AclOptions.describe(pattern),
                         reason());
     }
 

@@ -157,10 +157,8 @@ final class AclOptions {
             var pattern = resources.pattern();
             return operations().stream()
                     .map(operation ->
-                            new AclBinding(
-                                    pattern,
-                                    new AccessControlEntry(
-                                            principal(), host, operation, permission)))
+                            new AccessControlEntry(principal(), host, operation, permission))
+                    .map(entry -> new AclBinding(pattern, entry))
                     .toList();
         }
 
@@ -168,22 +166,18 @@ final class AclOptions {
             var pattern = resources.pattern().toFilter();
             return operations().stream()
                     .map(operation ->
-                            new AclBindingFilter(
-                                    pattern,
-                                    new AccessControlEntryFilter(
-                                            principal(), host, operation, AclPermissionType.ANY)))
+                            new AccessControlEntryFilter(
+                                    principal(), host, operation, AclPermissionType.ANY))
+                    .map(entry -> new AclBindingFilter(pattern, entry))
                     .toList();
         }
 
         /// Returns a description such as `User:edu to Read topic orders`.
         String summary() {
+            var names = operations().stream().map(AclOptions::displayName).toList();
             return "%s to %s %s"
                     .formatted(
-                            principal(),
-                            operations().stream()
-                                    .map(AclOptions::displayName)
-                                    .collect(Collectors.joining(", ")),
-                            describe(resources.pattern()));
+                            principal(), String.join(", ", names), describe(resources.pattern()));
         }
     }
 

@@ -65,16 +65,13 @@ public final class AclsCommand extends CommandGroup {
 
         @Override
         protected void run(Admin admin) throws Exception {
-            var filter =
-                    new AclBindingFilter(
-                            resources.isSpecified()
-                                    ? resources.patternFilter()
-                                    : ResourcePatternFilter.ANY,
-                            new AccessControlEntryFilter(
-                                    principal == null ? null : AclOptions.principal(principal),
-                                    null,
-                                    AclOperation.ANY,
-                                    AclPermissionType.ANY));
+            var pattern =
+                    resources.isSpecified() ? resources.patternFilter() : ResourcePatternFilter.ANY;
+            var user = principal == null ? null : AclOptions.principal(principal);
+            var entry =
+                    new AccessControlEntryFilter(
+                            user, null, AclOperation.ANY, AclPermissionType.ANY);
+            var filter = new AclBindingFilter(pattern, entry);
             var acls = sorted(admin.describeAcls(filter).values().get());
             var table =
                     Table.of(acls)
@@ -105,11 +102,8 @@ public final class AclsCommand extends CommandGroup {
 
         private static boolean mayUsePlugin(Admin admin) throws Exception {
             var nodes = admin.describeCluster().nodes().get();
-            return NodeSecurityStatus.of(NodeConfigs.read(admin, nodes))
-                    .authorizers()
-                    .values()
-                    .stream()
-                    .anyMatch(Authorizers::isPlugin);
+            var status = NodeSecurityStatus.of(NodeConfigs.read(admin, nodes));
+            return status.authorizers().values().stream().anyMatch(Authorizers::isPlugin);
         }
     }
 

@@ -5,11 +5,9 @@ import io.moldau.log.explain.UnitFormat;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.ExecutionException;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ProducerState;
-import org.apache.kafka.clients.admin.TransactionListing;
 import org.apache.kafka.common.TopicPartition;
 
 /// Reports the transactions that block `read_committed` consumers of a topic: for each partition,
@@ -39,7 +37,9 @@ final class BlockingTransactions {
             }
             if (oldest != null) {
                 if (idsByProducer.isEmpty()) {
-                    idsByProducer.putAll(transactionalIds(admin));
+                    for (var listing : admin.listTransactions().all().get()) {
+                        idsByProducer.put(listing.producerId(), listing.transactionalId());
+                    }
                 }
                 lines.add(
                         describePartition(
@@ -51,14 +51,6 @@ final class BlockingTransactions {
 
     private static long startOffset(ProducerState producer) {
         return producer.currentTransactionStartOffset().getAsLong();
-    }
-
-    private static Map<Long, String> transactionalIds(Admin admin) throws Exception {
-        var idsByProducer = new HashMap<Long, String>();
-        for (TransactionListing listing : admin.listTransactions().all().get()) {
-            idsByProducer.put(listing.producerId(), listing.transactionalId());
-        }
-        return idsByProducer;
     }
 
     private static String describePartition(

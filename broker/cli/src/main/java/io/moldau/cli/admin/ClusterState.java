@@ -74,14 +74,12 @@ public record ClusterState(
     }
 
     Node node(int id) {
-        return allNodes().stream()
-                .filter(node -> node.id() == id)
-                .findFirst()
-                .orElseThrow(() ->
-                        CliException.failure(
-                                "There is no node %s; the nodes are %s."
-                                        .formatted(
-                                                id, allNodes().stream().map(Node::id).toList())));
+        var all = allNodes();
+        var ids = all.stream().map(Node::id).toList();
+        if (!ids.contains(id)) {
+            throw CliException.failure("There is no node %s; the nodes are %s.".formatted(id, ids));
+        }
+        return all.get(ids.indexOf(id));
     }
 
     Optional<QuorumInfo.ReplicaState> voter(int id) {

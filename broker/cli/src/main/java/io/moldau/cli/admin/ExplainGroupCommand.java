@@ -5,6 +5,7 @@ import io.moldau.broker.admin.model.GroupModel.RebalanceCause;
 import io.moldau.broker.text.ControlCharacters;
 import io.moldau.cli.common.CliException;
 import io.moldau.cli.endpoint.DiagnosticsCommand;
+import io.moldau.cli.text.Table;
 import io.moldau.cli.text.Words;
 import java.time.Instant;
 import java.time.ZoneId;
@@ -51,7 +52,7 @@ final class ExplainGroupCommand extends DiagnosticsCommand {
     @Override
     protected void run(Admin admin) throws Exception {
         var node = coordinator(admin);
-        var rebalances = fetchHistory(admin, node);
+        var rebalances = diagnostics(admin).rebalances(group, node);
         var share =
                 follow
                         ? Optional.<ShareGroupReport>empty()
@@ -106,16 +107,12 @@ final class ExplainGroupCommand extends DiagnosticsCommand {
     /// changes; the new coordinator reports the change.
     private List<Rebalance> rebalancesAfter(Admin admin, long lastPrintedMs) throws Exception {
         try {
-            return fetchHistory(admin, coordinator(admin)).stream()
+            return diagnostics(admin).rebalances(group, coordinator(admin)).stream()
                     .filter(rebalance -> rebalance.atMs() > lastPrintedMs)
                     .toList();
         } catch (CliException | ExecutionException unavailable) {
             return List.of();
         }
-    }
-
-    private List<Rebalance> fetchHistory(Admin admin, Node node) throws Exception {
-        return diagnostics(admin).rebalances(group, node);
     }
 
     private Node coordinator(Admin admin) throws Exception {
@@ -142,23 +139,17 @@ final class ExplainGroupCommand extends DiagnosticsCommand {
         object.put("moreCauses", rebalance.moreCauses());
         object.put("pausedMs", rebalance.pausedMs());
         object.put("moved", rebalance.moved());
-        object.put(
-                "causes",
-                rebalance.causes().stream().map(ExplainGroupCommand::causeAsObject).toList());
+        var causes =
+                Table.of(rebalance.causes())
+                        .column("kind", RebalanceCause::kind) // Legacy name of `type`.
+                        .column("member", RebalanceCause::member)
+                        .column("client", RebalanceCause::client)
+                        .column("why", RebalanceCause::reason) // Legacy name.
+                        .column("advice", RebalanceCause::advice)
+                        .column("type", RebalanceCause::type)
+                        .column("reason", RebalanceCause::reason);
+        object.put("causes", causes.asObjects());
         return object;
-    }
-
-    /// `kind` and `why` are the legacy names of `type` and `reason`.
-    private static Map<String, Object> causeAsObject(RebalanceCause cause) {
-        var fields = new LinkedHashMap<String, Object>();
-        fields.put("kind", cause.kind());
-        fields.put("member", cause.member());
-        fields.put("client", cause.client());
-        fields.put("why", cause.reason());
-        fields.put("advice", cause.advice());
-        fields.put("type", cause.type());
-        fields.put("reason", cause.reason());
-        return fields;
     }
 
     private void printRebalances(List<Rebalance> rebalances, Node node) {
@@ -186,12 +177,11 @@ final class ExplainGroupCommand extends DiagnosticsCommand {
         if (!advice.isEmpty()) {
             printStatus("");
             printStatus(session().bold("Suggested changes"));
-            advice.forEach((suggestion, occurrences) ->
+            advice.forEach((suggestion, count) ->
                     printStatus(
                             "  %s: %s"
                                     .formatted(
-                                            occurrences == 1 ? "once" : occurrences + " times",
-                                            suggestion)));
+                                            count == 1 ? "once" : count + " times", suggestion)));
         }
     }
 

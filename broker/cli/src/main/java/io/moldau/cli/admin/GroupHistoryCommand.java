@@ -48,14 +48,12 @@ final class GroupHistoryCommand extends DiagnosticsCommand {
 
     private static Table partitions(GroupOffsetHistory history) {
         var table = historyTable("resetTarget", "topic", "partition", "offset");
-        history.entries()
-                .forEach((atMs, offsets) ->
-                        offsets.forEach((partition, offset) ->
-                                table.row(
-                                        GroupOffsetHistory.resetTarget(atMs),
-                                        partition.topic(),
-                                        partition.partition(),
-                                        offset)));
+        for (var entry : history.entries().entrySet()) {
+            var target = GroupOffsetHistory.resetTarget(entry.getKey());
+            entry.getValue()
+                    .forEach((partition, offset) ->
+                            table.row(target, partition.topic(), partition.partition(), offset));
+        }
         return table;
     }
 
@@ -72,18 +70,13 @@ final class GroupHistoryCommand extends DiagnosticsCommand {
                     offsets.forEach((partition, offset) -> {
                         counts.merge(partition.topic(), 1, Integer::sum);
                         if (current.containsKey(partition)) {
-                            consumedSince.merge(
-                                    partition.topic(),
-                                    current.get(partition).offset() - offset,
-                                    Long::sum);
+                            long consumed = current.get(partition).offset() - offset;
+                            consumedSince.merge(partition.topic(), consumed, Long::sum);
                         }
                     });
+                    var target = GroupOffsetHistory.resetTarget(atMs);
                     counts.forEach((topic, count) ->
-                            table.row(
-                                    GroupOffsetHistory.resetTarget(atMs),
-                                    topic,
-                                    count,
-                                    consumedSince.get(topic)));
+                            table.row(target, topic, count, consumedSince.get(topic)));
                 });
         return table;
     }

@@ -29,11 +29,9 @@ record GroupOffsetHistory(SortedMap<Long, SortedMap<TopicPartition, Long>> entri
         var entries = new TreeMap<Long, SortedMap<TopicPartition, Long>>();
         for (var snapshot : diagnostics.offsetHistory(group)) {
             var offsets = entries.computeIfAbsent(snapshot.atMs(), _ -> new TreeMap<>(BY_NAME));
-            snapshot.offsets()
-                    .forEach(each ->
-                            offsets.put(
-                                    new TopicPartition(each.topic(), each.partition()),
-                                    each.offset()));
+            for (var each : snapshot.offsets()) {
+                offsets.put(new TopicPartition(each.topic(), each.partition()), each.offset());
+            }
         }
         return new GroupOffsetHistory(entries);
     }

@@ -10,6 +10,7 @@ import io.moldau.cli.common.OffsetArguments;
 import io.moldau.cli.common.OffsetLookups;
 import io.moldau.cli.endpoint.DiagnosticsCommand;
 import io.moldau.cli.text.Table;
+import io.moldau.cli.text.Words;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -202,17 +203,11 @@ public final class GroupsCommand extends CommandGroup {
                 ConsumerGroupDescription group,
                 Table offsets,
                 Optional<OffsetExpiryNotice> expiry) {
-            var summary =
-                    "  %s, %s, %s member%s%s"
-                            .formatted(
-                                    group.type(),
-                                    group.groupState(),
-                                    group.members().size(),
-                                    group.members().size() == 1 ? "" : "s",
-                                    classicMemberCount(group) == 0
-                                            ? ""
-                                            : ", %s of them classic"
-                                                    .formatted(classicMemberCount(group)));
+            long classic = classicMemberCount(group);
+            var members =
+                    Words.count(group.members().size(), "member")
+                            + (classic == 0 ? "" : ", %s of them classic".formatted(classic));
+            var summary = "  %s, %s, %s".formatted(group.type(), group.groupState(), members);
             session().out().println(session().bold(group.groupId()) + session().dim(summary));
             expiry.ifPresent(notice -> session().out().println(notice.message()));
             print(offsets, "Group %s has committed no offsets.".formatted(group.groupId()));
@@ -260,15 +255,11 @@ public final class GroupsCommand extends CommandGroup {
                             : OffsetLookups.committed(admin, group);
             var targets = targets(admin, committed);
             var table = new Table("group", "topic", "partition", "currentOffset", "newOffset");
-            targets.forEach((partition, offset) ->
-                    table.row(
-                            group,
-                            partition.topic(),
-                            partition.partition(),
-                            committed.containsKey(partition)
-                                    ? committed.get(partition).offset()
-                                    : null,
-                            offset));
+            targets.forEach((partition, offset) -> {
+                var current =
+                        committed.containsKey(partition) ? committed.get(partition).offset() : null;
+                table.row(group, partition.topic(), partition.partition(), current, offset);
+            });
             if (execute) {
                 commit(admin, targets, isShareGroup);
             }

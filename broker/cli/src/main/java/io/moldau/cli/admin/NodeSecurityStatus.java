@@ -84,29 +84,23 @@ record NodeSecurityStatus(Map<Integer, String> authorizers, List<Certificate> ce
         }
         var kinds = nodesByAuthorizer();
         if (kinds.size() > 1) {
+            var uses = new ArrayList<String>();
+            kinds.forEach((kind, nodes) -> uses.add(kind + " on node " + join(nodes)));
             notices.add(
                     "The nodes use different authorizers, so access depends on the node: %s. Set the same authorizer.class.name on all."
-                            .formatted(
-                                    kinds.entrySet().stream()
-                                            .map(kind ->
-                                                    kind.getKey()
-                                                            + " on node "
-                                                            + join(kind.getValue()))
-                                            .collect(Collectors.joining("; "))));
+                            .formatted(String.join("; ", uses)));
         }
         return notices;
     }
 
     private Map<String, List<Integer>> nodesByAuthorizer() {
-        return nodesWhere(true).stream()
-                .collect(
-                        Collectors.groupingBy(
-                                node ->
-                                        Authorizers.isPlugin(authorizers.get(node))
-                                                ? authorizers.get(node)
-                                                : "built-in",
-                                TreeMap::new,
-                                Collectors.toList()));
+        var nodes = new TreeMap<String, List<Integer>>();
+        for (int node : nodesWhere(true)) {
+            var name = authorizers.get(node);
+            var kind = Authorizers.isPlugin(name) ? name : "built-in";
+            nodes.computeIfAbsent(kind, _ -> new ArrayList<>()).add(node);
+        }
+        return nodes;
     }
 
     private static String expiryNotice(Certificate first) {

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.StringJoiner;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Config;
 import org.jspecify.annotations.Nullable;
@@ -50,12 +51,10 @@ record NodeVersions(Map<Integer, Config> configs) {
         if (nodesByBuild.size() < 2) {
             return Optional.empty();
         }
-        return Optional.of(
-                nodesByBuild.entrySet().stream()
-                        .map(build ->
-                                build.getKey() + " on node " + String.join(", ", build.getValue()))
-                        .collect(
-                                Collectors.joining("; ", "The nodes run different builds: ", ".")));
+        var text = new StringJoiner("; ", "The nodes run different builds: ", ".");
+        nodesByBuild.forEach(
+                (build, ids) -> text.add(build + " on node " + String.join(", ", ids)));
+        return Optional.of(text.toString());
     }
 
     private static String buildOf(Config config) {

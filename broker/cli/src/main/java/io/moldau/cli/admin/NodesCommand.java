@@ -199,11 +199,8 @@ public final class NodesCommand extends CommandGroup {
                 return;
             }
             long replicas = cluster.replicaCount(nodeId);
-            drain(
-                    admin,
-                    cluster,
-                    new BalancerImage.Drain(nodeId, ANY_NODE, false, acceptDataLoss),
-                    !noWait);
+            var request = new BalancerImage.Drain(nodeId, ANY_NODE, false, acceptDataLoss);
+            drain(admin, cluster, request, !noWait);
             printStatus(
                     noWait
                             ? "Started moving %s replicas off node %s.".formatted(replicas, nodeId)
@@ -242,24 +239,17 @@ public final class NodesCommand extends CommandGroup {
             }
             long replicas = cluster.replicaCount(oldId);
             if (cluster.isBroker(oldId)) {
-                drain(
-                        admin,
-                        cluster,
-                        new BalancerImage.Drain(oldId, newId, false, acceptDataLoss),
-                        true);
+                var request = new BalancerImage.Drain(oldId, newId, false, acceptDataLoss);
+                drain(admin, cluster, request, true);
             }
             if (old.isFenced()) {
                 removeNode(admin, cluster, oldId);
             }
+            var ending =
+                    old.isFenced() ? ", which was removed" : "; stop the old node and remove it";
             printStatus(
                     "Node %s has taken over %s replicas from node %s%s."
-                            .formatted(
-                                    newId,
-                                    replicas,
-                                    oldId,
-                                    old.isFenced()
-                                            ? ", which was removed"
-                                            : "; stop the old node and remove it"));
+                            .formatted(newId, replicas, oldId, ending));
         }
     }
 

@@ -121,12 +121,11 @@ final class ShareGroupReport {
 
     Table partitions() {
         var memberCounts = new HashMap<TopicPartition, Integer>();
-        group.members()
-                .forEach(member ->
-                        member.assignment()
-                                .topicPartitions()
-                                .forEach(partition ->
-                                        memberCounts.merge(partition, 1, Integer::sum)));
+        for (var member : group.members()) {
+            for (var partition : member.assignment().topicPartitions()) {
+                memberCounts.merge(partition, 1, Integer::sum);
+            }
+        }
         var all = new TreeSet<>(BY_NAME);
         all.addAll(offsets.keySet());
         all.addAll(memberCounts.keySet());
@@ -243,13 +242,11 @@ final class ShareGroupReport {
                                     deliveries);
             case "archiving" -> "is being written to the dead-letter topic";
             default ->
-                    "waits for delivery %s%s"
-                            .formatted(
-                                    deliveries + 1,
-                                    remainingS == 0
-                                            ? ""
-                                            : ", after a back-off of another %s s"
-                                                    .formatted(remainingS));
+                    "waits for delivery "
+                            + (deliveries + 1)
+                            + (remainingS == 0
+                                    ? ""
+                                    : ", after a back-off of another %s s".formatted(remainingS));
         };
     }
 

@@ -149,21 +149,15 @@ record StreamsGroupReport(
         var table = new Table("topic", "kind", "subtopology", "partitions");
         for (var subtopology : group.subtopologies()) {
             var kinds = new TreeMap<String, String>();
-            subtopology
-                    .stateChangelogTopics()
-                    .keySet()
-                    .forEach(name -> kinds.put(name, "changelog"));
+            subtopology.stateChangelogTopics().forEach((name, _) -> kinds.put(name, "changelog"));
             subtopology
                     .repartitionSourceTopics()
-                    .keySet()
-                    .forEach(name -> kinds.put(name, "repartition"));
+                    .forEach((name, _) -> kinds.put(name, "repartition"));
             subtopology.sourceTopics().forEach(name -> kinds.put(name, "source"));
-            kinds.forEach((name, kind) ->
-                    table.row(
-                            name,
-                            kind,
-                            subtopology.subtopologyId(),
-                            partitionCounts.get(name) == 0 ? null : partitionCounts.get(name)));
+            kinds.forEach((name, kind) -> {
+                int count = partitionCounts.get(name);
+                table.row(name, kind, subtopology.subtopologyId(), count == 0 ? null : count);
+            });
         }
         return table;
     }

@@ -134,17 +134,13 @@ public final class TopicsCommand extends CommandGroup {
 
         @Override
         protected void run(Admin admin) throws Exception {
+            var count = Optional.ofNullable(partitions);
+            var factor = Optional.ofNullable(replicationFactor);
             var topics =
-                    names.stream()
-                            .map(name ->
-                                    new NewTopic(
-                                                    name,
-                                                    Optional.ofNullable(partitions),
-                                                    Optional.ofNullable(replicationFactor))
-                                            .configs(configs))
-                            .toList();
+                    names.stream().map(name -> new NewTopic(name, count, factor).configs(configs));
             var results =
-                    admin.createTopics(topics, new CreateTopicsOptions().validateOnly(dryRun));
+                    admin.createTopics(
+                            topics.toList(), new CreateTopicsOptions().validateOnly(dryRun));
             var table = new Table("topic", "partitions", "replicas", "created");
             for (var name : names) {
                 boolean created = awaitCreation(name, results.values().get(name));
@@ -325,7 +321,7 @@ public final class TopicsCommand extends CommandGroup {
                 throw CliErrors.forTopic(name, failure);
             }
             if (replicationFactor != null) {
-                setReplicationFactor(describe(admin, List.of(name)).get(name), replicationFactor);
+                setReplicationFactor(Lookups.existingTopic(admin, name), replicationFactor);
             }
             printStatus(
                     (noWait && replicationFactor != null ? "Started changing " : "Changed ")

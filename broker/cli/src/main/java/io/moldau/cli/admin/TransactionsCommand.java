@@ -3,9 +3,9 @@ package io.moldau.cli.admin;
 import static io.moldau.cli.common.OffsetLookups.BY_NAME;
 
 import io.moldau.cli.common.AdminCommand;
-import io.moldau.cli.common.CliErrors;
 import io.moldau.cli.common.CliException;
 import io.moldau.cli.common.CommandGroup;
+import io.moldau.cli.common.Lookups;
 import io.moldau.cli.text.Table;
 import io.moldau.log.explain.UnitFormat;
 import java.util.ArrayList;
@@ -13,7 +13,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.concurrent.ExecutionException;
+import java.util.function.Function;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.TransactionDescription;
 import org.apache.kafka.clients.admin.TransactionListing;
@@ -36,19 +36,15 @@ public final class TransactionsCommand extends CommandGroup {
         var found = new TreeMap<String, TransactionDescription>();
         var result = admin.describeTransactions(ids);
         for (var id : ids) {
-            try {
-                found.put(id, result.description(id).get());
-            } catch (ExecutionException failure) {
-                throw mapFailure(id, failure);
+            var transaction =
+                    Lookups.find(result.description(id), TransactionalIdNotFoundException.class);
+            if (transaction.isEmpty()) {
+                throw CliException.failure(
+                        "No producer has the transactional id %s.".formatted(id));
             }
+            found.put(id, transaction.get());
         }
         return found;
-    }
-
-    private static Exception mapFailure(String id, Exception failure) {
-        return CliErrors.unwrap(failure) instanceof TransactionalIdNotFoundException
-                ? CliException.failure("No producer has the transactional id %s.".formatted(id))
-                : failure;
     }
 
     /// Returns the age of the open transaction, or null if there is none.
@@ -73,33 +69,24 @@ public final class TransactionsCommand extends CommandGroup {
                             .sorted()
                             .toList();
             long nowMs = System.currentTimeMillis();
-            var all = new ArrayList<>(describe(admin, ids).entrySet());
-            all.removeIf(entry -> open && ageMs(entry.getValue(), nowMs) == null);
-            all.sort(
-                    Comparator.comparing(
-                            entry -> ageMs(entry.getValue(), nowMs),
-                            Comparator.nullsLast(Comparator.reverseOrder())));
+            var all = describe(admin, ids);
+            Function<String, Long> age = id -> ageMs(all.get(id), nowMs);
+            var rows = new ArrayList<>(all.keySet());
+            rows.removeIf(id -> open && age.apply(id) == null);
+            rows.sort(Comparator.comparing(age, Comparator.nullsLast(Comparator.reverseOrder())));
             var table =
-                    new Table(
-                            "transactionalId",
-                            "state",
-                            asJson() ? "openMs" : "open for",
-                            "partitions",
-                            "producerId",
-                            "epoch",
-                            "coordinator");
-            for (var entry : all) {
-                var transaction = entry.getValue();
-                var ageMs = ageMs(transaction, nowMs);
-                table.row(
-                        entry.getKey(),
-                        transaction.state().toString(),
-                        asJson() || ageMs == null ? ageMs : UnitFormat.duration(ageMs),
-                        transaction.topicPartitions().size(),
-                        transaction.producerId(),
-                        transaction.producerEpoch(),
-                        transaction.coordinatorId());
-            }
+                    Table.of(rows)
+                            .column("transactionalId", id -> id)
+                            .column("state", id -> all.get(id).state().toString())
+                            .column(
+                                    asJson() ? "openMs" : "open for",
+                                    age.andThen(ms ->
+                                            asJson() || ms == null ? ms : UnitFormat.duration(ms)))
+                            .column("partitions", id -> all.get(id).topicPartitions().size())
+                            .column("producerId", id -> all.get(id).producerId())
+                            .column("epoch", id -> all.get(id).producerEpoch())
+                            .column("coordinator", id -> all.get(id).coordinatorId())
+                            .build();
             print(
                     table,
                     open ? "No transaction is open." : "There are no transactional producers.");

@@ -34,12 +34,8 @@ final class UndeleteTopicCommand extends AdminCommand {
 
     @Override
     protected void run(Admin admin) throws Exception {
-        var topic =
-                new NewTopic(name, Optional.empty(), Optional.empty())
-                        .configs(
-                                Map.of(
-                                        TopicTrash.UNDELETE_CONFIG,
-                                        topicId == null ? "true" : topicId));
+        var configs = Map.of(TopicTrash.UNDELETE_CONFIG, topicId == null ? "true" : topicId);
+        var topic = new NewTopic(name, Optional.empty(), Optional.empty()).configs(configs);
         var result =
                 admin.createTopics(List.of(topic), new CreateTopicsOptions().validateOnly(dryRun));
         var id = result.topicId(name).get();

@@ -40,7 +40,7 @@ final class UpgradeCommand extends CommandGroup {
                     admin.describeCluster(new DescribeClusterOptions().includeFencedBrokers(true))
                             .nodes()
                             .get();
-            int finalized = finalizedLevel(features(admin, new DescribeFeaturesOptions()));
+            int finalized = finalizedLevel(admin.describeFeatures().featureMetadata().get());
             var table =
                     new Table("node", "supportedLevel", "finalizedLevel")
                             .withLegacyField("knows", "supportedLevel")
@@ -76,7 +76,7 @@ final class UpgradeCommand extends CommandGroup {
     static final class Finalize extends AdminCommand {
         @Override
         protected void run(Admin admin) throws Exception {
-            var features = features(admin, new DescribeFeaturesOptions());
+            var features = admin.describeFeatures().featureMetadata().get();
             int level = supportedLevel(features);
             if (level == finalizedLevel(features)) {
                 printStatus("Feature level %s is already finalized.".formatted(level));
@@ -95,11 +95,6 @@ final class UpgradeCommand extends CommandGroup {
             }
             printStatus("Finalized feature level %s.".formatted(level));
         }
-    }
-
-    private static FeatureMetadata features(Admin admin, DescribeFeaturesOptions options)
-            throws Exception {
-        return admin.describeFeatures(options).featureMetadata().get();
     }
 
     private static OptionalInt supportedLevel(Admin admin, int nodeId) throws InterruptedException {

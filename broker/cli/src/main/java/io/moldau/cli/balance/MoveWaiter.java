@@ -1,5 +1,6 @@
 package io.moldau.cli.balance;
 
+import io.moldau.broker.text.NameLists;
 import io.moldau.cli.common.CliException;
 import io.moldau.cli.common.CliSession;
 import io.moldau.cli.common.ProgressLine;
@@ -10,6 +11,7 @@ import io.moldau.metadata.balancer.BalancerStatus.Blocked;
 import io.moldau.metadata.balancer.BalancerStatus.NodeState;
 import io.moldau.metadata.balancer.BalancerStatus.State;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -23,16 +25,13 @@ import org.apache.kafka.common.TopicPartition;
 
 /// Waits for moves, and shows their progress or what they are waiting for. A wait fails if only
 /// moves remain that are not possible, and names their partitions.
-public final class MoveWaiter {
+public record MoveWaiter(BalancerClient balancer, CliSession session) {
     private static final Duration POLL_INTERVAL = Duration.ofMillis(250);
 
     /// A partition has no leader during an election, and a node is offline while it restarts.
     private static final Duration BLOCKED_TIMEOUT = Duration.ofSeconds(3);
 
-    private static final int LISTED_PARTITIONS_MAX = 5;
-
-    private final BalancerClient balancer;
-    private final CliSession session;
+    private static final int LISTED_CAUSES_MAX = 5;
 
     sealed interface Check {
         record Done() implements Check {}
@@ -40,11 +39,6 @@ public final class MoveWaiter {
         record Pending(String progress) implements Check {}
 
         record Impossible(String message) implements Check {}
-    }
-
-    public MoveWaiter(BalancerClient balancer, CliSession session) {
-        this.balancer = balancer;
-        this.session = session;
     }
 
     /// Waits until a node that is being drained has no replicas.
@@ -169,7 +163,7 @@ public final class MoveWaiter {
         if (leaderless.size() == running.size()) {
             return new Check.Impossible(
                     "No replica of %s is available to copy from. The reassignment continues when one returns."
-                            .formatted(list(leaderless)));
+                            .formatted(NameLists.abbreviate(leaderless)));
         }
         var subject = Words.count(running.size(), "partition") + " to move";
         var status = balancer.findStatus();
@@ -189,26 +183,15 @@ public final class MoveWaiter {
 
     /// Returns a sentence for each cause, with the partitions that have it.
     private static String causes(BalancerStatus status, Predicate<Blocked> filter) {
-        var byCause =
-                status.blocked().stream()
-                        .filter(filter)
-                        .collect(
-                                Collectors.groupingBy(
-                                        Blocked::cause,
-                                        LinkedHashMap::new,
-                                        Collectors.mapping(
-                                                move -> move.topic() + "-" + move.partition(),
-                                                Collectors.toList())));
+        var byCause = new LinkedHashMap<String, List<String>>();
+        for (var move : status.blocked().stream().filter(filter).toList()) {
+            byCause.computeIfAbsent(move.cause(), _ -> new ArrayList<>())
+                    .add(move.topic() + "-" + move.partition());
+        }
         return byCause.entrySet().stream()
-                .limit(LISTED_PARTITIONS_MAX)
-                .map(entry -> "%s: %s.".formatted(list(entry.getValue()), entry.getKey()))
+                .limit(LISTED_CAUSES_MAX)
+                .map(entry -> NameLists.abbreviate(entry.getValue()) + ": " + entry.getKey() + ".")
                 .collect(Collectors.joining(" "));
-    }
-
-    private static String list(List<String> names) {
-        int listed = Math.min(names.size(), LISTED_PARTITIONS_MAX);
-        return String.join(", ", names.subList(0, listed))
-                + (listed < names.size() ? " and %s more".formatted(names.size() - listed) : "");
     }
 
     private void await(Callable<Check> check) throws Exception {

@@ -193,7 +193,6 @@ record StatusReport(BalancerStatus status) {
                 .column(
                         "diskUsedPercent",
                         node -> node.diskUsedPercent() < 0 ? null : node.diskUsedPercent())
-                .build()
                 .asObjects();
     }
 
@@ -210,7 +209,6 @@ record StatusReport(BalancerStatus status) {
                 .column(
                         "waitingFor",
                         move -> move.waitingFor().isEmpty() ? null : move.waitingFor())
-                .build()
                 .asObjects();
     }
 
@@ -221,7 +219,6 @@ record StatusReport(BalancerStatus status) {
                 .column("node", move -> move.nodeId() < 0 ? null : move.nodeId())
                 .column("reason", move -> name(move.reason()))
                 .column("cause", move -> move.cause())
-                .build()
                 .asObjects();
     }
 
@@ -234,7 +231,6 @@ record StatusReport(BalancerStatus status) {
                 .column("to", move -> move.target())
                 .column("copiedBytes", move -> move.copiedBytes())
                 .column("totalBytes", move -> move.totalBytes())
-                .build()
                 .asObjects();
     }
 }

@@ -27,11 +27,9 @@ final class ComparisonOutput {
                     resultOf(check) + (check.getAccepted() ? " (accepted)" : ""),
                     check.getCompared(),
                     check.getDifferenceCount());
-            Comparisons.findingsOf(check)
-                    .forEach(finding ->
-                            subjectsByFinding
-                                    .computeIfAbsent(finding, _ -> new ArrayList<>())
-                                    .add(name));
+            for (var finding : Comparisons.findingsOf(check)) {
+                subjectsByFinding.computeIfAbsent(finding, _ -> new ArrayList<>()).add(name);
+            }
         }
         var out = session.out();
         out.print(table.asText(session::bold) + "\n");
@@ -53,7 +51,6 @@ final class ComparisonOutput {
                 .column("unchecked", Check::getUncheckedList)
                 .column("notes", Check::getNotesList)
                 .column("names", Acceptance::namesOf)
-                .build()
                 .asObjects();
     }
 

@@ -145,18 +145,16 @@ abstract class CutoverCommand extends NamedLinkCommand {
             }
             var before = promoted(cluster);
             var accepted = accept().parse();
-            var begun =
-                    cluster.send(
-                            request()
-                                    .setPromote(
-                                            PromoteRequest.newBuilder()
-                                                    .setTopics(topics())
-                                                    .setFenceSource(fenceSource)
-                                                    .setForce(force)
-                                                    .addAllAccepted(accepted.subjects())
-                                                    .addAllAcceptedNames(accepted.names())
-                                                    .setIdleMs((long) (idleSeconds * 1000))
-                                                    .setTimeoutMs(timeoutMs())));
+            var promote =
+                    PromoteRequest.newBuilder()
+                            .setTopics(topics())
+                            .setFenceSource(fenceSource)
+                            .setForce(force)
+                            .addAllAccepted(accepted.subjects())
+                            .addAllAcceptedNames(accepted.names())
+                            .setIdleMs((long) (idleSeconds * 1000))
+                            .setTimeoutMs(timeoutMs());
+            var begun = cluster.send(request().setPromote(promote));
             var result = force ? forcedResult(begun) : await(cluster, begun);
             // The cutover includes the topics that the source has created meanwhile.
             var topics = new TreeSet<>(promoted(cluster));
@@ -203,16 +201,14 @@ abstract class CutoverCommand extends NamedLinkCommand {
                 throw CliException.usage("--accept needs --finish, which compares the clusters.");
             }
             var accepted = accept().parse();
-            var begun =
-                    cluster.send(
-                            request()
-                                    .setReverse(
-                                            ReverseRequest.newBuilder()
-                                                    .setTopics(topics())
-                                                    .setFinish(finish)
-                                                    .addAllAccepted(accepted.subjects())
-                                                    .addAllAcceptedNames(accepted.names())
-                                                    .setTimeoutMs(timeoutMs())));
+            var reverse =
+                    ReverseRequest.newBuilder()
+                            .setTopics(topics())
+                            .setFinish(finish)
+                            .addAllAccepted(accepted.subjects())
+                            .addAllAcceptedNames(accepted.names())
+                            .setTimeoutMs(timeoutMs());
+            var begun = cluster.send(request().setReverse(reverse));
             var topics = begun.getSelectedMap().keySet();
             var size = count(topics.size(), "topic");
             if (finish) {

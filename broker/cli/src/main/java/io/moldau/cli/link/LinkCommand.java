@@ -94,20 +94,14 @@ public final class LinkCommand extends CommandGroup {
                             .setSkipAcls(skipped.contains(Skipped.ACLS))
                             .setSkipQuotas(skipped.contains(Skipped.QUOTAS))
                             .setSkipOffsets(skipped.contains(Skipped.OFFSETS));
-            var response =
-                    cluster.send(
-                            request()
-                                    .setCreate(
-                                            CreateRequest.newBuilder()
-                                                    .setSettings(settings)
-                                                    .setDryRun(dryRun)));
+            var create = CreateRequest.newBuilder().setSettings(settings).setDryRun(dryRun);
+            var response = cluster.send(request().setCreate(create));
             int partitions =
                     response.getSelectedMap().values().stream().mapToInt(count -> count).sum();
             var size =
-                    "%s with %s"
-                            .formatted(
-                                    count(response.getSelectedCount(), "topic"),
-                                    count(partitions, "partition"));
+                    count(response.getSelectedCount(), "topic")
+                            + " with "
+                            + count(partitions, "partition");
             printResult(
                     dryRun
                             ? "The link would copy %s.".formatted(size)
@@ -178,20 +172,12 @@ public final class LinkCommand extends CommandGroup {
 
         @Override
         void run(LinkClient cluster) throws Exception {
-            var response =
-                    cluster.send(
-                            request()
-                                    .setDelete(
-                                            DeleteRequest.newBuilder()
-                                                    .setDeleteTopics(deleteTopics)));
+            var delete = DeleteRequest.newBuilder().setDeleteTopics(deleteTopics);
+            var response = cluster.send(request().setDelete(delete));
             var topics = response.getSelectedMap().keySet();
+            var andTopics = topics.isEmpty() ? "" : " and " + count(topics.size(), "topic");
             printResult(
-                    "Deleted the link %s%s."
-                            .formatted(
-                                    name(),
-                                    topics.isEmpty()
-                                            ? ""
-                                            : " and " + count(topics.size(), "topic")),
+                    "Deleted the link %s%s.".formatted(name(), andTopics),
                     topics,
                     response.getNoticesList());
         }

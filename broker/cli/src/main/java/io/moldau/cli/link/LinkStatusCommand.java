@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.TreeMap;
+import java.util.function.Function;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -113,13 +114,9 @@ final class LinkStatusCommand extends NamedLinkCommand {
                         ? ", throttled to %s/s per node"
                                 .formatted(UnitFormat.size(settings.getThrottleBytes()))
                         : "";
-        out.println(
-                "Link %s from %s: %s%s"
-                        .formatted(
-                                name(),
-                                settings.getBootstrapServers(),
-                                session().bold(summary.state()),
-                                throttle));
+        var source = settings.getBootstrapServers();
+        var state = session().bold(summary.state());
+        out.println("Link %s from %s: %s%s".formatted(name(), source, state, throttle));
         out.println(progressOf(summary));
         if (!summary.topics().isEmpty()) {
             out.print("\n" + tableOf(summary).asText(session()::bold));
@@ -151,27 +148,17 @@ final class LinkStatusCommand extends NamedLinkCommand {
     }
 
     private static Table tableOf(LinkSummary all) {
-        var table =
-                new Table(
-                        "topic",
-                        "state",
-                        "partitions",
-                        "percent",
-                        "lagRecords",
-                        "lagSeconds",
-                        "lostRecords");
-        for (var topic : all.topics()) {
-            var summary = new LinkSummary(all.link(), List.of(topic), all.nowMs());
-            table.row(
-                    topic.getName(),
-                    summary.state(),
-                    topic.getProgressCount(),
-                    summary.percent(),
-                    summary.lagRecords(),
-                    summary.lagSeconds(),
-                    topic.getLostRecords());
-        }
-        return table;
+        Function<LinkedTopic, LinkSummary> summary =
+                topic -> new LinkSummary(all.link(), List.of(topic), all.nowMs());
+        return Table.of(all.topics())
+                .column("topic", LinkedTopic::getName)
+                .column("state", summary.andThen(LinkSummary::state))
+                .column("partitions", LinkedTopic::getProgressCount)
+                .column("percent", summary.andThen(LinkSummary::percent))
+                .column("lagRecords", summary.andThen(LinkSummary::lagRecords))
+                .column("lagSeconds", summary.andThen(LinkSummary::lagSeconds))
+                .column("lostRecords", LinkedTopic::getLostRecords)
+                .build();
     }
 
     private static List<String> problemsOf(LinkSummary summary) {

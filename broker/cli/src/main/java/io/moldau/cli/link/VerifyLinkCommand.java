@@ -175,12 +175,8 @@ final class VerifyLinkCommand extends AdminCommand {
         int done = 0;
         try {
             for (var partition : partitions) {
-                var range =
-                        verify(
-                                cluster,
-                                partition,
-                                progress,
-                                LinkSummary.bar(100 * done / partitions.size()));
+                var bar = LinkSummary.bar(100 * done / partitions.size());
+                var range = verify(cluster, partition, progress, bar);
                 var result = "same";
                 if (!range.getDifference().isEmpty()) {
                     result =
@@ -258,23 +254,16 @@ final class VerifyLinkCommand extends AdminCommand {
         }
         if (Verdict.of(comparison.getChecks(Subject.RECORDS_VALUE)) == Verdict.EQUAL) {
             boolean hasLater = comparison.getChecks(Subject.END_OFFSETS_VALUE).getNotesCount() > 0;
-            printStatus(
-                    "The clusters have the same records in %s%s."
-                            .formatted(
-                                    size,
-                                    hasLater
-                                            ? ", except those written since the clients moved"
-                                            : ""));
+            var exception = hasLater ? ", except those written since the clients moved" : "";
+            printStatus("The clusters have the same records in %s%s.".formatted(size, exception));
         }
         var equal = namesWith(Verdict.EQUAL, comparison.getChecksList());
         printStatus("Equal: %s.".formatted(equal.isEmpty() ? "nothing" : equal));
     }
 
     private static String namesWith(Verdict verdict, List<Check> checks) {
-        return String.join(
-                ", ",
-                Comparisons.namesOf(
-                        checks.stream().filter(check -> Verdict.of(check) == verdict).toList()));
+        var selected = checks.stream().filter(check -> Verdict.of(check) == verdict).toList();
+        return String.join(", ", Comparisons.namesOf(selected));
     }
 
     private VerifiedRange verify(
@@ -288,16 +277,12 @@ final class VerifyLinkCommand extends AdminCommand {
         var total = VerifiedRange.newBuilder().setFromOffset(-1);
         while (!total.getComplete() && total.getDifference().isEmpty()) {
             progress.show("%s  %s at offset %s".formatted(bar, partition, total.getToOffset()));
-            var range =
-                    cluster.sendToLeader(
-                                    partition,
-                                    request().setVerify(request.setFromOffset(total.getToOffset())))
-                            .getVerified();
-            total.setFromOffset(
-                            total.getFromOffset() < 0
-                                    ? range.getFromOffset()
-                                    : total.getFromOffset())
-                    .setToOffset(range.getToOffset())
+            request.setFromOffset(total.getToOffset());
+            var range = cluster.sendToLeader(partition, request().setVerify(request)).getVerified();
+            if (total.getFromOffset() < 0) {
+                total.setFromOffset(range.getFromOffset());
+            }
+            total.setToOffset(range.getToOffset())
                     .setBytes(total.getBytes() + range.getBytes())
                     .setCompactedRecords(total.getCompactedRecords() + range.getCompactedRecords())
                     .setDifference(range.getDifference())

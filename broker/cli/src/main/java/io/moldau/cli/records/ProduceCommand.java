@@ -101,21 +101,18 @@ public final class ProduceCommand extends MoldauCommand {
     private long sendLines(KafkaProducer<byte[], byte[]> producer, List<Header> recordHeaders)
             throws IOException {
         var firstFailure = new AtomicReference<Exception>();
-        var lines = new ByteLineReader(session().in());
+        var in = new BufferedInputStream(session().in(), 1 << 16);
+        var buffer = new ByteArrayOutputStream();
         long sent = 0;
         while (firstFailure.get() == null) {
-            byte[] line = lines.next();
+            byte[] line = readLine(in, buffer);
             if (line == null) {
                 break;
             }
             var _ = // The callback handles the result.
                     producer.send(
-                            record(line, lines.number(), recordHeaders),
-                            (_, failure) -> {
-                                if (failure != null) {
-                                    firstFailure.compareAndSet(null, failure);
-                                }
-                            });
+                            record(line, sent + 1, recordHeaders),
+                            (_, failure) -> firstFailure.compareAndSet(null, failure));
             sent++;
         }
         producer.flush();
@@ -154,14 +151,9 @@ public final class ProduceCommand extends MoldauCommand {
     private List<Header> parsedHeaders() {
         var parsed = new ArrayList<Header>();
         for (var header : headers) {
-            int equals = header.indexOf('=');
-            parsed.add(
-                    new RecordHeader(
-                            equals < 0 ? header : header.substring(0, equals),
-                            equals < 0
-                                    ? null
-                                    : header.substring(equals + 1)
-                                            .getBytes(StandardCharsets.UTF_8)));
+            var parts = header.split("=", 2);
+            var value = parts.length == 1 ? null : parts[1].getBytes(StandardCharsets.UTF_8);
+            parsed.add(new RecordHeader(parts[0], value));
         }
         return parsed;
     }
@@ -176,34 +168,21 @@ public final class ProduceCommand extends MoldauCommand {
         return -1;
     }
 
-    /// Reads lines as bytes, so that binary data passes through unchanged.
-    private static final class ByteLineReader {
-        private final InputStream in;
-        private final ByteArrayOutputStream line = new ByteArrayOutputStream();
-        private long number;
-
-        ByteLineReader(InputStream in) {
-            this.in = new BufferedInputStream(in, 1 << 16);
+    /// Reads a line as bytes, so that binary data passes through unchanged.
+    ///
+    /// @param line a reusable buffer
+    /// @return the line without its line feed; null at the end of the input
+    private static byte @Nullable [] readLine(InputStream in, ByteArrayOutputStream line)
+            throws IOException {
+        line.reset();
+        int b = in.read();
+        if (b < 0) {
+            return null;
         }
-
-        /// @return the line without its line feed; null at the end of the input
-        byte @Nullable [] next() throws IOException {
-            line.reset();
-            int b = in.read();
-            if (b < 0) {
-                return null;
-            }
-            number++;
-            while (b >= 0 && b != '\n') {
-                line.write(b);
-                b = in.read();
-            }
-            return line.toByteArray();
+        while (b >= 0 && b != '\n') {
+            line.write(b);
+            b = in.read();
         }
-
-        /// Returns the 1-based number of the last line that was read.
-        long number() {
-            return number;
-        }
+        return line.toByteArray();
     }
 }

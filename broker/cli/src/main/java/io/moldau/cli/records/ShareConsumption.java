@@ -91,14 +91,8 @@ record ShareConsumption(ClientOptions client, String group, String topic, CliSes
     }
 
     private boolean hasNoLag(Admin admin, Collection<TopicPartition> partitions) throws Exception {
-        var offsets =
-                admin.listShareGroupOffsets(
-                                Map.of(
-                                        group,
-                                        new ListShareGroupOffsetsSpec()
-                                                .topicPartitions(partitions)))
-                        .partitionsToOffsetInfo(group)
-                        .get();
+        var specs = Map.of(group, new ListShareGroupOffsetsSpec().topicPartitions(partitions));
+        var offsets = admin.listShareGroupOffsets(specs).partitionsToOffsetInfo(group).get();
         return partitions.stream()
                 .map(offsets::get)
                 .allMatch(info -> info != null && info.lag().orElse(1L) == 0);

@@ -45,6 +45,10 @@ public final class Table {
             return this;
         }
 
+        public List<Map<String, Object>> asObjects() {
+            return build().asObjects();
+        }
+
         public Table build() {
             var table = new Table(columns.keySet().toArray(String[]::new));
             for (var item : items) {

@@ -4,7 +4,6 @@ import io.micrometer.core.instrument.MeterRegistry;
 import java.util.List;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
-import java.util.function.ToDoubleFunction;
 
 /// Metrics of the data directories. They use Kafka's names where those exist, such as
 /// `kafka.log:type=LogManager`.
@@ -29,59 +28,27 @@ public final class DiskMetrics extends MetricSource {
                 "kafka.server.replicamanager.offlinereplicacount",
                 "Replicas on this node that are offline because their disk or log has failed",
                 offlineReplicas::getAsLong);
-        disks.get().forEach(disk -> disk(meters, disk.directory()));
-    }
-
-    private void disk(MeterRegistry meters, String directory) {
-        disk(
-                meters,
+        var directories = new DirectoryGauges<>(this, meters, disks, DiskStats::directory);
+        directories.add(
                 "kafka.log.logmanager.logdirectoryoffline",
                 "logdirectory",
-                directory,
                 "1 if the data directory is offline",
                 disk -> disk.online() ? 0 : 1);
-        disk(
-                meters,
+        directories.add(
                 "moldau.disk.free.bytes",
                 "directory",
-                directory,
                 "Free space on the disk",
                 DiskStats::freeBytes);
-        disk(
-                meters,
+        directories.add(
                 "moldau.disk.min.free.bytes",
                 "directory",
-                directory,
                 "Free space below which produce requests are rejected (disk.min.free.bytes)",
                 DiskStats::minFreeBytes);
-        disk(
-                meters,
+        directories.add(
                 "moldau.disk.full",
                 "directory",
-                directory,
                 "0 if there is enough free space, 1 if produce requests are rejected, 2 if"
                         + " replication has stopped too",
                 disk -> disk.spaceLevel().level());
-    }
-
-    private void disk(
-            MeterRegistry meters,
-            String name,
-            String tag,
-            String directory,
-            String help,
-            ToDoubleFunction<DiskStats> value) {
-        gauge(
-                meters,
-                name,
-                help,
-                () ->
-                        disks.get().stream()
-                                .filter(disk -> disk.directory().equals(directory))
-                                .mapToDouble(value)
-                                .findFirst()
-                                .orElse(Double.NaN),
-                tag,
-                directory);
     }
 }

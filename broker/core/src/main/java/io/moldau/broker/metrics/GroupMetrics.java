@@ -28,37 +28,23 @@ public final class GroupMetrics extends MetricSource {
 
     @Override
     protected void collect(MetricSink sink, SeriesLimit seriesLimit, long nowNanos) {
-        add(lags.get(), memberCounts.get(), sink, seriesLimit);
-        add(expiringOffsets.get(), sink, seriesLimit);
-    }
-
-    private static void add(
-            GroupLags lags,
-            Map<String, Integer> members,
-            MetricSink sink,
-            SeriesLimit seriesLimit) {
-        var rows = MetricRows.of(lags.partitions(), GroupMetrics::labels).limit(ROWS_MAX);
+        var current = lags.get();
+        var members = memberCounts.get();
+        var rows = MetricRows.of(current.partitions(), GroupMetrics::labels).limit(ROWS_MAX);
         seriesLimit.recordDropped(
                 "lags",
                 ROWS_MAX,
-                lags.partitions().size() - rows.size() + lags.omittedPartitions());
+                current.partitions().size() - rows.size() + current.omittedPartitions());
         partitions(rows, sink);
-        topics(
-                seriesLimit.limit(
-                        "groups",
-                        MetricRows.of(lags.sums(), sum -> labels(sum.group(), sum.topic())),
-                        ROWS_MAX),
-                sink);
+        var sums = MetricRows.of(current.sums(), sum -> labels(sum.group(), sum.topic()));
+        topics(seriesLimit.limit("groups", sums, ROWS_MAX), sink);
         sink.gauges(
                 "kafka_consumergroup_members",
                 "Members of the group",
                 MetricRows.of(
                         members.entrySet(), group -> List.of("consumergroup", group.getKey())),
                 Map.Entry::getValue);
-    }
-
-    private static void add(
-            List<UpcomingOffsetExpiry> expiring, MetricSink sink, SeriesLimit seriesLimit) {
+        var expiring = expiringOffsets.get();
         sink.gauges(
                 "moldau_consumergroup_offsets_expire_seconds",
                 "Seconds until the group's offsets expire; reported only during the last day",

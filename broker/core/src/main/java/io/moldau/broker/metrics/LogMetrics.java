@@ -29,7 +29,7 @@ public final class LogMetrics extends MetricSource {
     void register(MeterRegistry meters) {
         cleaner(meters);
         corruption(meters);
-        logs.get().directories().forEach(stats -> directory(meters, stats.directory()));
+        directories(meters);
     }
 
     private void cleaner(MeterRegistry meters) {
@@ -83,49 +83,25 @@ public final class LogMetrics extends MetricSource {
                 () -> logs.get().scrubbedBytes());
     }
 
-    private void directory(MeterRegistry meters, String directory) {
-        directoryGauge(
-                meters,
-                directory,
+    private void directories(MeterRegistry meters) {
+        var directories =
+                new DirectoryGauges<>(
+                        this, meters, () -> logs.get().directories(), DirectoryStats::directory);
+        directories.add(
                 "kafka.log.logmanager.remaininglogstorecover",
                 "dir",
                 "Logs that remain to be recovered after an unclean shutdown",
                 DirectoryStats::logsToRecover);
-        directoryGauge(
-                meters,
-                directory,
+        directories.add(
                 "kafka.log.logcleanermanager.uncleanable.partitions.count",
                 "logdirectory",
                 "Logs that cannot be compacted because of an error",
                 DirectoryStats::uncleanable);
-        directoryGauge(
-                meters,
-                directory,
+        directories.add(
                 "moldau.log.scrub.ended.seconds",
                 "directory",
                 "End of the last complete scrub, in seconds since the epoch; 0 if there was none",
                 stats -> stats.scrubEndedMs() / 1e3);
-    }
-
-    private void directoryGauge(
-            MeterRegistry meters,
-            String directory,
-            String name,
-            String tag,
-            String help,
-            ToDoubleFunction<DirectoryStats> value) {
-        gauge(
-                meters,
-                name,
-                help,
-                () ->
-                        logs.get().directories().stream()
-                                .filter(stats -> stats.directory().equals(directory))
-                                .mapToDouble(value)
-                                .findFirst()
-                                .orElse(Double.NaN),
-                tag,
-                directory);
     }
 
     private void logGauge(

@@ -3,7 +3,11 @@ package io.moldau.broker.metrics;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
+import java.util.List;
 import java.util.function.DoubleSupplier;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.function.ToDoubleFunction;
 
 /// The metrics of one subject, such as consumer groups or disks.
 ///
@@ -33,5 +37,23 @@ public abstract class MetricSource {
         FunctionCounter.builder(name, this, _ -> value.getAsDouble())
                 .description(help)
                 .register(meters);
+    }
+
+    /// Registers gauges that have one series for each data directory.
+    record DirectoryGauges<T>(
+            MetricSource source,
+            MeterRegistry meters,
+            Supplier<List<T>> stats,
+            Function<T, String> path) {
+        void add(String name, String tag, String help, ToDoubleFunction<T> value) {
+            for (var directory : stats.get().stream().map(path).toList()) {
+                source.gauge(meters, name, help, () -> read(directory, value), tag, directory);
+            }
+        }
+
+        private double read(String directory, ToDoubleFunction<T> value) {
+            var found = stats.get().stream().filter(each -> path.apply(each).equals(directory));
+            return found.mapToDouble(value).findFirst().orElse(Double.NaN);
+        }
     }
 }

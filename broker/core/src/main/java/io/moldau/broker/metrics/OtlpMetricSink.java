@@ -17,6 +17,7 @@ import io.opentelemetry.proto.metrics.v1.Summary;
 import io.opentelemetry.proto.metrics.v1.SummaryDataPoint;
 import io.opentelemetry.proto.resource.v1.Resource;
 import io.prometheus.metrics.model.snapshots.CounterSnapshot;
+import io.prometheus.metrics.model.snapshots.DataPointSnapshot;
 import io.prometheus.metrics.model.snapshots.GaugeSnapshot;
 import io.prometheus.metrics.model.snapshots.HistogramSnapshot;
 import io.prometheus.metrics.model.snapshots.HistogramSnapshot.HistogramDataPointSnapshot;
@@ -92,14 +93,8 @@ final class OtlpMetricSink extends MetricSink {
     }
 
     private void counter(String name, String help, List<NumberDataPoint> values) {
-        put(
-                metric(name, help)
-                        .setSum(
-                                Sum.newBuilder()
-                                        .setIsMonotonic(true)
-                                        .setAggregationTemporality(CUMULATIVE)
-                                        .addAllDataPoints(values)),
-                values.size());
+        var sum = Sum.newBuilder().setIsMonotonic(true).setAggregationTemporality(CUMULATIVE);
+        put(metric(name, help).setSum(sum.addAllDataPoints(values)), values.size());
     }
 
     @Override
@@ -108,51 +103,30 @@ final class OtlpMetricSink extends MetricSink {
         var help = family.getMetadata().getHelp();
         switch (family) {
             case GaugeSnapshot gauge ->
-                    gauge(
-                            name,
-                            help,
-                            gauge.getDataPoints().stream()
-                                    .map(dataPoint ->
-                                            point(
-                                                    attributes(dataPoint.getLabels()),
-                                                    dataPoint.getValue()))
-                                    .toList());
+                    gauge(name, help, points(gauge.getDataPoints(), point -> point.getValue()));
             case CounterSnapshot counter ->
-                    counter(
-                            name,
-                            help,
-                            counter.getDataPoints().stream()
-                                    .map(dataPoint ->
-                                            point(
-                                                    attributes(dataPoint.getLabels()),
-                                                    dataPoint.getValue()))
-                                    .toList());
+                    counter(name, help, points(counter.getDataPoints(), point -> point.getValue()));
             case InfoSnapshot info ->
-                    gauge(
-                            name + "_info",
-                            help,
-                            info.getDataPoints().stream()
-                                    .map(dataPoint -> point(attributes(dataPoint.getLabels()), 1))
-                                    .toList());
+                    gauge(name + "_info", help, points(info.getDataPoints(), _ -> 1));
             case HistogramSnapshot histogram -> {
                 var values = histogram.getDataPoints().stream().map(this::histogram).toList();
-                put(
-                        metric(name, help)
-                                .setHistogram(
-                                        Histogram.newBuilder()
-                                                .setAggregationTemporality(CUMULATIVE)
-                                                .addAllDataPoints(values)),
-                        values.size());
+                var data = Histogram.newBuilder().setAggregationTemporality(CUMULATIVE);
+                put(metric(name, help).setHistogram(data.addAllDataPoints(values)), values.size());
             }
             case SummarySnapshot summary -> {
                 var values = summary.getDataPoints().stream().map(this::summary).toList();
-                put(
-                        metric(name, help)
-                                .setSummary(Summary.newBuilder().addAllDataPoints(values)),
-                        values.size());
+                var data = Summary.newBuilder().addAllDataPoints(values);
+                put(metric(name, help).setSummary(data), values.size());
             }
             default -> throw new IllegalArgumentException("no OTLP equivalent for " + family);
         }
+    }
+
+    private <P extends DataPointSnapshot> List<NumberDataPoint> points(
+            List<P> snapshots, ToDoubleFunction<P> value) {
+        return snapshots.stream()
+                .map(each -> point(attributes(each.getLabels()), value.applyAsDouble(each)))
+                .toList();
     }
 
     private HistogramDataPoint histogram(HistogramDataPointSnapshot histogram) {
@@ -237,16 +211,9 @@ final class OtlpMetricSink extends MetricSink {
             return;
         }
         var scope = InstrumentationScope.newBuilder().setName("io.moldau");
-        sender.accept(
-                ExportMetricsServiceRequest.newBuilder()
-                        .addResourceMetrics(
-                                ResourceMetrics.newBuilder()
-                                        .setResource(resource)
-                                        .addScopeMetrics(
-                                                ScopeMetrics.newBuilder()
-                                                        .setScope(scope)
-                                                        .addAllMetrics(batch)))
-                        .build());
+        var scoped = ScopeMetrics.newBuilder().setScope(scope).addAllMetrics(batch);
+        var metrics = ResourceMetrics.newBuilder().setResource(resource).addScopeMetrics(scoped);
+        sender.accept(ExportMetricsServiceRequest.newBuilder().addResourceMetrics(metrics).build());
         batch.clear();
         points = 0;
     }

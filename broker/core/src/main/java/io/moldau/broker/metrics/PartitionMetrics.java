@@ -25,9 +25,10 @@ public final class PartitionMetrics extends MetricSource {
         var partitions = stats.get();
         new Sums(partitions, sink).add();
         var rows = MetricRows.of(partitions, p -> labels(p.topic(), p.partition()));
-        var series = new PerPartition(sink, seriesLimit.limit("partitions", rows, ROWS_MAX));
+        var local = seriesLimit.limit("partitions", rows, ROWS_MAX);
+        var series = new PerPartition(sink, local, local.filter(PartitionStats::leads));
         series.replicas();
-        series.leaders();
+        series.leaders(nodeId);
         series.offsets();
     }
 
@@ -36,16 +37,8 @@ public final class PartitionMetrics extends MetricSource {
     }
 
     /// Writes the metrics that have one series per partition.
-    private final class PerPartition {
-        private final MetricSink sink;
-        private final MetricRows<PartitionStats> local;
-        private final MetricRows<PartitionStats> led;
-
-        PerPartition(MetricSink sink, MetricRows<PartitionStats> local) {
-            this.sink = sink;
-            this.local = local;
-            this.led = local.filter(PartitionStats::leads);
-        }
+    private record PerPartition(
+            MetricSink sink, MetricRows<PartitionStats> local, MetricRows<PartitionStats> led) {
 
         private void replicas() {
             sink.gauges(
@@ -85,7 +78,7 @@ public final class PartitionMetrics extends MetricSource {
                     PartitionStats::sizeBytes);
         }
 
-        private void leaders() {
+        private void leaders(int nodeId) {
             sink.gauges(
                     "kafka_cluster_partition_replicascount",
                     "Assigned replicas",

@@ -99,15 +99,14 @@ public final class ProcessMetrics extends MetricSource {
         }
         sink.gauge("jvm_threads_current", "Threads", threads.getThreadCount());
         var memory = ManagementFactory.getMemoryMXBean();
+        var areas =
+                Map.of(
+                        "heap", memory.getHeapMemoryUsage(),
+                        "nonheap", memory.getNonHeapMemoryUsage());
         sink.gauges(
                 "jvm_memory_bytes_used",
                 "Memory in use",
-                MetricRows.of(
-                        Map.of(
-                                        "heap", memory.getHeapMemoryUsage(),
-                                        "nonheap", memory.getNonHeapMemoryUsage())
-                                .entrySet(),
-                        area -> List.of("area", area.getKey())),
+                MetricRows.of(areas.entrySet(), area -> List.of("area", area.getKey())),
                 (Map.Entry<String, MemoryUsage> area) -> area.getValue().getUsed());
         sink.add(
                 new SummarySnapshot(

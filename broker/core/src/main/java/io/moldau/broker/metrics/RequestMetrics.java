@@ -89,14 +89,11 @@ public final class RequestMetrics extends MetricSource {
         var points = new ArrayList<SummaryDataPointSnapshot>();
         var windowsByApi = windows.computeIfAbsent(name, _ -> new EnumMap<>(ApiKeys.class));
         times.forEach((api, current) -> {
-            var earlierSample =
-                    windowsByApi
-                            .computeIfAbsent(
-                                    api,
-                                    _ ->
-                                            new SampleWindow<>(
-                                                    current.since(current), nowNanos, WINDOW_S))
-                            .update(current, nowNanos);
+            var window =
+                    windowsByApi.computeIfAbsent(
+                            api,
+                            _ -> new SampleWindow<>(current.since(current), nowNanos, WINDOW_S));
+            var earlierSample = window.update(current, nowNanos);
             var quantiles = quantiles(current.since(earlierSample.value()));
             points.add(point(api.name, current, quantiles));
             if (api == ApiKeys.FETCH) { // Kafka also has FetchFollower.

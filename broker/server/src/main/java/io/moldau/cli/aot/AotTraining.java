@@ -34,12 +34,9 @@ public final class AotTraining {
     public static void main(String[] args) throws Exception {
         Logging.setLevels("error,org.apache.kafka=off,org.apache.ratis=off");
         var directory = Path.of(args[0]);
-        var config =
-                BrokerConfig.load(
-                        new SettingSources(
-                                Map.of("log.dir", directory.toString()),
-                                Map.of(),
-                                Map.of("listeners", "PLAINTEXT://127.0.0.1:0")));
+        var file = Map.of("log.dir", directory.toString());
+        var overrides = Map.of("listeners", "PLAINTEXT://127.0.0.1:0");
+        var config = BrokerConfig.load(new SettingSources(file, Map.of(), overrides));
         try (var node = BrokerNode.start(config, Clock.system())) {
             TrainingCommands.runAll("127.0.0.1:" + node.listeners().getFirst().port());
         }

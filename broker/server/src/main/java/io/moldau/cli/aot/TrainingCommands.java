@@ -5,6 +5,7 @@ import io.moldau.cli.common.CliSession;
 import io.moldau.cli.common.ExitStatus;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
+import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
@@ -22,7 +23,7 @@ final class TrainingCommands {
     private TrainingCommands() {}
 
     static CliSession terminalSession() {
-        return new CliSession(noInput(), NULL_OUTPUT, System.err, true);
+        return new CliSession(InputStream.nullInputStream(), NULL_OUTPUT, System.err, true);
     }
 
     /// Runs the common commands once, and produces and consumes with each of the common codecs.
@@ -61,26 +62,18 @@ final class TrainingCommands {
     }
 
     static void run(String line) {
-        run(noInput(), line);
+        run(InputStream.nullInputStream(), line);
     }
 
     /// @throws IllegalStateException the command failed, so the cache would not cover the code that
     ///   users run
-    private static void run(ByteArrayInputStream input, String line) {
+    private static void run(InputStream input, String line) {
         var err = new ByteArrayOutputStream();
-        var session =
-                new CliSession(
-                        input,
-                        NULL_OUTPUT,
-                        new PrintStream(err, true, StandardCharsets.UTF_8),
-                        false);
+        var errors = new PrintStream(err, true, StandardCharsets.UTF_8);
+        var session = new CliSession(input, NULL_OUTPUT, errors, false);
         int status = Main.run(session, line.split(" ", -1));
         if (status != ExitStatus.OK) {
             throw new IllegalStateException(line + ": " + err.toString(StandardCharsets.UTF_8));
         }
-    }
-
-    private static ByteArrayInputStream noInput() {
-        return new ByteArrayInputStream(new byte[0]);
     }
 }

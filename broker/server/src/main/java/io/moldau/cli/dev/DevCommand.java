@@ -190,16 +190,10 @@ public final class DevCommand extends MoldauCommand {
         settings.put("admin.listen", "127.0.0.1:" + adminPorts.get(id - 1));
         settings.put("default.replication.factor", Integer.toString(Math.min(count, REPLICAS_MAX)));
         settings.putAll(overrides);
-        var arguments =
-                new ArrayList<>(
-                        List.of(
-                                "start",
-                                "--listen",
-                                "127.0.0.1:" + clientPort(id),
-                                "--data",
-                                dataDirectory().resolve("node-" + id).toString(),
-                                "--join",
-                                addresses("127.0.0.1", this::clusterPort)));
+        var arguments = new ArrayList<>(List.of("start"));
+        arguments.addAll(List.of("--listen", "127.0.0.1:" + clientPort(id)));
+        arguments.addAll(List.of("--data", dataDirectory().resolve("node-" + id).toString()));
+        arguments.addAll(List.of("--join", addresses("127.0.0.1", this::clusterPort)));
         settings.forEach(
                 (key, value) -> arguments.addAll(List.of("--override", key + "=" + value)));
         return arguments;
@@ -245,17 +239,9 @@ public final class DevCommand extends MoldauCommand {
         var first = "localhost:" + clientPort(1);
         var last = "localhost:" + clientPort(count);
         var lines = new ArrayList<String>();
-        lines.add(
-                session().bold("Moldau " + BuildInfo.version())
-                        + session()
-                                .dim(
-                                        String.format(
-                                                Locale.ROOT,
-                                                "  %s nodes, ready after %.2f s",
-                                                count,
-                                                Duration.between(startTime, Instant.now())
-                                                                .toMillis()
-                                                        / 1000.0)));
+        double seconds = Duration.between(startTime, Instant.now()).toMillis() / 1000.0;
+        var ready = String.format(Locale.ROOT, "  %s nodes, ready after %.2f s", count, seconds);
+        lines.add(session().bold("Moldau " + BuildInfo.version()) + session().dim(ready));
         addLine(lines, "data", dataDirectory() + "/node-1 to node-" + count);
         addLine(lines, "clients", bootstrap);
         addLine(lines, "console", "http://127.0.0.1:" + adminPorts.getFirst());

@@ -131,10 +131,7 @@ final class TestClusterRunner {
     private void stopOnSignal() {
         stopRequested.complete(null);
         stopped.join();
-        Runtime.getRuntime()
-                .halt(
-                        stopRequested.isCompletedExceptionally()
-                                ? ExitStatus.FAILURE
-                                : ExitStatus.OK);
+        boolean hasFailed = stopRequested.isCompletedExceptionally();
+        Runtime.getRuntime().halt(hasFailed ? ExitStatus.FAILURE : ExitStatus.OK);
     }
 }

@@ -6,6 +6,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -46,17 +49,10 @@ final class AotCacheBuilder {
     /// Starts the build after a delay, so that it does not slow the node's first requests.
     static void scheduleBuild() {
         if (isMissing()) {
-            Thread.ofPlatform()
-                    .daemon()
-                    .name("start-up-cache")
-                    .start(() -> {
-                        try {
-                            Thread.sleep(BUILD_DELAY);
-                            build();
-                        } catch (InterruptedException e) {
-                            Thread.currentThread().interrupt();
-                        }
-                    });
+            Executor newThread = Thread.ofPlatform().daemon().name("start-up-cache")::start;
+            CompletableFuture.delayedExecutor(
+                            BUILD_DELAY.toMillis(), TimeUnit.MILLISECONDS, newThread)
+                    .execute(AotCacheBuilder::build);
         }
     }
 
@@ -64,7 +60,7 @@ final class AotCacheBuilder {
         var file = Path.of(System.getenv("MOLDAU_AOT_FILE"));
         try {
             Files.createDirectories(file.getParent());
-            if (tryLock(lockFile(file))) {
+            if (tryLock(file.resolveSibling(file.getFileName() + ".lock"))) {
                 build(System.getProperty("moldau.executable"), file, ProcessHandle.current().pid());
             }
         } catch (IOException e) {
@@ -100,10 +96,6 @@ final class AotCacheBuilder {
                 && System.getProperty("moldau.executable") != null
                 && (System.getProperty("moldau.aot") == null
                         || !System.getProperty("java.vm.info", "").contains("sharing"));
-    }
-
-    private static Path lockFile(Path file) {
-        return file.resolveSibling(file.getFileName() + ".lock");
     }
 
     private static boolean tryLock(Path lock) throws IOException {

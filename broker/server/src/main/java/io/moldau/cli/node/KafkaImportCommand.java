@@ -122,15 +122,10 @@ public final class KafkaImportCommand extends FormattedCommand {
         }
         if (!errors.isEmpty()) {
             session().out().flush();
-            throw rejected(
-                    "%s: %s%s"
-                            .formatted(
-                                    errors.getFirst().subject(),
-                                    errors.getFirst().reason(),
-                                    errors.size() == 1
-                                            ? ""
-                                            : " (and %s more, listed above)"
-                                                    .formatted(errors.size() - 1)));
+            var first = errors.getFirst();
+            int others = errors.size() - 1;
+            var more = others == 0 ? "" : " (and %s more, listed above)".formatted(others);
+            throw rejected(first.subject() + ": " + first.reason() + more);
         }
         return ExitStatus.OK;
     }

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeSet;
+import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 
 /// The output of `moldau import`.
@@ -88,31 +89,22 @@ record KafkaImportReport(
         var others =
                 plan.offer().requiredNodes().stream()
                         .filter(id -> id != plan.node().nodeId())
+                        .map(String::valueOf)
                         .toList();
         if (!others.isEmpty()) {
             out.println(
                     "The first start waits for these nodes, which must be imported too: %s."
-                            .formatted(
-                                    others.stream()
-                                            .map(String::valueOf)
-                                            .collect(Collectors.joining(", "))));
+                            .formatted(String.join(", ", others)));
         }
         out.println("Start the node with Kafka's settings:");
         boolean setsMetadataDir =
                 plan.node().hasSeparateMetadataDirectory()
                         || !targets.metadataDir().equals(targets.logDirs().getFirst());
+        var data = targets.logDirs().stream().map(Path::toString).collect(Collectors.joining(","));
+        var override = " --override " + quoted("metadata.log.dir=" + targets.metadataDir());
         out.println(
                 "  moldau start --config server.properties --data %s%s"
-                        .formatted(
-                                quoted(
-                                        targets.logDirs().stream()
-                                                .map(Path::toString)
-                                                .collect(Collectors.joining(","))),
-                                setsMetadataDir
-                                        ? " --override "
-                                                + quoted(
-                                                        "metadata.log.dir=" + targets.metadataDir())
-                                        : ""));
+                        .formatted(quoted(data), setsMetadataDir ? override : ""));
     }
 
     private static String quoted(String argument) {
@@ -124,13 +116,8 @@ record KafkaImportReport(
     private Table topics(boolean asJson) {
         var local =
                 plan.replicas().stream().collect(Collectors.groupingBy(ImportPlan.Replica::topic));
-        var table =
-                new Table(
-                        "topic",
-                        "topicId",
-                        "partitions",
-                        "localReplicas",
-                        asJson ? "sizeBytes" : "size");
+        var sizeColumn = asJson ? "sizeBytes" : "size";
+        var table = new Table("topic", "topicId", "partitions", "localReplicas", sizeColumn);
         for (var entry : plan.entries(ImportEntry.Topic.class)) {
             var topic = entry.topic();
             var replicas = local.getOrDefault(topic.name(), List.of());
@@ -164,32 +151,24 @@ record KafkaImportReport(
 
         var counts = new LinkedHashMap<String, Long>();
         counts.put("groups", (long) groups.size());
-        counts.put(
-                "committedOffsets",
-                offsets.stream().mapToLong(entry -> entry.offsets().size()).sum());
-        counts.put(
-                "sharePartitions",
-                shareGroups.stream().mapToLong(entry -> entry.group().partitionCount()).sum());
+        counts.put("committedOffsets", sum(offsets, entry -> entry.offsets().size()));
+        counts.put("sharePartitions", sum(shareGroups, entry -> entry.group().partitionCount()));
         counts.put("transactionalIds", count(ImportEntry.Transaction.class));
-        counts.put(
-                "transactionsToCommit",
-                markers.stream().filter(ImportEntry.Markers::isCommit).count());
-        counts.put(
-                "transactionsToAbort", markers.stream().filter(entry -> !entry.isCommit()).count());
-        counts.put(
-                "configs",
-                plan.entries(ImportEntry.Configs.class).stream()
-                        .mapToLong(entry -> entry.overrides().size())
-                        .sum());
+        long commits = markers.stream().filter(ImportEntry.Markers::isCommit).count();
+        counts.put("transactionsToCommit", commits);
+        counts.put("transactionsToAbort", markers.size() - commits);
+        var configs = plan.entries(ImportEntry.Configs.class);
+        counts.put("configs", sum(configs, entry -> entry.overrides().size()));
         counts.put("users", count(ImportEntry.User.class));
         counts.put("delegationTokens", count(ImportEntry.Token.class));
         counts.put("acls", count(ImportEntry.Acl.class));
-        counts.put(
-                "quotas",
-                plan.entries(ImportEntry.Quotas.class).stream()
-                        .mapToLong(entry -> entry.values().size())
-                        .sum());
+        var quotas = plan.entries(ImportEntry.Quotas.class);
+        counts.put("quotas", sum(quotas, entry -> entry.values().size()));
         return counts;
+    }
+
+    private static <T> long sum(List<T> entries, ToLongFunction<T> size) {
+        return entries.stream().mapToLong(size).sum();
     }
 
     private long count(Class<? extends ImportEntry> type) {

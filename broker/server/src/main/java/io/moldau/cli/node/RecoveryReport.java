@@ -7,7 +7,6 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -59,14 +58,10 @@ record RecoveryReport(
 
     private Table risks(long rowsMax) {
         var table = new Table("topic", "partition", "replicas", "survivingReplica");
-        result.risks().stream()
-                .limit(rowsMax)
-                .forEach(risk ->
-                        table.row(
-                                risk.topic(),
-                                risk.partition(),
-                                risk.replicas(),
-                                risk.copy() == ClusterRecovery.Copy.NONE ? "none" : "out of sync"));
+        for (var risk : result.risks().stream().limit(rowsMax).toList()) {
+            var survivor = risk.copy() == ClusterRecovery.Copy.NONE ? "none" : "out of sync";
+            table.row(risk.topic(), risk.partition(), risk.replicas(), survivor);
+        }
         return table;
     }
 
@@ -112,12 +107,9 @@ record RecoveryReport(
     }
 
     String nextSteps(@Nullable Object previousMetadata) {
-        var steps =
-                new ArrayList<>(
-                        List.of(
-                                "Recovered. The previous metadata is in %s. Next:"
-                                        .formatted(previousMetadata),
-                                "- Start this node."));
+        var steps = new ArrayList<String>();
+        steps.add("Recovered. The previous metadata is in %s. Next:".formatted(previousMetadata));
+        steps.add("- Start this node.");
         if (!kept.isEmpty()) {
             steps.add(
                     "- On node(s) %s: run moldau recover --rejoin, and start with --join."

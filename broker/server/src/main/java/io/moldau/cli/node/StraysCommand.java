@@ -109,13 +109,8 @@ public final class StraysCommand extends CommandGroup {
         }
 
         final void print(List<StrayLog> strays) {
-            var table =
-                    new Table(
-                            "partition",
-                            "topicId",
-                            asJson() ? "sizeBytes" : "size",
-                            "modified",
-                            "path");
+            var sizeColumn = asJson() ? "sizeBytes" : "size";
+            var table = new Table("partition", "topicId", sizeColumn, "modified", "path");
             for (var stray : strays) {
                 table.row(
                         stray.partition(),

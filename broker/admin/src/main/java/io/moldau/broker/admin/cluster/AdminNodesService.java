@@ -37,24 +37,18 @@ public final class AdminNodesService extends AdminNodesGrpc.AdminNodesImplBase {
 
     @Override
     public void forward(ForwardRequest forwarded, StreamObserver<Payload> observer) {
-        respond(
-                forwarded.getClusterId(),
-                observer,
-                () -> {
-                    short version = (short) forwarded.getApiVersion();
-                    var request = ApiKeys.forId(forwarded.getApiKey()).messageType.newRequest();
-                    request.read(
-                            new ByteBufferAccessor(
-                                    ByteBuffer.wrap(forwarded.getBody().toByteArray())),
-                            version);
-                    var response =
-                            node.get()
-                                    .requests()
-                                    .handle(callerOf(forwarded), request, version)
-                                    .get();
-                    return UnsafeByteOperations.unsafeWrap(
-                            MessageUtil.toByteBufferAccessor(response, version).buffer());
-                });
+        respond(forwarded.getClusterId(), observer, () -> handle(forwarded));
+    }
+
+    private ByteString handle(ForwardRequest forwarded) throws Exception {
+        short version = (short) forwarded.getApiVersion();
+        var request = ApiKeys.forId(forwarded.getApiKey()).messageType.newRequest();
+        request.read(
+                new ByteBufferAccessor(ByteBuffer.wrap(forwarded.getBody().toByteArray())),
+                version);
+        var response = node.get().requests().handle(callerOf(forwarded), request, version).get();
+        return UnsafeByteOperations.unsafeWrap(
+                MessageUtil.toByteBufferAccessor(response, version).buffer());
     }
 
     private static Caller callerOf(ForwardRequest request) throws UnknownHostException {

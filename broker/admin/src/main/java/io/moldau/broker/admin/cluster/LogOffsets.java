@@ -8,7 +8,6 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.message.ListOffsetsRequestData;
 import org.apache.kafka.common.message.ListOffsetsRequestData.ListOffsetsPartition;
@@ -47,15 +46,12 @@ public record LogOffsets(Map<TopicPartition, Long> offsets, List<UnavailableNode
     private static LogOffsets at(
             ApiCall call, Collection<TopicPartition> partitions, long timestamp) {
         var image = call.cluster().image();
-        var byLeader =
-                partitions.stream()
-                        .collect(
-                                Collectors.groupingBy(name -> {
-                                    var partition = image.partition(name.topic(), name.partition());
-                                    return partition == null
-                                            ? PartitionImage.NO_LEADER
-                                            : partition.leader();
-                                }));
+        var byLeader = new HashMap<Integer, List<TopicPartition>>();
+        for (var name : partitions) {
+            var partition = image.partition(name.topic(), name.partition());
+            int leader = partition == null ? PartitionImage.NO_LEADER : partition.leader();
+            byLeader.computeIfAbsent(leader, _ -> new ArrayList<>()).add(name);
+        }
         var results =
                 NodeResults.collect(
                         byLeader.keySet(),

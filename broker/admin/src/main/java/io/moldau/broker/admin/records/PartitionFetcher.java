@@ -81,11 +81,8 @@ final class PartitionFetcher {
         if (records.sizeInBytes() == 0) {
             return new Chunk(List.of(), from, 0);
         }
-        return decode(
-                records,
-                new AbortedTransactions(response.abortedTransactions(), isStable),
-                from,
-                isStable ? Math.min(to, lastStableOffset) : to);
+        var aborted = new AbortedTransactions(response.abortedTransactions(), isStable);
+        return decode(records, aborted, from, isStable ? Math.min(to, lastStableOffset) : to);
     }
 
     private FetchResponseData.PartitionData send(
@@ -105,12 +102,8 @@ final class PartitionFetcher {
                                         new FetchRequestData.FetchTopic()
                                                 .setTopic(partition.topic())
                                                 .setPartitions(List.of(fetched))));
-        var response =
-                call.send(
-                        call.leader(partition.topic(), partition.partition()),
-                        request,
-                        FETCH_VERSION,
-                        FetchResponseData.class);
+        int leader = call.leader(partition.topic(), partition.partition());
+        var response = call.send(leader, request, FETCH_VERSION, FetchResponseData.class);
         ApiException.check(response.errorCode(), null);
         var data = response.responses().getFirst().partitions().getFirst();
         ApiException.check(data.errorCode(), null);
@@ -127,11 +120,8 @@ final class PartitionFetcher {
             if (next >= to || bytes >= DECOMPRESSED_BYTES_MAX || isFull(records)) {
                 break;
             }
-            var payload =
-                    fetched.buffer()
-                            .slice(
-                                    position + BatchLayout.HEADER_BYTES,
-                                    batch.sizeInBytes() - BatchLayout.HEADER_BYTES);
+            int payloadBytes = batch.sizeInBytes() - BatchLayout.HEADER_BYTES;
+            var payload = fetched.buffer().slice(position + BatchLayout.HEADER_BYTES, payloadBytes);
             position += batch.sizeInBytes();
             var outcome = aborted.outcomeOf(batch);
             next = Math.max(next, batch.nextOffset());
@@ -140,14 +130,11 @@ final class PartitionFetcher {
             }
             try {
                 batch.ensureValid();
-                payload =
-                        batch.isCompressed()
-                                ? ByteBuffer.wrap(
-                                        Decompressor.decompress(
-                                                payload,
-                                                batch.compressionType(),
-                                                DECOMPRESSED_BYTES_MAX))
-                                : payload;
+                if (batch.isCompressed()) {
+                    var codec = batch.compressionType();
+                    var plain = Decompressor.decompress(payload, codec, DECOMPRESSED_BYTES_MAX);
+                    payload = ByteBuffer.wrap(plain);
+                }
                 bytes += payload.remaining();
                 next = Math.min(next, addRecords(batch, payload, outcome, from, to, records));
             } catch (MalformedBatchException | KafkaException unreadable) {

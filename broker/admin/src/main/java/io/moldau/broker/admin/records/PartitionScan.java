@@ -63,11 +63,8 @@ final class PartitionScan {
     Step advance(RecordSearch search, int matchesMax) {
         failed = true;
         long from = isBackward ? Math.max(startOffset, position - window) : position;
-        var chunk =
-                fetcher.fetch(
-                        from,
-                        isBackward ? position : endOffset,
-                        isBackward ? FETCH_BYTES_MAX : fetchBytes);
+        long to = isBackward ? position : endOffset;
+        var chunk = fetcher.fetch(from, to, isBackward ? FETCH_BYTES_MAX : fetchBytes);
         long bytes = chunk.bytes();
         while (isBackward && chunk.nextOffset() > from && chunk.nextOffset() < position) {
             // The window exceeds one fetch. Read its last part, which is as long as this one.
@@ -87,13 +84,8 @@ final class PartitionScan {
                         : window;
         fetchBytes = Math.min(FETCH_BYTES_MAX, fetchBytes * 4);
         retainedBytes = chunk.bytes();
-        return new Step(
-                queueMatches(
-                        isBackward ? chunk.records().reversed() : chunk.records(),
-                        search,
-                        matchesMax),
-                bytes,
-                false);
+        var inScanOrder = isBackward ? chunk.records().reversed() : chunk.records();
+        return new Step(queueMatches(inScanOrder, search, matchesMax), bytes, false);
     }
 
     /// Returns the number of records that were examined.

@@ -53,19 +53,17 @@ public final class RecordBrowser {
         var read = new RecordRead(call, topic, query);
         while (read.isAtTail() && System.nanoTime() - deadlineNanos < 0) {
             Thread.sleep(POLL_INTERVAL_MS);
-            read =
-                    new RecordRead(
-                            call,
-                            topic,
-                            new RecordQuery(
-                                    query.partition(),
-                                    null,
-                                    null,
-                                    null,
-                                    read.cursor(),
-                                    query.search(),
-                                    query.searchIn(),
-                                    null));
+            var resumed =
+                    new RecordQuery(
+                            query.partition(),
+                            null,
+                            null,
+                            null,
+                            read.cursor(),
+                            query.search(),
+                            query.searchIn(),
+                            null);
+            read = new RecordRead(call, topic, resumed);
         }
         return read;
     }

@@ -44,24 +44,20 @@ final class RecordExport {
                             .map(header ->
                                     Collections.singletonMap(header.key(), content(header.value())))
                             .toList();
-            csv.append(
-                            String.join(
-                                    ",",
-                                    Integer.toString(record.partition()),
-                                    (record.offset() < EXACT_NUMBER_LIMIT ? "" : "'")
-                                            + record.offset(),
-                                    Instant.ofEpochMilli(record.timestampMs())
-                                            .toString()
-                                            .replace("+", ""),
-                                    record.transaction() == null
-                                            ? ""
-                                            : JsonType.nameOf(record.transaction()),
-                                    cell(content(record.key())),
-                                    encoding(record.key()),
-                                    cell(content(record.value())),
-                                    encoding(record.value()),
-                                    cell(Json.of(headers))))
-                    .append("\r\n");
+            var cells =
+                    List.of(
+                            Integer.toString(record.partition()),
+                            (record.offset() < EXACT_NUMBER_LIMIT ? "" : "'") + record.offset(),
+                            Instant.ofEpochMilli(record.timestampMs()).toString().replace("+", ""),
+                            record.transaction() == null
+                                    ? ""
+                                    : JsonType.nameOf(record.transaction()),
+                            cell(content(record.key())),
+                            encoding(record.key()),
+                            cell(content(record.value())),
+                            encoding(record.value()),
+                            cell(Json.of(headers)));
+            csv.append(String.join(",", cells)).append("\r\n");
         }
         return csv.toString();
     }

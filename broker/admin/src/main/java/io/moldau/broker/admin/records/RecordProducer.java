@@ -31,19 +31,11 @@ import org.apache.kafka.common.utils.Utils;
 import org.jspecify.annotations.Nullable;
 
 /// Produces single records with `acks=all`.
-public final class RecordProducer {
+public record RecordProducer(Clock clock, ReadLimiter limiter) {
     /// The last version that names topics.
     private static final int PRODUCE_VERSION = 12;
 
     private static final int TIMEOUT_MS = 10_000;
-
-    private final Clock clock;
-    private final ReadLimiter limiter;
-
-    public RecordProducer(Clock clock, ReadLimiter limiter) {
-        this.clock = clock;
-        this.limiter = limiter;
-    }
 
     public Produced produce(ApiCall call, ProduceRecordRequest request) {
         var headers =
@@ -52,12 +44,10 @@ public final class RecordProducer {
                                 new org.apache.kafka.common.header.internals.RecordHeader(
                                         header.key(), bytes(header.value())))
                         .toArray(Header[]::new);
-        return send(
-                call,
-                request.topic(),
-                request.partition(),
+        var record =
                 new SimpleRecord(
-                        clock.wallMs(), bytes(request.key()), bytes(request.value()), headers));
+                        clock.wallMs(), bytes(request.key()), bytes(request.value()), headers);
+        return send(call, request.topic(), request.partition(), record);
     }
 
     public Produced resend(ApiCall call, ResendRequest request) {
@@ -73,11 +63,8 @@ public final class RecordProducer {
                 request.toPartition() == null && target.equals(request.topic())
                         ? (Integer) request.partition()
                         : request.toPartition();
-        return send(
-                call,
-                target,
-                partition,
-                new SimpleRecord(clock.wallMs(), record.key(), record.value(), record.headers()));
+        var copy = new SimpleRecord(clock.wallMs(), record.key(), record.value(), record.headers());
+        return send(call, target, partition, copy);
     }
 
     private static StoredRecord find(ApiCall call, ResendRequest request) {
@@ -131,17 +118,9 @@ public final class RecordProducer {
                         new ProduceRequestData.TopicProduceData()
                                 .setName(topic)
                                 .setPartitionData(List.of(data)));
-        var response =
-                call.send(
-                                call.leader(topic, partition),
-                                request,
-                                PRODUCE_VERSION,
-                                ProduceResponseData.class)
-                        .responses()
-                        .iterator()
-                        .next()
-                        .partitionResponses()
-                        .getFirst();
+        int leader = call.leader(topic, partition);
+        var produced = call.send(leader, request, PRODUCE_VERSION, ProduceResponseData.class);
+        var response = produced.responses().iterator().next().partitionResponses().getFirst();
         ApiException.check(response.errorCode(), response.errorMessage());
         return new Produced(topic, partition, response.baseOffset());
     }

@@ -81,8 +81,8 @@ final class RecordRead {
                                         Math.max(
                                                 0, ApiException.required(query.offset(), "offset"));
                                 case TIME ->
-                                        Objects.requireNonNullElse(
-                                                byTime.find(partition), RecordCursor.UNKNOWN);
+                                        byTime.offsets()
+                                                .getOrDefault(partition, RecordCursor.UNKNOWN);
                             };
             initialPositions.add(position);
             var start = starts.find(partition);
@@ -92,14 +92,9 @@ final class RecordRead {
                         "Partition %s is omitted: its leader is not available."
                                 .formatted(partition.partition()));
             } else {
-                scans.put(
-                        place,
-                        new PartitionScan(
-                                new PartitionFetcher(call, partition, this::notice),
-                                isBackward,
-                                start,
-                                end,
-                                position == RecordCursor.UNKNOWN ? end : position));
+                var fetcher = new PartitionFetcher(call, partition, this::notice);
+                long first = position == RecordCursor.UNKNOWN ? end : position;
+                scans.put(place, new PartitionScan(fetcher, isBackward, start, end, first));
             }
         }
         if (scans.isEmpty()) {
@@ -211,18 +206,10 @@ final class RecordRead {
         }
         var tail =
                 partitions.stream()
-                        .map(partition ->
-                                Objects.requireNonNullElse(
-                                        ends.find(partition), RecordCursor.UNKNOWN))
-                        .toList();
+                        .map(name -> ends.offsets().getOrDefault(name, RecordCursor.UNKNOWN));
+        var tailCursor = new RecordCursor(false, tail.toList()).encode(scope);
         return new RecordPage(
-                records,
-                reason,
-                cursor(),
-                new RecordCursor(false, tail).encode(scope),
-                scannedRecords,
-                scannedBytes,
-                notices);
+                records, reason, cursor(), tailCursor, scannedRecords, scannedBytes, notices);
     }
 
     private static long truncatedBytes(StoredRecord stored, int truncateBytes) {

@@ -8,8 +8,8 @@ import io.moldau.broker.admin.model.RecordModel.TopicRecord;
 import io.moldau.broker.admin.model.RecordModel.TransactionOutcome;
 import java.nio.ByteBuffer;
 import java.nio.CharBuffer;
+import java.util.ArrayList;
 import java.util.Base64;
-import java.util.stream.Stream;
 import org.apache.kafka.common.record.internal.Record;
 import org.apache.kafka.common.utils.Utils;
 import org.jspecify.annotations.Nullable;
@@ -38,17 +38,11 @@ record StoredRecord(
 
     /// @param truncateBytes the limit for the key, the value and each header's value
     TopicRecord toModel(int truncateBytes) {
-        var headers =
-                Stream.of(record.headers())
-                        .map(header ->
-                                new RecordHeader(
-                                        header.key(),
-                                        data(
-                                                header.value() == null
-                                                        ? null
-                                                        : ByteBuffer.wrap(header.value()),
-                                                truncateBytes)))
-                        .toList();
+        var headers = new ArrayList<RecordHeader>();
+        for (var header : record.headers()) {
+            var value = Utils.wrapNullable(header.value());
+            headers.add(new RecordHeader(header.key(), data(value, truncateBytes)));
+        }
         return new TopicRecord(
                 partition,
                 offset(),
@@ -69,12 +63,8 @@ record StoredRecord(
         var shown = bytes.slice(bytes.position(), Math.min(size, truncateBytes));
         var schemaId = schemaId(bytes);
         var text = schemaId == null ? decode(shown.duplicate(), isTruncated) : null;
-        return new RecordData(
-                text,
-                text == null ? Base64.getEncoder().encodeToString(Utils.toArray(shown)) : null,
-                size,
-                isTruncated,
-                schemaId);
+        var base64 = text == null ? Base64.getEncoder().encodeToString(Utils.toArray(shown)) : null;
+        return new RecordData(text, base64, size, isTruncated, schemaId);
     }
 
     /// Returns null unless the bytes are UTF-8. Truncated bytes may end within a character.

@@ -26,63 +26,32 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Reports the groups that this node coordinates, and the lag on the partitions that it leads.
-public final class GroupReporter {
-    private final int nodeId;
-    private final GroupCoordinator coordinator;
-    private final GroupLagCalculator lags;
-    private final SharePartitionManager sharePartitions;
-
-    public GroupReporter(
-            int nodeId,
-            GroupCoordinator coordinator,
-            GroupLagCalculator lags,
-            SharePartitionManager sharePartitions) {
-        this.nodeId = nodeId;
-        this.coordinator = coordinator;
-        this.lags = lags;
-        this.sharePartitions = sharePartitions;
-    }
+public record GroupReporter(
+        int nodeId,
+        GroupCoordinator coordinator,
+        GroupLagCalculator lags,
+        SharePartitionManager sharePartitions) {
 
     public GroupsReport groups() {
-        var active =
-                NodeClient.await(coordinator.list()).stream()
-                        .filter(group -> !group.state().equals("Empty"))
-                        .map(group ->
-                                new ActiveGroup(
-                                        group.groupId(),
-                                        group.type(),
-                                        group.state(),
-                                        group.members().size()))
-                        .toList();
+        var active = new ArrayList<ActiveGroup>();
+        for (var group : NodeClient.await(coordinator.list())) {
+            if (!group.state().equals("Empty")) {
+                int members = group.members().size();
+                active.add(new ActiveGroup(group.groupId(), group.type(), group.state(), members));
+            }
+        }
         var all = lags.read(NodeClient::await);
         var sums = new ArrayList<LagSum>();
-        all.partitions()
-                .forEach(lag ->
-                        sums.add(
-                                new LagSum(
-                                        lag.group(),
-                                        lag.partition().topic(),
-                                        1,
-                                        lag.records(),
-                                        lag.seconds())));
-        all.otherGroups()
-                .forEach(sum ->
-                        sums.add(
-                                new LagSum(
-                                        sum.group(),
-                                        sum.topic(),
-                                        sum.partitions(),
-                                        sum.records(),
-                                        null)));
-        NodeClient.await(sharePartitions.describeAll())
-                .forEach(status ->
-                        sums.add(
-                                new LagSum(
-                                        status.getGroup(),
-                                        status.getTopic(),
-                                        1,
-                                        status.getLag(),
-                                        null)));
+        for (var lag : all.partitions()) {
+            var topic = lag.partition().topic();
+            sums.add(new LagSum(lag.group(), topic, 1, lag.records(), lag.seconds()));
+        }
+        for (var sum : all.otherGroups()) {
+            sums.add(new LagSum(sum.group(), sum.topic(), sum.partitions(), sum.records(), null));
+        }
+        for (var status : NodeClient.await(sharePartitions.describeAll())) {
+            sums.add(new LagSum(status.getGroup(), status.getTopic(), 1, status.getLag(), null));
+        }
         // Nested, because a combined key of two numbered names has many hash collisions.
         var byGroup = new HashMap<String, Map<String, LagSum>>();
         sums.forEach(sum ->
@@ -148,12 +117,8 @@ public final class GroupReporter {
     }
 
     public static Rebalance rebalance(int nodeId, RebalanceEvent event) {
-        var reasons =
-                event.reasons().isEmpty()
-                        ? List.of(
-                                RebalanceReason.of(
-                                        RebalanceReason.Kind.OTHER, "no reason was given"))
-                        : event.reasons();
+        var unknown = RebalanceReason.of(RebalanceReason.Kind.OTHER, "no reason was given");
+        var reasons = event.reasons().isEmpty() ? List.of(unknown) : event.reasons();
         var causes =
                 reasons.stream()
                         .map(reason ->

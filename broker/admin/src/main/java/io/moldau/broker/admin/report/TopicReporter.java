@@ -68,16 +68,11 @@ public final class TopicReporter {
                             bytes += size;
                         }
                     }
-                    var usage =
-                            new TopicUsage(
-                                    topic,
-                                    led,
-                                    bytes,
-                                    rate(interval, topic, TrafficStats::recordsIn),
-                                    rate(interval, topic, TrafficStats::bytesIn),
-                                    rate(interval, topic, TrafficStats::bytesOut));
-                    if (led > 0 || usage.bytesOut() > 0) {
-                        topics.add(usage);
+                    double recordsIn = rate(interval, topic, TrafficStats::recordsIn);
+                    double bytesIn = rate(interval, topic, TrafficStats::bytesIn);
+                    double bytesOut = rate(interval, topic, TrafficStats::bytesOut);
+                    if (led > 0 || bytesOut > 0) {
+                        topics.add(new TopicUsage(topic, led, bytes, recordsIn, bytesIn, bytesOut));
                     }
                 });
         return new TopicsReport(topics, interval.isPresent());

@@ -119,12 +119,8 @@ record AclResource(Function<AuthorizationRequest, AuthorizationResult> explainer
     }
 
     private static void delete(ApiCall call, AclEntry acl) {
-        var delete =
-                new DeleteAclsRequestData()
-                        .setFilters(
-                                List.of(
-                                        DeleteAclsRequest.deleteAclsFilter(
-                                                binding(acl).toFilter())));
+        var filter = DeleteAclsRequest.deleteAclsFilter(binding(acl).toFilter());
+        var delete = new DeleteAclsRequestData().setFilters(List.of(filter));
         var result =
                 call.send(delete, VERSION, DeleteAclsResponseData.class).filterResults().getFirst();
         ApiException.check(result.errorCode(), result.errorMessage());
@@ -141,13 +137,11 @@ record AclResource(Function<AuthorizationRequest, AuthorizationResult> explainer
                 request.resourceType() == ResourceType.CLUSTER
                         ? Resource.CLUSTER
                         : new Resource(request.resourceType(), request.resourceName());
+        var host = Objects.requireNonNullElse(request.host(), "*");
         var result =
                 explainer.apply(
                         new AuthorizationRequest(
-                                request.principal(),
-                                Objects.requireNonNullElse(request.host(), "*"),
-                                request.operation(),
-                                resource));
+                                request.principal(), host, request.operation(), resource));
         return switch (result) {
             case AuthorizationResult.Allowed(var acl) ->
                     new AclDecision(true, "an ACL allows the operation", entry(acl));

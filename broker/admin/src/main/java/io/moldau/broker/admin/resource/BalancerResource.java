@@ -31,14 +31,12 @@ final class BalancerResource {
     static void register(ApiHandlers handlers) {
         handlers.on(ApiRoutes.BALANCER, (call, _) -> describe(call));
         handlers.onChange(
-                ApiRoutes.PAUSE_BALANCER,
-                (call, request) ->
-                        send(
-                                call,
-                                BalancerRequest.newBuilder()
-                                        .setChange(
-                                                BalancerChange.newBuilder()
-                                                        .setSetPaused(request.paused()))));
+                ApiRoutes.PAUSE_BALANCER, (call, request) -> setPaused(call, request.paused()));
+    }
+
+    private static void setPaused(ApiCall call, boolean paused) {
+        var change = BalancerChange.newBuilder().setSetPaused(paused);
+        send(call, BalancerRequest.newBuilder().setChange(change));
     }
 
     /// Returns none if the controller does not respond soon.
@@ -82,10 +80,10 @@ final class BalancerResource {
     }
 
     private static BalancerResponse send(ApiCall call, BalancerRequest.Builder request) {
+        var data = ByteBuffer.wrap(request.build().toByteArray());
         var envelope =
                 call.send(
-                        new EnvelopeRequestData()
-                                .setRequestData(ByteBuffer.wrap(request.build().toByteArray())),
+                        new EnvelopeRequestData().setRequestData(data),
                         0,
                         EnvelopeResponseData.class);
         ApiException.check(envelope.errorCode(), null);

@@ -40,7 +40,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
@@ -72,10 +71,7 @@ record ClusterResource(
     private Overview overview(ApiCall call) {
         var image = call.image();
         var reports = call.queryAll(NodeQueries.NODE);
-        var voters =
-                quorum.get().voters().stream()
-                        .map(QuorumStatus.Replica::id)
-                        .collect(Collectors.toSet());
+        var voters = quorum.get().voters().stream().map(QuorumStatus.Replica::id).toList();
         var partitions =
                 image.topics().stream().flatMap(topic -> topic.partitions().stream()).toList();
         var replicas = new HashMap<Integer, Integer>();
@@ -84,17 +80,13 @@ record ClusterResource(
             partition.replicas().forEach(id -> replicas.merge(id, 1, Integer::sum));
             leaders.merge(partition.leader(), 1, Integer::sum);
         }
-        var nodes =
-                new TreeMap<>(image.nodes())
-                        .values().stream()
-                                .map(node ->
-                                        summary(
-                                                node,
-                                                voters.contains(node.id()),
-                                                replicas.getOrDefault(node.id(), 0),
-                                                leaders.getOrDefault(node.id(), 0),
-                                                reports.byNode().get(node.id())))
-                                .toList();
+        var nodes = new ArrayList<NodeSummary>();
+        for (var node : new TreeMap<>(image.nodes()).values()) {
+            int held = replicas.getOrDefault(node.id(), 0);
+            int led = leaders.getOrDefault(node.id(), 0);
+            var report = reports.byNode().get(node.id());
+            nodes.add(summary(node, voters.contains(node.id()), held, led, report));
+        }
         var allGroups = groups.list(call, null).items();
         var userTopics = image.topics().stream().filter(topic -> !topic.internal()).toList();
         return new Overview(
@@ -119,18 +111,13 @@ record ClusterResource(
             @Nullable NodeReport report) {
         var state = node.shuttingDown() ? NodeState.SHUTTING_DOWN : NodeState.ACTIVE;
         var peerHost = node.clusterAddress() == null ? "" : node.clusterAddress().host();
-        var listeners =
-                node.endpoints().stream()
-                        .filter(_ -> node.isBroker())
-                        .map(endpoint ->
-                                endpoint.listener()
-                                        + "://"
-                                        + new HostPort(
-                                                endpoint.host().isEmpty()
-                                                        ? peerHost
-                                                        : endpoint.host(),
-                                                endpoint.port()))
-                        .toList();
+        var listeners = new ArrayList<String>();
+        if (node.isBroker()) {
+            for (var endpoint : node.endpoints()) {
+                var host = endpoint.host().isEmpty() ? peerHost : endpoint.host();
+                listeners.add(endpoint.listener() + "://" + new HostPort(host, endpoint.port()));
+            }
+        }
         return new NodeSummary(
                 node.id(),
                 node.fenced() ? NodeState.FENCED : state,

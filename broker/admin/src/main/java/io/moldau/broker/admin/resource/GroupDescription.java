@@ -5,12 +5,12 @@ import io.moldau.broker.admin.model.GroupModel.AssignedPartitions;
 import io.moldau.broker.admin.model.GroupModel.GroupMember;
 import io.moldau.broker.admin.route.ApiException;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.consumer.internals.ConsumerProtocol;
 import org.apache.kafka.common.TopicPartition;
@@ -47,22 +47,15 @@ record GroupDescription(
         var group = response.groups().getFirst();
         ApiException.check(group.errorCode(), group.errorMessage());
         boolean hasPartitions = group.protocolType().equals(ConsumerProtocol.PROTOCOL_TYPE);
-        var assignments =
-                group.members().stream()
-                        .collect(
-                                Collectors.toMap(
-                                        member -> member.memberId(),
-                                        member ->
-                                                hasPartitions
-                                                        ? parse(member.memberAssignment())
-                                                        : List.<TopicPartition>of()));
+        var assignments = new HashMap<String, List<TopicPartition>>();
+        for (var member : group.members()) {
+            assignments.put(
+                    member.memberId(),
+                    hasPartitions ? parse(member.memberAssignment()) : List.of());
+        }
+        var assigned = assignments.values().stream().flatMap(List::stream);
         var topics =
-                call.describable(
-                        ResourceType.TOPIC,
-                        assignments.values().stream()
-                                .flatMap(List::stream)
-                                .map(TopicPartition::topic)
-                                .toList());
+                call.describable(ResourceType.TOPIC, assigned.map(TopicPartition::topic).toList());
         var members =
                 group.members().stream()
                         .map(member ->
@@ -120,16 +113,11 @@ record GroupDescription(
         ApiException.check(group.errorCode(), group.errorMessage());
         var sources = new HashMap<String, List<String>>();
         if (group.topology() != null && group.topology().subtopologies() != null) {
-            group.topology()
-                    .subtopologies()
-                    .forEach(part ->
-                            sources.put(
-                                    part.subtopologyId(),
-                                    Stream.concat(
-                                                    part.sourceTopics().stream(),
-                                                    part.repartitionSourceTopics().stream()
-                                                            .map(topic -> topic.name()))
-                                            .toList()));
+            for (var part : group.topology().subtopologies()) {
+                var topics = new ArrayList<>(part.sourceTopics());
+                part.repartitionSourceTopics().forEach(topic -> topics.add(topic.name()));
+                sources.put(part.subtopologyId(), topics);
+            }
         }
         var members = group.members().stream().map(member -> member(member, sources)).toList();
         return new GroupDescription(group.groupState(), StoredGroups.STREAMS, null, members);

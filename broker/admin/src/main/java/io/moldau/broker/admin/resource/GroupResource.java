@@ -24,7 +24,6 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Objects;
-import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.message.DeleteGroupsRequestData;
 import org.apache.kafka.common.message.DeleteGroupsResponseData;
@@ -75,26 +74,18 @@ record GroupResource(GroupSummaries summaries) {
         int coordinator = StoredGroups.requireCoordinator(call, id);
         var description = GroupDescription.of(call, coordinator, id);
         var offsets = offsets(call, id).items();
-        var partitions =
-                offsets.stream()
-                        .collect(Collectors.toMap(GroupOffset::topic, _ -> 1, Integer::sum));
-        var lags =
-                offsets.stream()
-                        .filter(offset -> offset.lagRecords() != null)
-                        .map(offset ->
-                                new LagSum(
-                                        id,
-                                        offset.topic(),
-                                        1,
-                                        offset.lagRecords(),
-                                        offset.lagSeconds()))
-                        .toList();
-        var state =
-                new ActiveGroup(
-                        id,
-                        StoredGroups.type(call, id),
-                        description.state(),
-                        description.members().size());
+        var partitions = new HashMap<String, Integer>();
+        var lags = new ArrayList<LagSum>();
+        for (var offset : offsets) {
+            partitions.merge(offset.topic(), 1, Integer::sum);
+            if (offset.lagRecords() != null) {
+                lags.add(
+                        new LagSum(
+                                id, offset.topic(), 1, offset.lagRecords(), offset.lagSeconds()));
+            }
+        }
+        var type = StoredGroups.type(call, id);
+        var state = new ActiveGroup(id, type, description.state(), description.members().size());
         var expiry = call.query(coordinator, NodeQueries.EXPIRY, request);
         return new GroupDetail(
                 GroupSummaries.summary(call, id, coordinator, state, partitions, lags),
@@ -131,18 +122,10 @@ record GroupResource(GroupSummaries summaries) {
                                 new TopicPartition(offset.topic(), offset.partition()), offset));
         var offsets = new ArrayList<GroupOffset>();
         stored.forEach((name, offset) -> {
-            var lag =
-                    measured.getOrDefault(
-                            name,
-                            new GroupOffset(
-                                    name.topic(),
-                                    name.partition(),
-                                    offset,
-                                    null,
-                                    null,
-                                    null,
-                                    null,
-                                    null));
+            var withoutLag =
+                    new GroupOffset(
+                            name.topic(), name.partition(), offset, null, null, null, null, null);
+            var lag = measured.getOrDefault(name, withoutLag);
             var commit = call.cluster().offsets().get(id, name.topic(), name.partition());
             var committedAtMs = commit == null ? null : commit.commitTimestampMs();
             offsets.add(new GroupFilter(call).offset(id, lag, committedAtMs));
@@ -151,13 +134,10 @@ record GroupResource(GroupSummaries summaries) {
     }
 
     private static Page<Rebalance> rebalances(ApiCall call, GroupListRequest request) {
-        var all =
-                call.query(
-                                StoredGroups.requireCoordinator(call, request.group()),
-                                NodeQueries.REBALANCES,
-                                new GroupRequest(request.group()))
-                        .rebalances();
-        var visible = all.stream().map(new GroupFilter(call)::rebalance).toList();
+        int coordinator = StoredGroups.requireCoordinator(call, request.group());
+        var report =
+                call.query(coordinator, NodeQueries.REBALANCES, new GroupRequest(request.group()));
+        var visible = report.rebalances().stream().map(new GroupFilter(call)::rebalance).toList();
         return Pages.of(
                 Rebalance.class,
                 visible,
@@ -176,16 +156,9 @@ record GroupResource(GroupSummaries summaries) {
 
     private static void delete(ApiCall call, GroupRequest request) {
         var delete = new DeleteGroupsRequestData().setGroupsNames(List.of(request.group()));
-        var result =
-                call.send(
-                                StoredGroups.requireCoordinator(call, request.group()),
-                                delete,
-                                2,
-                                DeleteGroupsResponseData.class)
-                        .results()
-                        .iterator()
-                        .next();
-        ApiException.check(result.errorCode(), null);
+        int coordinator = StoredGroups.requireCoordinator(call, request.group());
+        var response = call.send(coordinator, delete, 2, DeleteGroupsResponseData.class);
+        ApiException.check(response.results().iterator().next().errorCode(), null);
         call.cluster().catchUp();
     }
 }

@@ -48,14 +48,8 @@ record GroupSummaries(ReportCache<GroupsReport> reports) {
                         && results.byNode().containsKey(coordinator)) {
                     state = new ActiveGroup(id, StoredGroups.type(call, id), "Empty", 0);
                 }
-                summaries.add(
-                        summary(
-                                call,
-                                id,
-                                coordinator,
-                                state,
-                                partitions,
-                                lags.getOrDefault(id, List.of())));
+                var groupLags = lags.getOrDefault(id, List.of());
+                summaries.add(summary(call, id, coordinator, state, partitions, groupLags));
             }
         }
         return new Page<>(summaries, summaries.size(), results.unavailable());

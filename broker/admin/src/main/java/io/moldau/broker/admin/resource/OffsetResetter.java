@@ -5,13 +5,13 @@ import io.moldau.broker.admin.cluster.ApiCall;
 import io.moldau.broker.admin.cluster.LogOffsets;
 import io.moldau.broker.admin.model.GroupModel.OffsetChange;
 import io.moldau.broker.admin.model.GroupModel.OffsetReset;
-import io.moldau.broker.admin.model.GroupModel.PartitionOffset;
 import io.moldau.broker.admin.model.GroupModel.ResetOffsetsRequest;
 import io.moldau.broker.admin.model.GroupModel.ResetTarget;
 import io.moldau.broker.admin.model.OffsetTarget;
 import io.moldau.broker.admin.route.ApiException;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -41,14 +41,9 @@ final class OffsetResetter {
         var changes = plan(call, request);
         if (request.execute()) {
             // A request with a denied topic would still change the offsets of the others.
-            changes.stream()
-                    .map(OffsetChange::topic)
-                    .distinct()
-                    .forEach(topic ->
-                            call.authorize(
-                                    AclOperation.READ,
-                                    Resource.topic(topic),
-                                    ApiKeys.OFFSET_COMMIT));
+            for (var topic : changes.stream().map(OffsetChange::topic).distinct().toList()) {
+                call.authorize(AclOperation.READ, Resource.topic(topic), ApiKeys.OFFSET_COMMIT);
+            }
             var byTopic = changes.stream().collect(Collectors.groupingBy(OffsetChange::topic));
             if (StoredGroups.type(call, request.group()).equals(StoredGroups.SHARE)) {
                 alterStartOffsets(call, request.group(), byTopic);
@@ -81,20 +76,18 @@ final class OffsetResetter {
                         : null;
         var starts = LogOffsets.starts(call, partitions);
         var ends = LogOffsets.ends(call, partitions);
-        return partitions.stream()
-                .map(partition -> {
-                    long start = starts.get(partition);
-                    long end = Math.max(start, ends.get(partition));
-                    var target = targetOf(request, history == null ? null : history.get(partition));
-                    var atTime = byTime == null ? null : byTime.get(partition);
-                    return new OffsetChange(
-                            partition.topic(),
-                            partition.partition(),
-                            current.get(partition),
-                            target.resolve(start, end, current.get(partition), atTime),
-                            end);
-                })
-                .toList();
+        var changes = new ArrayList<OffsetChange>();
+        for (var partition : partitions) {
+            long start = starts.get(partition);
+            long end = Math.max(start, ends.get(partition));
+            var target = targetOf(request, history == null ? null : history.get(partition));
+            var atTime = byTime == null ? null : byTime.get(partition);
+            var before = current.get(partition);
+            long after = target.resolve(start, end, before, atTime);
+            changes.add(
+                    new OffsetChange(partition.topic(), partition.partition(), before, after, end));
+        }
+        return changes;
     }
 
     private static OffsetTarget targetOf(ResetOffsetsRequest request, @Nullable Long inHistory) {
@@ -121,18 +114,16 @@ final class OffsetResetter {
 
     private static Map<TopicPartition, Long> historyAt(ApiCall call, ResetOffsetsRequest request) {
         long atMs = ApiException.required(request.timestampMs(), "timestampMs");
-        return GroupResource.history(call, request.group()).reversed().stream()
-                .filter(snapshot -> snapshot.atMs() <= atMs)
-                .findFirst()
-                .orElseThrow(() ->
-                        ApiException.invalid(
-                                "The group's offset history does not reach back to that time."))
-                .offsets()
-                .stream()
-                .collect(
-                        Collectors.toMap(
-                                offset -> new TopicPartition(offset.topic(), offset.partition()),
-                                PartitionOffset::offset));
+        for (var snapshot : GroupResource.history(call, request.group()).reversed()) {
+            if (snapshot.atMs() <= atMs) {
+                var offsets = new HashMap<TopicPartition, Long>();
+                for (var each : snapshot.offsets()) {
+                    offsets.put(new TopicPartition(each.topic(), each.partition()), each.offset());
+                }
+                return offsets;
+            }
+        }
+        throw ApiException.invalid("The group's offset history does not reach back to that time.");
     }
 
     private static void commit(

@@ -12,7 +12,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -73,22 +72,18 @@ final class Pages {
     }
 
     private static JsonType.Field sortField(JsonType.Struct type, String name) {
-        var sortable =
-                type.fields().stream()
-                        .filter(field ->
-                                field.type() instanceof JsonType.Scalar
-                                        || field.type() instanceof JsonType.Enumeration)
-                        .toList();
-        return sortable.stream()
-                .filter(field -> field.name().equals(name))
-                .findFirst()
-                .orElseThrow(() ->
-                        ApiException.invalid(
-                                "'sort' must be one of %s."
-                                        .formatted(
-                                                sortable.stream()
-                                                        .map(JsonType.Field::name)
-                                                        .collect(Collectors.joining(", ")))));
+        var sortable = new ArrayList<String>();
+        for (var field : type.fields()) {
+            if (field.type() instanceof JsonType.Scalar
+                    || field.type() instanceof JsonType.Enumeration) {
+                if (field.name().equals(name)) {
+                    return field;
+                }
+                sortable.add(field.name());
+            }
+        }
+        throw ApiException.invalid(
+                "'sort' must be one of %s.".formatted(String.join(", ", sortable)));
     }
 
     /// The sort is stable, and reads each item's field once.

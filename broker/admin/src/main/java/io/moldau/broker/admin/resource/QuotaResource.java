@@ -66,23 +66,15 @@ final class QuotaResource {
         request.set()
                 .forEach((key, value) -> entry.ops().add(new OpData().setKey(key).setValue(value)));
         request.reset().forEach(key -> entry.ops().add(new OpData().setKey(key).setRemove(true)));
-        var result =
-                call.send(
-                                new AlterClientQuotasRequestData().setEntries(List.of(entry)),
-                                1,
-                                AlterClientQuotasResponseData.class)
-                        .entries()
-                        .getFirst();
+        var alter = new AlterClientQuotasRequestData().setEntries(List.of(entry));
+        var result = call.send(alter, 1, AlterClientQuotasResponseData.class).entries().getFirst();
         ApiException.check(result.errorCode(), result.errorMessage());
     }
 
     private static void addComponent(EntryData entry, String type, @Nullable String name) {
         if (name != null) {
-            entry.entity()
-                    .add(
-                            new EntityData()
-                                    .setEntityType(type)
-                                    .setEntityName(name.isEmpty() ? null : name));
+            var entity = new EntityData().setEntityType(type);
+            entry.entity().add(entity.setEntityName(name.isEmpty() ? null : name));
         }
     }
 }

@@ -18,12 +18,8 @@ import org.jspecify.annotations.Nullable;
 record ReplicaSizes(
         Map<Integer, Map<TopicPartition, Long>> byNode, List<UnavailableNode> unavailable) {
     static ReplicaSizes of(ApiCall call, List<TopicImage> topics) {
-        var reports =
-                call.cluster()
-                        .queryAll(
-                                nodesOf(topics, true),
-                                NodeQueries.SIZES,
-                                new TopicNames(topics.stream().map(TopicImage::name).toList()));
+        var names = new TopicNames(topics.stream().map(TopicImage::name).toList());
+        var reports = call.cluster().queryAll(nodesOf(topics, true), NodeQueries.SIZES, names);
         var byNode = new HashMap<Integer, Map<TopicPartition, Long>>();
         for (var report : reports.byNode().entrySet()) {
             var sizes = byNode.computeIfAbsent(report.getKey(), _ -> new HashMap<>());

@@ -27,6 +27,7 @@ import io.moldau.metadata.PartitionImage;
 import io.moldau.metadata.TopicImage;
 import io.moldau.metadata.TransactionImage;
 import io.moldau.metadata.link.Links;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -78,12 +79,10 @@ record TopicResource(ReportCache<TopicsReport> reports, Supplier<BrokerConfig> s
                         .filter(topic -> request.internal() || !topic.internal())
                         .toList();
         var usage = reports.get();
+        var visible = call.describable(ResourceType.TOPIC, topics, TopicImage::name);
         return Pages.of(
                 TopicSummary.class,
-                summaries(
-                        call,
-                        call.describable(ResourceType.TOPIC, topics, TopicImage::name),
-                        usage),
+                summaries(call, visible, usage),
                 request.page(),
                 Comparator.comparing(TopicSummary::name),
                 usage.unavailable());
@@ -96,14 +95,10 @@ record TopicResource(ReportCache<TopicsReport> reports, Supplier<BrokerConfig> s
                 .forEach(part -> byTopic.merge(part.topic(), part, TopicUsage::plus));
         boolean hasRates = usage.byNode().values().stream().allMatch(TopicsReport::hasRates);
         var defaultPolicy = settings.get().topicValue(TopicConfigResource.CLEANUP_POLICY, Map.of());
+        var image = call.image();
         return topics.stream()
                 .map(topic ->
-                        summary(
-                                call.image(),
-                                topic,
-                                byTopic.get(topic.name()),
-                                hasRates,
-                                defaultPolicy))
+                        summary(image, topic, byTopic.get(topic.name()), hasRates, defaultPolicy))
                 .toList();
     }
 
@@ -147,25 +142,23 @@ record TopicResource(ReportCache<TopicsReport> reports, Supplier<BrokerConfig> s
                 withOffsets -> {
                     var starts = LogOffsets.starts(call, withOffsets);
                     var ends = LogOffsets.ends(call, withOffsets);
-                    var all =
-                            partitionsOf(topic).stream()
-                                    .map(name -> {
-                                        var partition = topic.partitions().get(name.partition());
-                                        return new TopicPartitionState(
-                                                name.partition(),
-                                                partition.leader() == PartitionImage.NO_LEADER
-                                                        ? null
-                                                        : partition.leader(),
-                                                partition.leaderEpoch(),
-                                                partition.replicas(),
-                                                partition.isr(),
-                                                partition.addingReplicas(),
-                                                partition.removingReplicas(),
-                                                starts.find(name),
-                                                ends.find(name),
-                                                sizes.find(partition.leader(), name));
-                                    })
-                                    .toList();
+                    var all = new ArrayList<TopicPartitionState>();
+                    for (var name : partitionsOf(topic)) {
+                        var partition = topic.partitions().get(name.partition());
+                        int leader = partition.leader();
+                        all.add(
+                                new TopicPartitionState(
+                                        name.partition(),
+                                        leader == PartitionImage.NO_LEADER ? null : leader,
+                                        partition.leaderEpoch(),
+                                        partition.replicas(),
+                                        partition.isr(),
+                                        partition.addingReplicas(),
+                                        partition.removingReplicas(),
+                                        starts.find(name),
+                                        ends.find(name),
+                                        sizes.find(leader, name)));
+                    }
                     return Pages.of(
                             TopicPartitionState.class,
                             all,
@@ -217,31 +210,27 @@ record TopicResource(ReportCache<TopicsReport> reports, Supplier<BrokerConfig> s
                         .filter(Objects::nonNull)
                         .toList();
         var ids = new HashMap<Long, String>();
-        call.describable(
+        var visible =
+                call.describable(
                         ResourceType.TRANSACTIONAL_ID,
                         transactions,
-                        TransactionImage::transactionalId)
-                .forEach(transaction ->
-                        ids.put(
-                                transaction.producer().producerId(),
-                                transaction.transactionalId()));
-        var producers =
-                partitions.stream()
-                        .flatMap(partition ->
-                                partition.activeProducers().stream()
-                                        .map(producer ->
-                                                new TopicProducer(
-                                                        partition.partitionIndex(),
-                                                        producer.producerId(),
-                                                        producer.producerEpoch(),
-                                                        ids.get(producer.producerId()),
-                                                        producer.lastSequence(),
-                                                        producer.lastTimestamp(),
-                                                        producer.currentTxnStartOffset() < 0
-                                                                ? null
-                                                                : producer
-                                                                        .currentTxnStartOffset())))
-                        .toList();
+                        TransactionImage::transactionalId);
+        visible.forEach(each -> ids.put(each.producer().producerId(), each.transactionalId()));
+        var producers = new ArrayList<TopicProducer>();
+        for (var partition : partitions) {
+            for (var producer : partition.activeProducers()) {
+                long transactionStart = producer.currentTxnStartOffset();
+                producers.add(
+                        new TopicProducer(
+                                partition.partitionIndex(),
+                                producer.producerId(),
+                                producer.producerEpoch(),
+                                ids.get(producer.producerId()),
+                                producer.lastSequence(),
+                                producer.lastTimestamp(),
+                                transactionStart < 0 ? null : transactionStart));
+            }
+        }
         return Pages.of(
                 TopicProducer.class,
                 producers,
@@ -254,11 +243,8 @@ record TopicResource(ReportCache<TopicsReport> reports, Supplier<BrokerConfig> s
     private static DescribeProducersRequestData describeProducers(
             String topic, List<Integer> partitions) {
         var request = new DescribeProducersRequestData();
-        request.topics()
-                .add(
-                        new DescribeProducersRequestData.TopicRequest()
-                                .setName(topic)
-                                .setPartitionIndexes(partitions));
+        var requested = new DescribeProducersRequestData.TopicRequest().setName(topic);
+        request.topics().add(requested.setPartitionIndexes(partitions));
         return request;
     }
 
@@ -282,24 +268,16 @@ record TopicResource(ReportCache<TopicsReport> reports, Supplier<BrokerConfig> s
     }
 
     static void create(ApiCall call, CreateTopicRequest request) {
+        int partitions =
+                ApiException.inRange(request.partitions(), "partitions", -1, 1, Integer.MAX_VALUE);
+        int replicas =
+                ApiException.inRange(
+                        request.replicationFactor(), "replicationFactor", -1, 1, Short.MAX_VALUE);
         var topic =
                 new CreatableTopic()
                         .setName(request.name())
-                        .setNumPartitions(
-                                ApiException.inRange(
-                                        request.partitions(),
-                                        "partitions",
-                                        -1,
-                                        1,
-                                        Integer.MAX_VALUE))
-                        .setReplicationFactor(
-                                (short)
-                                        ApiException.inRange(
-                                                request.replicationFactor(),
-                                                "replicationFactor",
-                                                -1,
-                                                1,
-                                                Short.MAX_VALUE));
+                        .setNumPartitions(partitions)
+                        .setReplicationFactor((short) replicas);
         request.configs()
                 .forEach((name, value) ->
                         topic.configs()
@@ -323,12 +301,8 @@ record TopicResource(ReportCache<TopicsReport> reports, Supplier<BrokerConfig> s
 
     private static void createPartitions(ApiCall call, CreatePartitionsRequest request) {
         var create = new CreatePartitionsRequestData().setTimeoutMs(TIMEOUT_MS);
-        create.topics()
-                .add(
-                        new CreatePartitionsTopic()
-                                .setName(request.topic())
-                                .setCount(request.count())
-                                .setAssignments(null));
+        var topic = new CreatePartitionsTopic().setName(request.topic()).setCount(request.count());
+        create.topics().add(topic.setAssignments(null));
         var result = call.send(create, 3, CreatePartitionsResponseData.class).results().getFirst();
         ApiException.check(result.errorCode(), result.errorMessage());
     }

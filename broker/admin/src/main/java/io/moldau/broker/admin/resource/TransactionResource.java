@@ -10,6 +10,7 @@ import io.moldau.broker.admin.route.ApiRoutes;
 import io.moldau.broker.coordinator.CoordinatorPartition;
 import io.moldau.metadata.PartitionImage;
 import io.moldau.metadata.TransactionImage;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.Objects;
 import java.util.stream.Stream;
@@ -39,21 +40,18 @@ final class TransactionResource {
                 call.describable(
                         ResourceType.TOPIC,
                         open.stream().flatMap(each -> topicsOf(call, each)).toList());
-        var transactions =
-                open.stream()
-                        .map(each ->
-                                new Transaction(
-                                        each.transactionalId(),
-                                        each.producer().producerId(),
-                                        each.producer().epoch(),
-                                        each.open().startedAtMs(),
-                                        each.timeoutMs(),
-                                        each.open().partitions().size(),
-                                        topicsOf(call, each)
-                                                .filter(topics::contains)
-                                                .sorted()
-                                                .toList()))
-                        .toList();
+        var transactions = new ArrayList<Transaction>();
+        for (var each : open) {
+            transactions.add(
+                    new Transaction(
+                            each.transactionalId(),
+                            each.producer().producerId(),
+                            each.producer().epoch(),
+                            each.open().startedAtMs(),
+                            each.timeoutMs(),
+                            each.open().partitions().size(),
+                            topicsOf(call, each).filter(topics::contains).sorted().toList()));
+        }
         return Pages.of(
                 Transaction.class,
                 transactions,

@@ -11,6 +11,7 @@ import io.moldau.broker.admin.route.ApiRoutes;
 import io.moldau.broker.api.security.SaltedPasswords;
 import io.moldau.metadata.SaltedCredential;
 import java.security.GeneralSecurityException;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import org.apache.kafka.clients.admin.ScramMechanism;
@@ -34,17 +35,12 @@ final class UserResource {
     }
 
     private static Page<UserSummary> list(ApiCall call, PageQuery query) {
-        var users =
-                call.image().users().values().stream()
-                        .map(user ->
-                                new UserSummary(
-                                        user.name(),
-                                        user.credentials().keySet().stream()
-                                                .map(ScramMechanism::mechanismName)
-                                                .sorted()
-                                                .toList(),
-                                        user.admin()))
-                        .toList();
+        var users = new ArrayList<UserSummary>();
+        for (var user : call.image().users().values()) {
+            var mechanisms =
+                    user.credentials().keySet().stream().map(ScramMechanism::mechanismName);
+            users.add(new UserSummary(user.name(), mechanisms.sorted().toList(), user.admin()));
+        }
         return Pages.of(UserSummary.class, users, query, Comparator.comparing(UserSummary::name));
     }
 
@@ -54,10 +50,8 @@ final class UserResource {
             throw ApiException.invalid("The password must not be empty.");
         }
         for (var mechanism : MECHANISMS) {
-            send(
-                    call,
-                    new AlterUserScramCredentialsRequestData()
-                            .setUpsertions(List.of(upsertion(request, mechanism))));
+            var upsertions = List.of(upsertion(request, mechanism));
+            send(call, new AlterUserScramCredentialsRequestData().setUpsertions(upsertions));
         }
     }
 
@@ -86,14 +80,11 @@ final class UserResource {
                     Errors.RESOURCE_NOT_FOUND, "There is no user %s.".formatted(request.user()));
         }
         for (var mechanism : user.credentials().keySet()) {
-            send(
-                    call,
-                    new AlterUserScramCredentialsRequestData()
-                            .setDeletions(
-                                    List.of(
-                                            new ScramCredentialDeletion()
-                                                    .setName(user.name())
-                                                    .setMechanism(mechanism.type()))));
+            var deletion =
+                    new ScramCredentialDeletion()
+                            .setName(user.name())
+                            .setMechanism(mechanism.type());
+            send(call, new AlterUserScramCredentialsRequestData().setDeletions(List.of(deletion)));
         }
     }
 

@@ -3,12 +3,14 @@ package io.moldau.cli.dev.control;
 import io.moldau.cli.dev.cluster.Deadline;
 import io.moldau.cli.dev.cluster.TestCluster;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.ToLongFunction;
 import org.apache.kafka.clients.admin.ListShareGroupOffsetsSpec;
 import org.apache.kafka.clients.consumer.CloseOptions;
 import org.apache.kafka.clients.consumer.Consumer;
@@ -70,8 +72,7 @@ record GroupWaits(TestCluster cluster, String group, Deadline deadline) {
         if (status.isEmpty()) {
             return NO_GROUP;
         }
-        var offsets =
-                status.get().type() == GroupType.SHARE ? shareStartOffsets() : committedOffsets();
+        var offsets = offsets(status.get().type());
         var topics = new TreeSet<>(status.get().topics());
         offsets.keySet().forEach(partition -> topics.add(partition.topic()));
         if (topics.isEmpty()) {
@@ -82,29 +83,26 @@ record GroupWaits(TestCluster cluster, String group, Deadline deadline) {
             long offset = offsets.getOrDefault(end.getKey(), 0L);
             if (offset < end.getValue()
                     && hasRecord(reader, end.getKey(), offset, end.getValue())) {
+                var position =
+                        offsets.containsKey(end.getKey())
+                                ? "is at offset " + offset
+                                : "has no offset for it";
                 return Optional.of(
                         "%s ends at offset %s, and the group %s"
-                                .formatted(
-                                        end.getKey(),
-                                        end.getValue(),
-                                        offsets.containsKey(end.getKey())
-                                                ? "is at offset " + offset
-                                                : "has no offset for it"));
+                                .formatted(end.getKey(), end.getValue(), position));
             }
         }
         return Optional.empty();
     }
 
     private List<TopicPartition> partitions(Set<String> topics) throws Exception {
-        return deadline
-                .get(cluster.admin().describeTopics(topics).allTopicNames())
-                .values()
-                .stream()
-                .flatMap(topic ->
-                        topic.partitions().stream()
-                                .map(partition ->
-                                        new TopicPartition(topic.name(), partition.partition())))
-                .toList();
+        var described = deadline.get(cluster.admin().describeTopics(topics).allTopicNames());
+        var partitions = new ArrayList<TopicPartition>();
+        described.forEach((name, topic) ->
+                topic.partitions()
+                        .forEach(info ->
+                                partitions.add(new TopicPartition(name, info.partition()))));
+        return partitions;
     }
 
     /// Returns true if the range has a committed record, or if it cannot be read in time.
@@ -121,31 +119,25 @@ record GroupWaits(TestCluster cluster, String group, Deadline deadline) {
         return false;
     }
 
-    private Map<TopicPartition, Long> committedOffsets() throws Exception {
-        var offsets = new HashMap<TopicPartition, Long>();
-        deadline.get(
-                        cluster.admin()
-                                .listConsumerGroupOffsets(group)
-                                .partitionsToOffsetAndMetadata())
-                .forEach((partition, committed) -> {
-                    if (committed != null) {
-                        offsets.put(partition, committed.offset());
-                    }
-                });
-        return offsets;
+    /// Returns the committed offsets, or the start offsets of a share group.
+    private Map<TopicPartition, Long> offsets(GroupType type) throws Exception {
+        if (type == GroupType.SHARE) {
+            var specs = Map.of(group, new ListShareGroupOffsetsSpec());
+            var starts = cluster.admin().listShareGroupOffsets(specs).partitionsToOffsetInfo(group);
+            return known(deadline.get(starts), info -> info.startOffset());
+        }
+        var commits = cluster.admin().listConsumerGroupOffsets(group);
+        return known(deadline.get(commits.partitionsToOffsetAndMetadata()), info -> info.offset());
     }
 
-    private Map<TopicPartition, Long> shareStartOffsets() throws Exception {
+    private static <T> Map<TopicPartition, Long> known(
+            Map<TopicPartition, T> listed, ToLongFunction<T> offset) {
         var offsets = new HashMap<TopicPartition, Long>();
-        var response =
-                cluster.admin()
-                        .listShareGroupOffsets(Map.of(group, new ListShareGroupOffsetsSpec()));
-        deadline.get(response.partitionsToOffsetInfo(group))
-                .forEach((partition, info) -> {
-                    if (info != null) {
-                        offsets.put(partition, info.startOffset());
-                    }
-                });
+        listed.forEach((partition, info) -> {
+            if (info != null) {
+                offsets.put(partition, offset.applyAsLong(info));
+            }
+        });
         return offsets;
     }
 }

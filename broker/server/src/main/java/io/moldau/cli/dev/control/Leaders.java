@@ -2,6 +2,7 @@ package io.moldau.cli.dev.control;
 
 import io.moldau.cli.common.CliErrors;
 import io.moldau.cli.common.CliException;
+import io.moldau.cli.common.Lookups;
 import io.moldau.cli.dev.cluster.Deadline;
 import io.moldau.cli.dev.cluster.TestCluster;
 import io.moldau.cli.dev.cluster.TestCluster.NodeState;
@@ -54,31 +55,29 @@ record Leaders(TestCluster cluster, Deadline deadline) {
         replicas.remove(
                 /* index */ replicas.contains(node) ? replicas.indexOf(node) : replicas.size() - 1);
         replicas.addFirst(node);
+        var target = Map.of(partition, Optional.of(new NewPartitionReassignment(replicas)));
+        deadline.get(cluster.admin().alterPartitionReassignments(target).all());
+        deadline.await(
+                "node %s to lead %s".formatted(node, partition), () -> elect(partition, replicas));
+        cluster.awaitPropagation(deadline);
+    }
+
+    /// Returns why the first of the replicas does not lead yet.
+    private Optional<String> elect(TopicPartition partition, List<Integer> replicas)
+            throws Exception {
+        int node = replicas.getFirst();
+        var current = describe(partition);
+        if (!ids(current.replicas()).equals(replicas) || !ids(current.isr()).contains(node)) {
+            return Optional.of("its replica is not in sync");
+        }
+        if (leaderId(current) == node) {
+            return Optional.empty();
+        }
         deadline.get(
                 cluster.admin()
-                        .alterPartitionReassignments(
-                                Map.of(
-                                        partition,
-                                        Optional.of(new NewPartitionReassignment(replicas))))
-                        .all());
-        deadline.await(
-                "node %s to lead %s".formatted(node, partition),
-                () -> {
-                    var current = describe(partition);
-                    if (!ids(current.replicas()).equals(replicas)
-                            || !ids(current.isr()).contains(node)) {
-                        return Optional.of("its replica is not in sync");
-                    }
-                    if (leaderId(current) == node) {
-                        return Optional.empty();
-                    }
-                    deadline.get(
-                            cluster.admin()
-                                    .electLeaders(ElectionType.PREFERRED, Set.of(partition))
-                                    .partitions());
-                    return Optional.of("it has not been elected");
-                });
-        cluster.awaitPropagation(deadline);
+                        .electLeaders(ElectionType.PREFERRED, Set.of(partition))
+                        .partitions());
+        return Optional.of("it has not been elected");
     }
 
     TopicPartition groupPartition(String group) throws Exception {
@@ -110,35 +109,28 @@ record Leaders(TestCluster cluster, Deadline deadline) {
 
     /// Waits until every replica of every partition is in the ISR.
     void awaitInSync() throws InterruptedException {
-        deadline.await(
-                "all replicas to be in sync",
-                () -> {
-                    var names =
-                            deadline.get(
-                                    cluster.admin()
-                                            .listTopics(new ListTopicsOptions().listInternal(true))
-                                            .names());
-                    for (var topic :
-                            deadline.get(cluster.admin().describeTopics(names).allTopicNames())
-                                    .values()) {
-                        for (var partition : topic.partitions()) {
-                            var lagging = new ArrayList<>(ids(partition.replicas()));
-                            lagging.removeIf(id ->
-                                    ids(partition.isr()).contains(id)
-                                            && cluster.state(id) == NodeState.RUNNING);
-                            if (!lagging.isEmpty() || leaderId(partition) < 0) {
-                                return Optional.of(
-                                        "%s-%s is not in sync on the nodes %s"
-                                                .formatted(
-                                                        topic.name(),
-                                                        partition.partition(),
-                                                        lagging));
-                            }
-                        }
-                    }
-                    return Optional.empty();
-                });
+        deadline.await("all replicas to be in sync", this::findLagging);
         cluster.awaitPropagation(deadline);
+    }
+
+    private Optional<String> findLagging() throws Exception {
+        var options = new ListTopicsOptions().listInternal(true);
+        var names = deadline.get(cluster.admin().listTopics(options).names());
+        for (var topic :
+                deadline.get(cluster.admin().describeTopics(names).allTopicNames()).values()) {
+            for (var partition : topic.partitions()) {
+                var lagging = new ArrayList<>(ids(partition.replicas()));
+                lagging.removeIf(id ->
+                        ids(partition.isr()).contains(id)
+                                && cluster.state(id) == NodeState.RUNNING);
+                if (!lagging.isEmpty() || leaderId(partition) < 0) {
+                    return Optional.of(
+                            "%s-%s is not in sync on the nodes %s"
+                                    .formatted(topic.name(), partition.partition(), lagging));
+                }
+            }
+        }
+        return Optional.empty();
     }
 
     private TopicPartitionInfo describe(TopicPartition partition) throws Exception {
@@ -153,9 +145,7 @@ record Leaders(TestCluster cluster, Deadline deadline) {
 
     private List<TopicPartitionInfo> partitions(String topic) throws Exception {
         try {
-            return deadline.get(cluster.admin().describeTopics(List.of(topic)).allTopicNames())
-                    .get(topic)
-                    .partitions();
+            return deadline.get(Lookups.topic(cluster.admin(), topic)).partitions();
         } catch (ExecutionException e) {
             throw CliErrors.forTopic(topic, e);
         }

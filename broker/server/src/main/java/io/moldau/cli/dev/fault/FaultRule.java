@@ -16,15 +16,10 @@ public record FaultRule(
 
     public FaultRule {
         if (topic.isPresent() && !RequestTopics.APIS.contains(api)) {
+            var names = RequestTopics.APIS.stream().map(key -> key.name).toList();
             throw new IllegalArgumentException(
                     "%s requests cannot be selected by topic: use the client id, or one of %s."
-                            .formatted(
-                                    api.name,
-                                    String.join(
-                                            ", ",
-                                            RequestTopics.APIS.stream()
-                                                    .map(key -> key.name)
-                                                    .toList())));
+                            .formatted(api.name, String.join(", ", names)));
         }
     }
 

@@ -1,5 +1,6 @@
 package io.moldau.cli.dev.fault;
 
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
@@ -27,19 +28,16 @@ public final class FaultRules {
         if (request.clientId().equals(EXEMPT_CLIENT_ID)) {
             return new RequestFault.None();
         }
-        var match =
-                active.entrySet().stream()
-                        .filter(entry -> entry.getValue().matches(request))
-                        .findFirst();
-        if (match.isEmpty()) {
-            return new RequestFault.None();
+        for (int id : List.copyOf(active.keySet())) {
+            var rule = active.get(id);
+            if (rule.matches(request)) {
+                if (appliedById.merge(id, 1, Integer::sum) == rule.count()) {
+                    active.remove(id);
+                }
+                return rule.fault();
+            }
         }
-        int id = match.get().getKey();
-        var rule = match.get().getValue();
-        if (appliedById.merge(id, 1, Integer::sum) == rule.count()) {
-            active.remove(id);
-        }
-        return rule.fault();
+        return new RequestFault.None();
     }
 
     /// @throws IllegalArgumentException if no rule has had this id

@@ -45,51 +45,45 @@ final class RequestTopics {
     private RequestTopics() {}
 
     static List<String> of(ApiMessage request, ClusterImage image) {
-        Stream<String> names =
-                switch (request) {
-                    case ProduceRequestData data ->
-                            data.topicData().stream()
-                                    .map(topic -> name(topic.name(), topic.topicId(), image));
-                    case FetchRequestData data ->
+        return names(request, image).filter(Objects::nonNull).toList();
+    }
+
+    private static Stream<String> names(ApiMessage request, ClusterImage image) {
+        return switch (request) {
+            case ProduceRequestData data ->
+                    data.topicData().stream()
+                            .map(topic -> name(topic.name(), topic.topicId(), image));
+            case FetchRequestData data ->
+                    data.topics().stream()
+                            .map(topic -> name(topic.topic(), topic.topicId(), image));
+            case ListOffsetsRequestData data -> data.topics().stream().map(topic -> topic.name());
+            case MetadataRequestData data ->
+                    stream(data.topics()).map(topic -> name(topic.name(), topic.topicId(), image));
+            case OffsetCommitRequestData data ->
+                    data.topics().stream().map(topic -> name(topic.name(), topic.topicId(), image));
+            case OffsetFetchRequestData data ->
+                    Stream.concat(
+                            stream(data.topics()).map(topic -> topic.name()),
+                            data.groups().stream()
+                                    .flatMap(group -> stream(group.topics()))
+                                    .map(topic -> name(topic.name(), topic.topicId(), image)));
+            case CreateTopicsRequestData data -> data.topics().stream().map(topic -> topic.name());
+            case DeleteTopicsRequestData data ->
+                    Stream.concat(
+                            data.topicNames().stream(),
                             data.topics().stream()
-                                    .map(topic -> name(topic.topic(), topic.topicId(), image));
-                    case ListOffsetsRequestData data ->
-                            data.topics().stream().map(topic -> topic.name());
-                    case MetadataRequestData data ->
-                            stream(data.topics())
-                                    .map(topic -> name(topic.name(), topic.topicId(), image));
-                    case OffsetCommitRequestData data ->
-                            data.topics().stream()
-                                    .map(topic -> name(topic.name(), topic.topicId(), image));
-                    case OffsetFetchRequestData data ->
-                            Stream.concat(
-                                    stream(data.topics()).map(topic -> topic.name()),
-                                    data.groups().stream()
-                                            .flatMap(group -> stream(group.topics()))
-                                            .map(topic ->
-                                                    name(topic.name(), topic.topicId(), image)));
-                    case CreateTopicsRequestData data ->
-                            data.topics().stream().map(topic -> topic.name());
-                    case DeleteTopicsRequestData data ->
-                            Stream.concat(
-                                    data.topicNames().stream(),
-                                    data.topics().stream()
-                                            .map(topic ->
-                                                    name(topic.name(), topic.topicId(), image)));
-                    case DeleteRecordsRequestData data ->
-                            data.topics().stream().map(topic -> topic.name());
-                    case AddPartitionsToTxnRequestData data ->
-                            data.v3AndBelowTopics().stream().map(topic -> topic.name());
-                    case TxnOffsetCommitRequestData data ->
-                            data.topics().stream()
-                                    .map(topic -> name(topic.name(), topic.topicId(), image));
-                    case CreatePartitionsRequestData data ->
-                            data.topics().stream().map(topic -> topic.name());
-                    case ShareAcknowledgeRequestData data ->
-                            data.topics().stream().map(topic -> image.topicName(topic.topicId()));
-                    default -> Stream.empty();
-                };
-        return names.filter(Objects::nonNull).toList();
+                                    .map(topic -> name(topic.name(), topic.topicId(), image)));
+            case DeleteRecordsRequestData data -> data.topics().stream().map(topic -> topic.name());
+            case AddPartitionsToTxnRequestData data ->
+                    data.v3AndBelowTopics().stream().map(topic -> topic.name());
+            case TxnOffsetCommitRequestData data ->
+                    data.topics().stream().map(topic -> name(topic.name(), topic.topicId(), image));
+            case CreatePartitionsRequestData data ->
+                    data.topics().stream().map(topic -> topic.name());
+            case ShareAcknowledgeRequestData data ->
+                    data.topics().stream().map(topic -> image.topicName(topic.topicId()));
+            default -> Stream.empty();
+        };
     }
 
     private static <T> Stream<T> stream(@Nullable Collection<T> elements) {
