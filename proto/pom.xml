@@ -23,6 +23,8 @@
         <version>3.10.3</version>
         <configuration>
           <protocVersion>${protobuf.version}</protocVersion>
+          <!-- The plugin never deletes its output. Raise this number when a message is renamed or removed. -->
+          <outputDirectory>${project.build.directory}/generated-sources/schemas-2</outputDirectory>
           <binaryMavenPlugins>
             <binaryMavenPlugin>
               <groupId>io.grpc</groupId>
