@@ -14,6 +14,7 @@ import io.moldau.metadata.MetadataCommand.RaiseFeatureLevel;
 import io.moldau.metadata.MetadataCommand.Reassignment;
 import io.moldau.metadata.PartitionImage;
 import io.moldau.quorum.controller.ControllerSettings;
+import io.moldau.quorum.controller.HealthSettings;
 import io.moldau.quorum.session.NodeRegistration;
 import io.moldau.quorum.session.NodeSession;
 import io.moldau.quorum.session.QuorumController;
@@ -49,7 +50,8 @@ class ThreeNodeControllerTest {
                     SETTINGS.rebalanceIntervalMs(),
                     SETTINGS.offsetsReplicationFactor(),
                     SETTINGS.transactionsReplicationFactor(),
-                    SETTINGS.finalizeAfterMs());
+                    SETTINGS.finalizeAfterMs(),
+                    HealthSettings.DEFAULTS);
 
     @TempDir Path temp;
 

@@ -39,7 +39,7 @@ public final class AtomicFile {
     }
 
     /// Durably replaces `target` with the first `bytesMax` bytes of `source`, which may be the same
-    /// file and of any size.
+    /// file and of any size. Open descriptors and other hard links still refer to the old file.
     public static void copy(Disk disk, Path source, Path target, long bytesMax) {
         var temporary = target.resolveSibling(target.getFileName() + ".tmp");
         disk.delete(temporary);

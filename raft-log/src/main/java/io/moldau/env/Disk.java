@@ -48,7 +48,7 @@ public interface Disk {
     default void setLastModifiedMs(Path file, long timeMs) {}
 
     /// Returns true if the file exists and has another hard link. Such a file must not be written
-    /// or truncated; see [HardLinks].
+    /// or truncated: segments that were imported from Kafka are links to Kafka's files.
     default boolean hasOtherLinks(Path file) {
         return false;
     }

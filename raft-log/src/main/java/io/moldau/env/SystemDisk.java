@@ -1,5 +1,9 @@
 package io.moldau.env;
 
+import static java.nio.file.StandardOpenOption.CREATE;
+import static java.nio.file.StandardOpenOption.READ;
+import static java.nio.file.StandardOpenOption.WRITE;
+
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
@@ -9,7 +13,6 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.FileTime;
 import java.util.List;
@@ -20,24 +23,18 @@ enum SystemDisk implements Disk {
 
     @Override
     public FileChannel create(Path file) {
-        return unchecked(() ->
-                FileChannel.open(
-                        file,
-                        StandardOpenOption.READ,
-                        StandardOpenOption.WRITE,
-                        StandardOpenOption.CREATE));
+        return unchecked(() -> FileChannel.open(file, READ, WRITE, CREATE));
     }
 
     @Override
     public FileChannel open(Path file) {
-        return unchecked(
-                () -> FileChannel.open(file, StandardOpenOption.READ, StandardOpenOption.WRITE));
+        return unchecked(() -> FileChannel.open(file, READ, WRITE));
     }
 
     /// Transfers the range to the null device, which reads its pages without copying them.
     @Override
     public void prefetch(FileChannel file, long position, long bytes) {
-        try (var sink = FileChannel.open(Path.of("/dev/null"), StandardOpenOption.WRITE)) {
+        try (var sink = FileChannel.open(Path.of("/dev/null"), WRITE)) {
             long at = position;
             long count = 1;
             while (at < position + bytes && count > 0) {
@@ -72,24 +69,13 @@ enum SystemDisk implements Disk {
 
     @Override
     public @Nullable Object fileKey(Path path) {
-        try {
-            return Files.readAttributes(path, BasicFileAttributes.class).fileKey();
-        } catch (NoSuchFileException _) {
-            return null;
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        return orIfMissing(
+                () -> Files.readAttributes(path, BasicFileAttributes.class).fileKey(), null);
     }
 
     @Override
     public long size(Path file) {
-        try {
-            return Files.size(file);
-        } catch (NoSuchFileException _) {
-            return 0;
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        return orIfMissing(() -> Files.size(file), 0L);
     }
 
     @Override
@@ -104,13 +90,7 @@ enum SystemDisk implements Disk {
 
     @Override
     public boolean hasOtherLinks(Path file) {
-        try {
-            return (int) Files.getAttribute(file, "unix:nlink") > 1;
-        } catch (NoSuchFileException _) {
-            return false;
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        return orIfMissing(() -> (int) Files.getAttribute(file, "unix:nlink") > 1, false);
     }
 
     @Override
@@ -136,7 +116,7 @@ enum SystemDisk implements Disk {
     @Override
     public void syncDirectory(Path directory) {
         unchecked(() -> {
-            try (var channel = FileChannel.open(directory, StandardOpenOption.READ)) {
+            try (var channel = FileChannel.open(directory, READ)) {
                 channel.force(true);
             }
             return directory;
@@ -193,6 +173,16 @@ enum SystemDisk implements Disk {
             return call.run();
         } catch (IOException e) {
             throw new UncheckedIOException(e.toString(), e);
+        }
+    }
+
+    private static <T> T orIfMissing(DiskCall<T> call, T fallback) {
+        try {
+            return call.run();
+        } catch (NoSuchFileException _) {
+            return fallback;
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
     }
 }

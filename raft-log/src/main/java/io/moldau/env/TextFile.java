@@ -58,10 +58,7 @@ public final class TextFile {
         in.mark(HEAD_BYTES);
         var charset = charsetOf(in.readNBytes(HEAD_BYTES));
         in.reset();
-        return skipBom(new BufferedReader(new InputStreamReader(in, charset)));
-    }
-
-    private static BufferedReader skipBom(BufferedReader reader) throws IOException {
+        var reader = new BufferedReader(new InputStreamReader(in, charset));
         reader.mark(1);
         if (reader.read() != BOM) {
             reader.reset();

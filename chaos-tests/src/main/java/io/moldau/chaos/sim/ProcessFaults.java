@@ -17,13 +17,7 @@ record ProcessFaults(SimCluster cluster, BooleanSupplier isHealed) {
     }
 
     void restartIn(SimNode node, long ms) {
-        cluster.schedule(
-                ms,
-                () -> {
-                    if (!node.isAlive()) {
-                        node.start();
-                    }
-                });
+        cluster.schedule(ms, node::startIfDown);
     }
 
     void crashLoop(SimNode node, SimRandom random, long times) {
@@ -33,9 +27,7 @@ record ProcessFaults(SimCluster cluster, BooleanSupplier isHealed) {
         cluster.schedule(
                 random.between(1, 40),
                 () -> {
-                    if (!node.isAlive()) {
-                        node.start();
-                    }
+                    node.startIfDown();
                     if (times > 1 && !isHealed.getAsBoolean()) {
                         cluster.schedule(
                                 random.between(1, 80), () -> crashLoop(node, random, times - 1));

@@ -3,12 +3,12 @@ package io.moldau.chaos.sim;
 import io.moldau.chaos.sim.world.MutationHooks;
 import io.moldau.chaos.sim.world.Scenario;
 import io.moldau.chaos.sim.world.SimFault;
-import java.util.EnumMap;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.atomic.AtomicReference;
@@ -30,7 +30,7 @@ public final class SeedRunner {
     private final LongAdder takeovers = new LongAdder();
     private final LongAdder balancerMoves = new LongAdder();
     private final LongAdder virtualMs = new LongAdder();
-    private final Map<SimFault, LongAdder> faultCounts = new ConcurrentHashMap<>();
+    private final Map<SimFault, Long> faultCounts = new ConcurrentHashMap<>();
     private final AtomicReference<SeedResult> firstFailure = new AtomicReference<>();
     private final Set<Long> failedSeeds = new ConcurrentSkipListSet<>();
 
@@ -105,11 +105,7 @@ public final class SeedRunner {
             takeovers.add(result.takeovers());
             balancerMoves.add(result.balancerMoves());
             virtualMs.add(result.virtualMs());
-            result.faultCounts()
-                    .forEach((fault, occurrences) ->
-                            faultCounts
-                                    .computeIfAbsent(fault, _ -> new LongAdder())
-                                    .add(occurrences));
+            result.faultCounts().forEach((fault, n) -> faultCounts.merge(fault, n, Long::sum));
             if (result.failed()) {
                 firstFailure.compareAndSet(null, result);
                 failedSeeds.add(scenario.seed());
@@ -180,9 +176,7 @@ public final class SeedRunner {
 
     /// Returns how many times each fault was injected.
     public Map<SimFault, Long> faultCounts() {
-        var counts = new EnumMap<SimFault, Long>(SimFault.class);
-        faultCounts.forEach((fault, occurrences) -> counts.put(fault, occurrences.sum()));
-        return counts;
+        return new TreeMap<>(faultCounts);
     }
 
     /// Excludes faults one at a time while the seed still fails, and returns the smallest failure

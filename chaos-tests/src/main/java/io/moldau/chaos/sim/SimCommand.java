@@ -157,18 +157,4 @@ public final class SimCommand implements Callable<Integer> {
             Thread.currentThread().interrupt(); // The caller prints the final line.
         }
     }
-
-    /// Replays a shrunk failure with tracing enabled.
-    static SeedResult replayWithTrace(SeedResult shrunk) {
-        return Simulation.run(
-                Scenario.of(shrunk.scenario().seed(), EnumSet.complementOf(faults(shrunk))),
-                MutationHooks.PRODUCTION,
-                true);
-    }
-
-    private static EnumSet<SimFault> faults(SeedResult result) {
-        var faults = EnumSet.noneOf(SimFault.class);
-        faults.addAll(result.scenario().faults());
-        return faults;
-    }
 }

@@ -13,10 +13,8 @@ import io.moldau.metadata.MetadataCommand.ElectionType;
 import io.moldau.metadata.MetadataCommand.FenceNode;
 import io.moldau.metadata.MetadataCommand.Reassignment;
 import io.moldau.metadata.PartitionImage;
-import java.util.EnumMap;
 import java.util.EnumSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 
 /// Injects the faults of a scenario at times that are drawn from its seed.
@@ -34,7 +32,6 @@ final class SimNemesis {
     private final SimGroups groups;
     private final SimAdmin admin;
     private final TimedFaults timedFaults;
-    private final Map<SimFault, SimRandom> randomByFault = new EnumMap<>(SimFault.class);
     private final ProcessFaults processFaults;
     private final DataLossFaults dataLossFaults;
     private boolean healed;
@@ -47,43 +44,34 @@ final class SimNemesis {
         var scenario = cluster.scenario();
         processFaults = new ProcessFaults(cluster, () -> healed);
         dataLossFaults = new DataLossFaults(cluster, processFaults);
-        scenario.faultIntervalsMs()
-                .forEach((fault, intervalMs) -> {
-                    randomByFault.put(
-                            fault, new SimRandom(scenario.seed(), fault.name().hashCode()));
-                    schedule(fault, intervalMs);
-                });
+        for (var fault : scenario.faults()) {
+            schedule(fault, new SimRandom(scenario.seed(), fault.name().hashCode()));
+        }
     }
 
-    private void schedule(SimFault fault, long intervalMs) {
-        var random = randomByFault.get(fault);
+    private void schedule(SimFault fault, SimRandom random) {
+        long intervalMs = cluster.scenario().faultIntervalsMs().get(fault);
         cluster.schedule(
                 random.between(intervalMs / 3, intervalMs * 2),
                 () -> {
                     if (!healed) {
                         inject(fault, random);
-                        schedule(fault, intervalMs);
+                        schedule(fault, random);
                     }
                 });
     }
 
     private void inject(SimFault fault, SimRandom random) {
-        var node = cluster.node(1 + random.below(cluster.scenario().nodes()));
+        var node = cluster.randomNode(random);
+        int code = fault.name().hashCode();
         cluster.scheduler()
-                .recordEvent(
-                        10,
-                        fault.name().hashCode(),
-                        node.id(),
-                        0,
-                        () -> fault + " at node " + node.id());
+                .recordEvent(10, code, node.id(), 0, () -> fault + " at node " + node.id());
         if (!INJECTED_ELSEWHERE.contains(fault)) {
             cluster.onFaultInjected(fault);
         }
         switch (fault) {
             case KILL -> processFaults.kill(node, random);
-            case POWER_LOSS -> dataLossFaults.loseData(node, random, fault);
-            case TRUNCATION -> dataLossFaults.loseData(node, random, fault);
-            case DISK_LOSS -> dataLossFaults.loseData(node, random, fault);
+            case POWER_LOSS, TRUNCATION, DISK_LOSS -> dataLossFaults.loseData(node, random, fault);
             case SHUTDOWN -> processFaults.shutDown(node, random);
             case PAUSE -> node.pause(random.between(20, 1200));
             case PARTITION -> cutLink(node.id(), random);
@@ -127,14 +115,7 @@ final class SimNemesis {
 
     private void deleteRecords(SimNode node, SimRandom random) {
         int partition = random.below(cluster.scenario().partitions());
-        long incarnation = node.incarnation();
-        node.deliver(
-                incarnation,
-                () -> {
-                    if (node.broker() != null) {
-                        node.broker().deleteRecords(partition);
-                    }
-                });
+        node.deliverToBroker(broker -> broker.deleteRecords(partition));
     }
 
     /// Isolates the node from the quorum for a while, and then lets it catch up from a snapshot.
@@ -223,11 +204,8 @@ final class SimNemesis {
         var reassignment =
                 new Reassignment(
                         cluster.topicOf(partition), cluster.partitionOf(partition), target);
-        cluster.metadata()
-                .submit(
-                        new AlterReassignments(
-                                List.of(reassignment),
-                                cluster.scenario().hasBalancer() && random.chance(0.3)));
+        boolean manual = cluster.scenario().hasBalancer() && random.chance(0.3);
+        cluster.metadata().submit(new AlterReassignments(List.of(reassignment), manual));
     }
 
     /// Recreates the topic. If the only in-sync replica of a new partition loses its disk, the
@@ -275,9 +253,7 @@ final class SimNemesis {
             node.setIsolated(false);
             node.setClock(1, 0);
             node.disk().repair();
-            if (!node.isAlive()) {
-                node.start();
-            }
+            node.startIfDown();
         }
     }
 }

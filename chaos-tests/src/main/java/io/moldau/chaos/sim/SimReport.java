@@ -1,6 +1,7 @@
 package io.moldau.chaos.sim;
 
 import io.moldau.broker.text.Json;
+import io.moldau.chaos.sim.world.MutationHooks;
 import io.moldau.chaos.sim.world.Scenario;
 import io.moldau.chaos.sim.world.SimFault;
 import java.math.BigDecimal;
@@ -60,7 +61,11 @@ record SimReport(SeedRunner runner, long firstSeed, long startNanos) {
     }
 
     private static void appendFailure(SeedResult shrunk, StringBuilder text) {
-        var lines = SimCommand.replayWithTrace(shrunk).trace().lines().toList();
+        var lines =
+                Simulation.run(shrunk.scenario(), MutationHooks.PRODUCTION, true)
+                        .trace()
+                        .lines()
+                        .toList();
         text.append("chaos: FAILED  ").append(shrunk.failure()).append('\n');
         text.append(shrunk.scenario()).append('\n');
         text.append("last events:\n");

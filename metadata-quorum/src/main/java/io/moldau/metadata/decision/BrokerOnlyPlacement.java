@@ -151,23 +151,20 @@ public final class BrokerOnlyPlacement {
             return Optional.empty();
         }
         var current = image.partition(move.topic(), move.partition());
-        return image.nodes().values().stream()
-                .filter(node -> isExcluded(node, image) && target.contains(node.id()))
-                .filter(node ->
-                        !node.isBroker()
-                                || current == null
-                                || !current.replicas().contains(node.id()))
-                .findFirst()
-                .map(node ->
-                        new PartitionOutcome(
-                                move.topic(),
-                                move.partition(),
-                                Errors.INVALID_REPLICA_ASSIGNMENT,
-                                "The target names node %s, %s."
-                                        .formatted(
-                                                node.id(),
-                                                node.isBroker()
-                                                        ? "whose log directories are all cordoned"
-                                                        : "which is a controller and not a broker")));
+        for (var node : image.nodes().values()) {
+            boolean keepsReplica =
+                    node.isBroker() && current != null && current.replicas().contains(node.id());
+            if (isExcluded(node, image) && target.contains(node.id()) && !keepsReplica) {
+                var reason =
+                        node.isBroker()
+                                ? "whose log directories are all cordoned"
+                                : "which is a controller and not a broker";
+                var message = "The target names node %s, %s.".formatted(node.id(), reason);
+                var error = Errors.INVALID_REPLICA_ASSIGNMENT;
+                return Optional.of(
+                        new PartitionOutcome(move.topic(), move.partition(), error, message));
+            }
+        }
+        return Optional.empty();
     }
 }

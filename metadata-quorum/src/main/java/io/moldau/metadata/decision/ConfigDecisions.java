@@ -11,7 +11,6 @@ import io.moldau.metadata.MetadataCommand.ConfigChange;
 import io.moldau.metadata.Outcome;
 import io.moldau.metadata.PartitionImage;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -98,20 +97,11 @@ public final class ConfigDecisions {
     }
 
     private static Outcome.@Nullable Rejected checkNode(String id, ClusterImage image) {
-        return isRegisteredNode(id, image)
+        return image.nodes().keySet().stream().map(Object::toString).anyMatch(id::equals)
                 ? null
                 : new Outcome.Rejected(
                         Errors.BROKER_ID_NOT_REGISTERED,
                         "No node with id %s is registered.".formatted(id));
-    }
-
-    private static boolean isRegisteredNode(String name, ClusterImage image) {
-        for (int id : image.nodes().keySet()) {
-            if (name.equals(Integer.toString(id))) {
-                return true;
-            }
-        }
-        return false;
     }
 
     private static void applyChange(ConfigChange change, Map<String, String> overrides) {
@@ -125,12 +115,12 @@ public final class ConfigDecisions {
                         items.add(item);
                     }
                 }
-                overrides.put(change.name(), joinList(items));
+                overrides.put(change.name(), String.join(",", items));
             }
             case SUBTRACT -> {
                 var items = splitList(overrides.getOrDefault(change.name(), change.fallback()));
                 items.removeAll(splitList(change.value()));
-                overrides.put(change.name(), joinList(items));
+                overrides.put(change.name(), String.join(",", items));
             }
         }
     }
@@ -141,9 +131,5 @@ public final class ConfigDecisions {
             items.addAll(COMMA.splitAsStream(list.strip()).toList());
         }
         return items;
-    }
-
-    private static String joinList(Collection<String> items) {
-        return String.join(",", items);
     }
 }

@@ -5,7 +5,6 @@ import static io.moldau.metadata.decision.Decision.rejected;
 
 import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.ImageEdit;
-import io.moldau.metadata.MetadataCommand;
 import io.moldau.metadata.MetadataCommand.AlterPartition;
 import io.moldau.metadata.MetadataCommand.AlterPartitionBatch;
 import io.moldau.metadata.MetadataCommand.ElectLeaders;
@@ -98,12 +97,8 @@ public final class LeaderDecisions {
         if (!inIsrOrElr && !leaderMayAddToIsr) {
             return accepted(image, new Outcome.IsrChanged(partition));
         }
-        var change =
-                new PartitionChange(
-                        topic,
-                        command.partition(),
-                        partition,
-                        PartitionRules.of(topic.name(), image));
+        var rules = PartitionRules.of(topic.name(), image);
+        var change = new PartitionChange(topic, command.partition(), partition, rules);
         var changed =
                 (inIsrOrElr
                                 ? change.withoutFailed(command.nodeId(), command.recordsLost())
@@ -190,7 +185,15 @@ public final class LeaderDecisions {
             results.removeIf(result -> result.error() == Errors.ELECTION_NOT_NEEDED);
         } else {
             for (var requested : command.topics()) {
-                elect(command.type(), requested, image, edit, results);
+                // A request may list a topic more than once, so read it from the edit.
+                var topic = edit.topic(requested.topic());
+                if (topic == null) {
+                    for (int partition : requested.partitions()) {
+                        results.add(unknownPartition(requested.topic(), partition));
+                    }
+                } else {
+                    elect(command.type(), topic, requested.partitions(), image, edit, results);
+                }
             }
         }
         boolean elected = results.stream().anyMatch(result -> result.error() == Errors.NONE);
@@ -201,23 +204,6 @@ public final class LeaderDecisions {
 
     private static List<Integer> allPartitions(TopicImage topic) {
         return IntStream.range(0, topic.partitions().size()).boxed().toList();
-    }
-
-    private static void elect(
-            ElectionType type,
-            MetadataCommand.TopicPartitions requested,
-            ClusterImage image,
-            ImageEdit edit,
-            List<PartitionOutcome> results) {
-        // A request may list a topic more than once, so read it from the edit instead of the image.
-        var topic = edit.topic(requested.topic());
-        if (topic == null) {
-            for (int partition : requested.partitions()) {
-                results.add(unknownPartition(requested.topic(), partition));
-            }
-        } else {
-            elect(type, topic, requested.partitions(), image, edit, results);
-        }
     }
 
     private static void elect(
@@ -235,55 +221,41 @@ public final class LeaderDecisions {
                 continue;
             }
             var before = changed.get(partitionIndex);
-            var result = checkElection(type, topic.name(), partitionIndex, before, rules);
-            if (result == null) {
+            boolean isPreferred = type == ElectionType.PREFERRED;
+            var rejection =
+                    isPreferred
+                            ? checkPreferredElection(before, rules)
+                            : checkUncleanElection(before, rules);
+            if (rejection == null) {
                 var change = new PartitionChange(topic, partitionIndex, before, rules);
                 var after =
-                        switch (type) {
-                            case PREFERRED ->
-                                    change.withPreferredLeader(before.replicas().getFirst())
-                                            .build();
-                            case UNCLEAN -> change.allowUncleanElection().build();
-                        };
+                        isPreferred
+                                ? change.withPreferredLeader(before.replicas().getFirst()).build()
+                                : change.allowUncleanElection().build();
                 changed.set(partitionIndex, after);
-                result = electionOutcome(type, topic.name(), partitionIndex, after);
+                rejection = isPreferred ? checkPreferredLeads(after) : null;
             }
-            results.add(result);
+            results.add(outcomeOf(topic.name(), partitionIndex, rejection));
         }
         if (changed.isChanged()) {
             edit.put(changed.build());
         }
     }
 
-    private static PartitionOutcome electionOutcome(
-            ElectionType type, String topic, int partitionIndex, PartitionImage after) {
-        int preferred = after.replicas().getFirst();
-        return type == ElectionType.PREFERRED && after.leader() != preferred
-                ? new PartitionOutcome(
-                        topic,
-                        partitionIndex,
-                        Errors.PREFERRED_LEADER_NOT_AVAILABLE,
-                        "The preferred replica, node %s, cannot lead while it or another in-sync replica is impaired."
-                                .formatted(preferred))
-                : new PartitionOutcome(topic, partitionIndex, Errors.NONE, null);
+    static PartitionOutcome outcomeOf(String topic, int partition, @Nullable Rejected rejection) {
+        return rejection == null
+                ? new PartitionOutcome(topic, partition, Errors.NONE, null)
+                : new PartitionOutcome(topic, partition, rejection.error(), rejection.message());
     }
 
-    /// Returns the error if the election is impossible or unnecessary, otherwise `null`.
-    private static @Nullable PartitionOutcome checkElection(
-            ElectionType type,
-            String topic,
-            int partitionIndex,
-            PartitionImage partition,
-            PartitionRules rules) {
-        var rejection =
-                switch (type) {
-                    case PREFERRED -> checkPreferredElection(partition, rules);
-                    case UNCLEAN -> checkUncleanElection(partition, rules);
-                };
-        return rejection == null
+    private static @Nullable Rejected checkPreferredLeads(PartitionImage after) {
+        int preferred = after.replicas().getFirst();
+        return after.leader() == preferred
                 ? null
-                : new PartitionOutcome(
-                        topic, partitionIndex, rejection.error(), rejection.message());
+                : new Rejected(
+                        Errors.PREFERRED_LEADER_NOT_AVAILABLE,
+                        "The preferred replica, node %s, cannot lead while it or another in-sync replica is impaired."
+                                .formatted(preferred));
     }
 
     private static @Nullable Rejected checkPreferredElection(

@@ -249,7 +249,7 @@ public final class NodeDecisions {
         return node.nodeEpoch() == nodeEpoch ? null : staleEpoch(node, nodeEpoch);
     }
 
-    private static Rejected notRegistered(int nodeId) {
+    public static Rejected notRegistered(int nodeId) {
         return new Rejected(
                 Errors.BROKER_ID_NOT_REGISTERED, "No node %s is registered.".formatted(nodeId));
     }

@@ -13,6 +13,7 @@ import io.moldau.metadata.Outcome.PartitionOutcome;
 import io.moldau.metadata.PartitionId;
 import io.moldau.metadata.PartitionImage;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -67,11 +68,7 @@ public final class ReassignmentDecisions {
                         ? cancel(before, rules.minIsr(), change)
                         : startIfValid(before, target, rules.minIsr(), change);
         if (rejection != null) {
-            return new PartitionOutcome(
-                    requested.topic(),
-                    requested.partition(),
-                    rejection.error(),
-                    rejection.message());
+            return LeaderDecisions.outcomeOf(requested.topic(), requested.partition(), rejection);
         }
         edit.set(requested.partition(), change.build());
         balancer =
@@ -100,7 +97,7 @@ public final class ReassignmentDecisions {
                     Errors.NO_REASSIGNMENT_IN_PROGRESS, "The partition is not being reassigned.");
         }
         var original = before.originalReplicas();
-        if (original.isEmpty() || !containsAny(before.isr(), original)) {
+        if (Collections.disjoint(before.isr(), original)) {
             return new Outcome.Rejected(
                     Errors.INVALID_REPLICA_ASSIGNMENT,
                     "The reassignment cannot be cancelled because only replicas that it added are"
@@ -177,9 +174,5 @@ public final class ReassignmentDecisions {
         }
         long remainingInSync = before.isr().stream().filter(remaining::contains).count();
         return remainingInSync >= needed || remainingInSync == before.isr().size();
-    }
-
-    private static boolean containsAny(List<Integer> ids, List<Integer> wanted) {
-        return ids.stream().anyMatch(wanted::contains);
     }
 }

@@ -51,8 +51,7 @@ final class ReplicaAssignments {
                                 .formatted(newPartitions, MAX_NEW_PARTITIONS));
     }
 
-    static @Nullable Rejected checkPlacement(
-            int partitionCount, int replicationFactor, ClusterImage image) {
+    static @Nullable Rejected checkPlacement(int replicationFactor, ClusterImage image) {
         int registered = image.nodes().size();
         if (replicationFactor > registered) {
             return new Rejected(

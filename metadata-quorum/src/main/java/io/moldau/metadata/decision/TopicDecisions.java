@@ -154,8 +154,7 @@ public final class TopicDecisions {
         var overLimit = ReplicaAssignments.checkPartitionLimit(command.partitionCount());
         return overLimit != null
                 ? overLimit
-                : ReplicaAssignments.checkPlacement(
-                        command.partitionCount(), replicationFactorOf(command, image), image);
+                : ReplicaAssignments.checkPlacement(replicationFactorOf(command, image), image);
     }
 
     /// Caps the replication factor of internal topics at the number of registered nodes. They are
@@ -231,7 +230,7 @@ public final class TopicDecisions {
             return overLimit;
         }
         if (command.assignment().isEmpty()) {
-            return ReplicaAssignments.checkPlacement(added, replicationFactor, image);
+            return ReplicaAssignments.checkPlacement(replicationFactor, image);
         }
         if (command.assignment().size() != added) {
             return new Rejected(
@@ -243,7 +242,7 @@ public final class TopicDecisions {
                 command.assignment(), image, replicationFactor);
     }
 
-    private static ConfigResource configResource(TopicImage topic) {
+    static ConfigResource configResource(TopicImage topic) {
         return new ConfigResource(ConfigResource.Type.TOPIC, topic.name());
     }
 }

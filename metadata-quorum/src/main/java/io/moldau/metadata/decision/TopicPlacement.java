@@ -48,14 +48,8 @@ public final class TopicPlacement {
     private static MetadataCommand withAssignment(
             CreateTopic create, ClusterImage image, ReplicaLoadCounter load) {
         int replicas = TopicDecisions.replicationFactorOf(create, image);
-        var assignment =
-                assignment(
-                        Uuid.ZERO_UUID,
-                        create.partitionCount(),
-                        replicas,
-                        create.seed(),
-                        image,
-                        load);
+        int count = create.partitionCount();
+        var assignment = assignment(Uuid.ZERO_UUID, count, replicas, create.seed(), image, load);
         return assignment.isEmpty()
                 ? create
                 : new CreateTopic(

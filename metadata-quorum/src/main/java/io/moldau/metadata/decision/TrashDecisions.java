@@ -4,6 +4,7 @@ import static io.moldau.metadata.PartitionImage.NO_LEADER;
 import static io.moldau.metadata.decision.Decision.accepted;
 import static io.moldau.metadata.decision.Decision.done;
 import static io.moldau.metadata.decision.Decision.rejected;
+import static io.moldau.metadata.decision.TopicDecisions.configResource;
 
 import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.DecidedTransaction;
@@ -27,7 +28,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
-import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 import org.pcollections.HashTreePMap;
@@ -46,13 +46,9 @@ public final class TrashDecisions {
         return switch (command) {
             case TrashTopic trash -> trash(trash, image);
             case RestoreTopic(var topicId) -> restore(topicId, image);
-            case PurgeTopic(var topicId) ->
-                    image.trash().contains(topicId)
-                            ? done(
-                                    new ImageEdit(image)
-                                            .trash(image.trash().without(topicId))
-                                            .build())
-                            : notInTrash(topicId, image);
+            case PurgeTopic(var topicId) when image.trash().contains(topicId) ->
+                    done(new ImageEdit(image).trash(image.trash().without(topicId)).build());
+            case PurgeTopic(var topicId) -> notInTrash(topicId, image);
         };
     }
 
@@ -190,14 +186,10 @@ public final class TrashDecisions {
             var group = image.shareGroups().group(saved.groupId());
             if (group != null) {
                 var topics = group.topics().plusAll(saved.topics());
-                edit.shareGroups(
-                        edit.shareGroups()
-                                .with(
-                                        new ShareGroupImage(
-                                                group.groupId(),
-                                                group.epoch(),
-                                                group.members(),
-                                                topics)));
+                var merged =
+                        new ShareGroupImage(
+                                group.groupId(), group.epoch(), group.members(), topics);
+                edit.shareGroups(edit.shareGroups().with(merged));
             } else if (!image.hasGroup(saved.groupId())) {
                 edit.shareGroups(edit.shareGroups().with(saved));
             }
@@ -264,9 +256,5 @@ public final class TrashDecisions {
                 lastKnown,
                 before.addingReplicas(),
                 before.removingReplicas());
-    }
-
-    private static ConfigResource configResource(TopicImage topic) {
-        return new ConfigResource(ConfigResource.Type.TOPIC, topic.name());
     }
 }

@@ -185,18 +185,14 @@ public final class BalancerCore {
             }
             var topic = Objects.requireNonNull(image.topic(move.id.topicId()));
             var partition = topic.partitions().get(move.id.partition());
+            int epoch = partition.partitionEpoch();
             if (image.balancer().mayRecreate(topic, partition)) {
                 // The receiver continues with the records that it has copied.
-                moves.add(
-                        new Move(
-                                move.id,
-                                partition.partitionEpoch(),
-                                move.target,
-                                MoveReason.DRAIN));
+                moves.add(new Move(move.id, epoch, move.target, MoveReason.DRAIN));
             } else if (isObsolete(move.reason, partition, nowMs)
                     || hasImpairedReceiver(move, nowMs)
                     || overLimit.contains(move.id)) {
-                moves.add(new Move(move.id, partition.partitionEpoch(), List.of(), move.reason));
+                moves.add(new Move(move.id, epoch, List.of(), move.reason));
             } else {
                 continue;
             }

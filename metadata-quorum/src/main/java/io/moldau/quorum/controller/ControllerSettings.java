@@ -27,27 +27,6 @@ public record ControllerSettings(
         long finalizeAfterMs,
         HealthSettings health) {
     public static final ControllerSettings DEFAULTS =
-            new ControllerSettings(2000, 500, 600_000, true, 300_000, 3, 3, 86_400_000);
-
-    /// Creates settings with the default [HealthSettings].
-    public ControllerSettings(
-            long sessionTimeoutMs,
-            long reconnectGraceMs,
-            long replaceVoterAfterMs,
-            boolean autoRebalance,
-            long rebalanceIntervalMs,
-            int offsetsReplicationFactor,
-            int transactionsReplicationFactor,
-            long finalizeAfterMs) {
-        this(
-                sessionTimeoutMs,
-                reconnectGraceMs,
-                replaceVoterAfterMs,
-                autoRebalance,
-                rebalanceIntervalMs,
-                offsetsReplicationFactor,
-                transactionsReplicationFactor,
-                finalizeAfterMs,
-                HealthSettings.DEFAULTS);
-    }
+            new ControllerSettings(
+                    2000, 500, 600_000, true, 300_000, 3, 3, 86_400_000, HealthSettings.DEFAULTS);
 }

@@ -5,7 +5,6 @@ import io.moldau.metadata.FeatureLevel;
 import io.moldau.metadata.MetadataCommand.RaiseFeatureLevel;
 import io.moldau.metadata.MetadataCommand.RequireFeatureLevel;
 import io.moldau.metadata.NodeImage;
-import io.moldau.quorum.controller.ControllerEvent.Member;
 import io.moldau.quorum.controller.ControllerEvent.Membership;
 import java.util.List;
 import java.util.stream.Stream;
@@ -66,17 +65,12 @@ final class FeatureFinalizer {
     private int supportedLevel(ClusterImage image) {
         boolean allRegistered =
                 Stream.concat(membership.voters().stream(), membership.observers().stream())
-                        .allMatch(member -> isRegistered(member, image));
+                        .allMatch(member -> MemberHealth.isRegistered(member, image));
         int lowest =
                 image.nodes().values().stream()
                         .mapToInt(NodeImage::featureLevel)
                         .min()
                         .orElse(NONE);
         return allRegistered ? Math.min(lowest, FeatureLevel.NEWEST) : NONE;
-    }
-
-    private static boolean isRegistered(Member member, ClusterImage image) {
-        var node = image.node(member.nodeId());
-        return node != null && node.directoryId().equals(member.directoryId());
     }
 }

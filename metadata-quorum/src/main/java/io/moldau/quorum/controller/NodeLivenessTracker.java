@@ -321,13 +321,12 @@ final class NodeLivenessTracker {
     private void fenceExpired(long nowMs, List<ControllerEffect> effects) {
         deadlines.forEach((nodeId, deadline) -> {
             if (deadline.atMs() <= nowMs && !isObsolete(nodeId, deadline)) {
-                submit(image.nodes().get(nodeId), fenceCommand(nodeId, deadline), effects);
+                submit(
+                        image.nodes().get(nodeId),
+                        new FenceNode(nodeId, deadline.nodeEpoch()),
+                        effects);
             }
         });
-    }
-
-    private static FenceNode fenceCommand(int nodeId, Deadline deadline) {
-        return new FenceNode(nodeId, deadline.nodeEpoch());
     }
 
     private void fence(NodeImage node, long nowMs, List<ControllerEffect> effects) {

@@ -381,7 +381,16 @@ class ControllerCoreTest extends ControllerFixture {
 
         step(
                 new ControllerEvent.SettingsChanged(
-                        new ControllerSettings(2000, 500, 600_000, true, 300_000, 2, 3, -1)));
+                        new ControllerSettings(
+                                2000,
+                                500,
+                                600_000,
+                                true,
+                                300_000,
+                                2,
+                                3,
+                                -1,
+                                HealthSettings.DEFAULTS)));
         advance(SETTINGS.sessionTimeoutMs() + 500, sessions);
 
         assertThat(image.topic("__consumer_offsets").partitions())

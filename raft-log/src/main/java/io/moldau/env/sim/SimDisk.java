@@ -92,13 +92,9 @@ public final class SimDisk implements Disk {
         }
         journal.clear();
         root.crash();
-        forEachFile(
-                root,
-                file ->
-                        file.crash(
-                                random,
-                                faults.contains(DiskFault.REORDERED_WRITES),
-                                faults.contains(DiskFault.TORN_SECTORS)));
+        boolean reordered = faults.contains(DiskFault.REORDERED_WRITES);
+        boolean tornSectors = faults.contains(DiskFault.TORN_SECTORS);
+        forEachFile(root, file -> file.crash(random, reordered, tornSectors));
         kill();
     }
 
@@ -408,13 +404,8 @@ public final class SimDisk implements Disk {
     }
 
     private void commit(Predicate<SimDirectory.Change> filter) {
-        journal.removeIf(change -> {
-            if (!filter.test(change)) {
-                return false;
-            }
-            change.makeDurable();
-            return true;
-        });
+        journal.stream().filter(filter).forEach(SimDirectory.Change::makeDurable);
+        journal.removeIf(filter);
     }
 
     @Override

@@ -68,12 +68,24 @@ public final class LogExplanation {
     private SegmentReport report(int index) {
         var segment = log.segments().get(index);
         boolean active = index == log.segments().size() - 1;
+        var verdict = explain(index, segment, active);
+        return new SegmentReport(
+                segment, active, verdict.next(), verdict.dueMs(), verdict.reason());
+    }
+
+    private record Verdict(NextAction next, long dueMs, String reason) {}
+
+    /// Returns an action that time alone does not trigger.
+    private static Verdict untimed(NextAction next, String reason) {
+        return new Verdict(next, Long.MAX_VALUE, reason);
+    }
+
+    private Verdict explain(int index, LogSummary.Segment segment, boolean active) {
         if (active && segment.sizeBytes() == 0) {
-            return new SegmentReport(
-                    segment, true, NextAction.KEPT, Long.MAX_VALUE, "empty active segment");
+            return untimed(NextAction.KEPT, "empty active segment");
         }
         if (index < expiredCount) {
-            return explainExpired(segment, active);
+            return explainExpired(segment);
         }
         if (active) {
             return explainActive(segment);
@@ -86,54 +98,38 @@ public final class LogExplanation {
     }
 
     /// Returns the earlier action, with the reasons of both.
-    private static SegmentReport combine(SegmentReport compaction, SegmentReport deletion) {
+    private static Verdict combine(Verdict compaction, Verdict deletion) {
         var earlier = compaction.dueMs() <= deletion.dueMs() ? compaction : deletion;
-        return new SegmentReport(
-                earlier.segment(),
-                false,
-                earlier.next(),
-                earlier.dueMs(),
-                compaction.reason() + "; " + deletion.reason());
+        return new Verdict(
+                earlier.next(), earlier.dueMs(), compaction.reason() + "; " + deletion.reason());
     }
 
-    private SegmentReport explainCompaction(int index, LogSummary.Segment segment) {
+    private Verdict explainCompaction(int index, LogSummary.Segment segment) {
         var plan = log.cleaning();
         if (segment.endOffset() <= log.cleanedUpTo()) {
-            return new SegmentReport(
-                    segment, false, NextAction.KEPT, Long.MAX_VALUE, "already compacted");
+            return untimed(NextAction.KEPT, "already compacted");
         }
         if (index < plan.segments()) {
             return plan.due()
-                    ? new SegmentReport(segment, false, NextAction.COMPACTED, nowMs, dueReason())
-                    : new SegmentReport(
-                            segment, false, NextAction.COMPACTED, Long.MAX_VALUE, notDueReason());
+                    ? new Verdict(NextAction.COMPACTED, nowMs, dueReason())
+                    : untimed(NextAction.COMPACTED, notDueReason());
         }
         if (segment.endOffset() > log.cleanableEnd()) {
-            return new SegmentReport(
-                    segment,
-                    false,
+            return untimed(
                     NextAction.COMPACTED,
-                    Long.MAX_VALUE,
                     "only records below offset %s are committed, flushed and not in an open transaction"
                             .formatted(log.cleanableEnd()));
         }
         long lagMs = config.minCompactionLagMs();
         long dueMs = segment.largestTimestampMs() + lagMs;
         if (lagMs > 0 && dueMs > nowMs) {
-            return new SegmentReport(
-                    segment,
-                    false,
+            return new Verdict(
                     NextAction.COMPACTED,
                     dueMs,
                     "%s, min.compaction.lag.ms is %s"
                             .formatted(describeNewestRecord(segment), UnitFormat.duration(lagMs)));
         }
-        return new SegmentReport(
-                segment,
-                false,
-                NextAction.COMPACTED,
-                Long.MAX_VALUE,
-                "an older segment cannot be compacted yet");
+        return untimed(NextAction.COMPACTED, "an older segment cannot be compacted yet");
     }
 
     private String dueReason() {
@@ -158,20 +154,16 @@ public final class LogExplanation {
                 .replaceAll("\\.$", "");
     }
 
-    private SegmentReport explainExpired(LogSummary.Segment segment, boolean active) {
+    private Verdict explainExpired(LogSummary.Segment segment) {
         var cause = expiryReason(segment);
         if (segment.endOffset() > highWatermark) {
             var reason =
                     "%s, but not all records are committed: the high watermark is %s"
                             .formatted(cause, highWatermark);
-            return new SegmentReport(segment, active, NextAction.DELETED, Long.MAX_VALUE, reason);
+            return untimed(NextAction.DELETED, reason);
         }
-        return new SegmentReport(
-                segment,
-                active,
-                NextAction.DELETED,
-                nowMs,
-                "%s: deleted %s".formatted(cause, atNextCheck));
+        return new Verdict(
+                NextAction.DELETED, nowMs, "%s: deleted %s".formatted(cause, atNextCheck));
     }
 
     private String expiryReason(LogSummary.Segment segment) {
@@ -192,17 +184,12 @@ public final class LogExplanation {
                 : "newest record dated %s in the future".formatted(UnitFormat.duration(-ageMs));
     }
 
-    private SegmentReport explainActive(LogSummary.Segment segment) {
+    private Verdict explainActive(LogSummary.Segment segment) {
         long dueMs =
                 new IdleRollPolicy(log.segmentMs(), retention.retentionMs())
                         .dueMs(segment.startedMs(), log.lastAppendMs());
         if (!config.deletes() && !config.compacts()) {
-            return new SegmentReport(
-                    segment,
-                    true,
-                    NextAction.KEPT,
-                    Long.MAX_VALUE,
-                    "active segment; cleanup.policy is empty");
+            return untimed(NextAction.KEPT, "active segment; cleanup.policy is empty");
         }
         var full = "when it reaches " + UnitFormat.size(config.segmentBytes());
         var reason =
@@ -212,7 +199,7 @@ public final class LogExplanation {
                                 describeRollTime(dueMs),
                                 full,
                                 describeExpiry(segment));
-        return new SegmentReport(segment, true, NextAction.CLOSED, dueMs, reason);
+        return new Verdict(NextAction.CLOSED, dueMs, reason);
     }
 
     private String describeExpiry(LogSummary.Segment segment) {
@@ -234,27 +221,17 @@ public final class LogExplanation {
                 + ", or ";
     }
 
-    private SegmentReport explainClosed(int index, LogSummary.Segment segment) {
+    private Verdict explainClosed(int index, LogSummary.Segment segment) {
         if (!config.deletes()) {
-            return new SegmentReport(
-                    segment,
-                    false,
-                    NextAction.KEPT,
-                    Long.MAX_VALUE,
-                    "retained indefinitely: cleanup.policy is empty");
+            return untimed(NextAction.KEPT, "retained indefinitely: cleanup.policy is empty");
         }
         long expiryMs = retention.expiryMs(segment.largestTimestampMs());
         if (expiryMs == Long.MAX_VALUE) {
-            return new SegmentReport(
-                    segment,
-                    false,
-                    NextAction.KEPT,
-                    expiryMs,
-                    "retention.ms is -1, " + describeSizeLimit(index));
+            return untimed(NextAction.KEPT, "retention.ms is -1, " + describeSizeLimit(index));
         }
         if (expiryMs <= nowMs) {
             var reason = describeNewestRecord(segment) + BLOCKED_BY_OLDER_SEGMENT;
-            return new SegmentReport(segment, false, NextAction.DELETED, Long.MAX_VALUE, reason);
+            return untimed(NextAction.DELETED, reason);
         }
         var reason =
                 "%s, retention.ms is %s: deleted in %s"
@@ -262,7 +239,7 @@ public final class LogExplanation {
                                 describeNewestRecord(segment),
                                 UnitFormat.duration(retention.retentionMs()),
                                 UnitFormat.duration(expiryMs - nowMs));
-        return new SegmentReport(segment, false, NextAction.DELETED, expiryMs, reason);
+        return new Verdict(NextAction.DELETED, expiryMs, reason);
     }
 
     /// Describes how much more must be written before size-based retention deletes this segment.

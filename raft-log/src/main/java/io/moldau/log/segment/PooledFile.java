@@ -1,7 +1,7 @@
 package io.moldau.log.segment;
 
+import io.moldau.env.AtomicFile;
 import io.moldau.env.Disk;
-import io.moldau.env.HardLinks;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -182,7 +182,8 @@ public final class PooledFile implements ByteSource {
         }
         if (disk.hasOtherLinks(path())) {
             try {
-                HardLinks.replaceWithCopy(disk, path(), bytesMax);
+                var file = path();
+                AtomicFile.copy(disk, file, file, bytesMax);
             } finally {
                 pool.evict(this); // Also after an error, which may have followed the rename.
             }

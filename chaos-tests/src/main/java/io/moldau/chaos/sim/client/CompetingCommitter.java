@@ -88,14 +88,9 @@ public final class CompetingCommitter {
     }
 
     private void fetch() {
-        var node = cluster.node(1 + random.below(cluster.scenario().nodes()));
-        node.deliver(
-                node.incarnation(),
-                () -> {
-                    if (node.broker() != null) {
-                        node.broker().transactions().fetchOffsets(GROUP, this::onOffsetsFetched);
-                    }
-                });
+        var node = cluster.randomNode(random);
+        node.deliverToBroker(
+                broker -> broker.transactions().fetchOffsets(GROUP, this::onOffsetsFetched));
     }
 
     /// Runs the check as a separate event, because the caller's future would swallow a violation.

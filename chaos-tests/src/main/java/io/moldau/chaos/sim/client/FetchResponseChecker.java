@@ -154,10 +154,4 @@ record FetchResponseChecker(SimCluster cluster) {
                 base);
         return position;
     }
-
-    /// Checks an `OFFSET_OUT_OF_RANGE` error, which makes a consumer reset its position and so
-    /// repeat or skip records.
-    void onOutOfRange(int partition, Uuid topic, long position) {
-        cluster.replicationChecker().onOutOfRange(partition, topic, position);
-    }
 }

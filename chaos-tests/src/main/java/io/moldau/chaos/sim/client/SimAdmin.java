@@ -78,7 +78,7 @@ public final class SimAdmin {
     }
 
     private ConfigResource nodeResource(SimRandom random) {
-        return nodeResource(1 + random.below(cluster.scenario().nodes()));
+        return nodeResource(cluster.randomNode(random).id());
     }
 
     private static ConfigResource nodeResource(int id) {
@@ -114,22 +114,16 @@ public final class SimAdmin {
     }
 
     private String minIsr() {
-        var topicValue = valueOf(topicResource(), MIN_ISR);
-        return topicValue != null
-                ? topicValue
-                : String.valueOf(valueOf(clusterResource(), MIN_ISR));
+        return valueOf(topicResource(), MIN_ISR, valueOf(clusterResource(), MIN_ISR, "null"));
     }
 
     private String retention(int node, String name, String fallback) {
-        var topicValue = valueOf(topicResource(), name);
-        var nodeValue = valueOf(nodeResource(node), "log." + name);
-        var clusterValue = valueOf(clusterResource(), "log." + name);
-        return topicValue != null
-                ? topicValue
-                : nodeValue != null ? nodeValue : clusterValue != null ? clusterValue : fallback;
+        var clusterValue = valueOf(clusterResource(), "log." + name, fallback);
+        var nodeValue = valueOf(nodeResource(node), "log." + name, clusterValue);
+        return valueOf(topicResource(), name, nodeValue);
     }
 
-    private @Nullable String valueOf(ConfigResource resource, String name) {
-        return cluster.latestImage().configs(resource).get(name);
+    private String valueOf(ConfigResource resource, String name, String fallback) {
+        return cluster.latestImage().configs(resource).getOrDefault(name, fallback);
     }
 }

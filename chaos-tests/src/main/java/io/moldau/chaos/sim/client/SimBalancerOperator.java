@@ -47,26 +47,20 @@ public final class SimBalancerOperator {
         }
         switch (random.below(8)) {
             case 0, 1 -> submit(new BalancerCommand.StartDrain(Drain.of(nodeId)));
-            case 2 ->
-                    submit(
-                            new BalancerCommand.StartDrain(
-                                    new Drain(
-                                            nodeId,
-                                            1 + random.below(scenario.nodes()),
-                                            false,
-                                            false)));
+            case 2 -> {
+                var drain = new Drain(nodeId, cluster.randomNode(random).id(), false, false);
+                submit(new BalancerCommand.StartDrain(drain));
+            }
             case 3 ->
                     cluster.latestImage().balancer().drains().keySet().stream()
                             .sorted()
                             .limit(1)
                             .forEach(id -> submit(new BalancerCommand.CancelDrain(id)));
             case 4 -> submit(new BalancerCommand.SetPaused(random.chance(0.4)));
-            case 5 ->
-                    submit(
-                            new BalancerCommand.SetPinned(
-                                    topicId,
-                                    List.of(random.below(scenario.partitions())),
-                                    random.chance(0.6)));
+            case 5 -> {
+                var partitions = List.of(random.below(scenario.partitions()));
+                submit(new BalancerCommand.SetPinned(topicId, partitions, random.chance(0.6)));
+            }
             case 6 -> {
                 // Removing a replica may leave acknowledged records on fewer nodes than the faults
                 // that lose data assume.

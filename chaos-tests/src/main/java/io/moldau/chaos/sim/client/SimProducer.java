@@ -85,9 +85,7 @@ public final class SimProducer {
         long record = SimRecords.of(id + 1, epoch, sequence, acksAll);
         int leader = cluster.partition(partition).leader();
         boolean picksRandomNode = leader < 0 || random.chance(0.1);
-        var node =
-                cluster.node(
-                        picksRandomNode ? 1 + random.below(cluster.scenario().nodes()) : leader);
+        var node = picksRandomNode ? cluster.randomNode(random) : cluster.node(leader);
         cluster.transmit(() -> deliverRequest(node, record, attemptId));
         if (acksAll && cluster.network().shouldInject(SimFault.DUPLICATE, 0.05)) {
             cluster.schedule(random.between(1, 600), () -> deliverRequest(node, record, attemptId));
@@ -98,27 +96,21 @@ public final class SimProducer {
     }
 
     private void deliverRequest(SimNode node, long record, int attemptId) {
-        node.deliver(
-                node.incarnation(),
-                () -> {
-                    var broker = node.broker();
-                    var topic = node.replica(partition).topicId();
-                    if (broker != null && topic != null) {
-                        boolean waitsForCommit =
-                                acksAll && !cluster.hooks().acknowledgesBeforeCommit();
-                        boolean idempotent = acksAll && cluster.hooks().deduplicatesRetries();
-                        broker.append(
-                                partition,
-                                isCompacted()
-                                        ? KeyedBatches.of(record, idempotent)
-                                        : SimBatches.of(record, idempotent),
-                                waitsForCommit,
-                                (int) TIMEOUT_MS,
-                                item ->
-                                        sendResponse(
-                                                node, topic, record, attemptId, offsetOf(item)));
-                    }
-                });
+        node.deliverToBroker(broker -> {
+            var topic = node.replica(partition).topicId();
+            if (topic != null) {
+                boolean waitsForCommit = acksAll && !cluster.hooks().acknowledgesBeforeCommit();
+                boolean idempotent = acksAll && cluster.hooks().deduplicatesRetries();
+                broker.append(
+                        partition,
+                        isCompacted()
+                                ? KeyedBatches.of(record, idempotent)
+                                : SimBatches.of(record, idempotent),
+                        waitsForCommit,
+                        (int) TIMEOUT_MS,
+                        item -> sendResponse(node, topic, record, attemptId, offsetOf(item)));
+            }
+        });
     }
 
     private boolean isCompacted() {

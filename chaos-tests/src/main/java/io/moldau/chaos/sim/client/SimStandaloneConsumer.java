@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.apache.kafka.clients.FetchSessionHandler;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.TopicPartition;
@@ -65,10 +66,7 @@ public final class SimStandaloneConsumer {
         this.id = id;
         this.cluster = cluster;
         random = new SimRandom(cluster.scenario().seed(), 700 + id);
-        rack =
-                random.chance(0.5)
-                        ? cluster.scenario().rackOf(1 + random.below(cluster.scenario().nodes()))
-                        : "";
+        rack = random.chance(0.5) ? cluster.scenario().rackOf(cluster.randomNode(random).id()) : "";
         checker = new FetchResponseChecker(cluster);
         positions = new long[cluster.scenario().partitions()];
         preferredReplicas = new int[positions.length];
@@ -124,16 +122,15 @@ public final class SimStandaloneConsumer {
         }
         firstAdvanced = false;
         boolean picksRandomNode = random.chance(0.05);
-        int nodeId =
-                picksRandomNode
-                        ? 1 + random.below(cluster.scenario().nodes())
-                        : sourceOf(firstPartition);
+        int nodeId = picksRandomNode ? cluster.randomNode(random).id() : sourceOf(firstPartition);
         if (nodeId < 0) {
             schedulePoll();
             return;
         }
         var limits = new Limits(randomLimit(), randomLimit());
-        var session = sessions.computeIfAbsent(nodeId, SimStandaloneConsumer::newSession);
+        var session =
+                sessions.computeIfAbsent(
+                        nodeId, _ -> new FetchSessionHandler(new LogContext(), nodeId));
         var builder = session.newBuilder();
         for (int i = 0; i < positions.length; i++) {
             int partition = (firstPartition + i) % positions.length;
@@ -146,15 +143,8 @@ public final class SimStandaloneConsumer {
         fetch(cluster.node(nodeId), session, builder.build(), limits);
     }
 
-    private static FetchSessionHandler newSession(int node) {
-        return new FetchSessionHandler(new LogContext(), node);
-    }
-
     private int randomLimit() {
-        return (int)
-                (random.chance(0.3)
-                        ? random.between(1, SMALL_BYTES)
-                        : random.between(1, LARGE_BYTES));
+        return (int) random.between(1, random.chance(0.3) ? SMALL_BYTES : LARGE_BYTES);
     }
 
     private int sourceOf(int partition) {
@@ -230,14 +220,10 @@ public final class SimStandaloneConsumer {
 
     private void send(SimNode node, Runnable request) {
         cluster.transmit(() ->
-                node.deliver(
-                        node.incarnation(),
-                        () -> {
-                            if (node.endpoint() != null) {
-                                request.run();
-                                node.drive();
-                            }
-                        }));
+                node.deliverToBroker(_ -> {
+                    request.run();
+                    node.drive();
+                }));
     }
 
     private void onResponse(
@@ -266,20 +252,12 @@ public final class SimStandaloneConsumer {
         int partition = partitionResponse.partitionIndex();
         long position = positions[partition];
         var error = Errors.forCode(partitionResponse.errorCode());
-        cluster.scheduler()
-                .recordEvent(
-                        17,
-                        id,
-                        position,
-                        error.code(),
-                        () ->
-                                "consumer %s fetches offset %s of partition %s: %s, %s bytes"
-                                        .formatted(
-                                                id,
-                                                position,
-                                                partition,
-                                                error,
-                                                FetchResponse.recordsSize(partitionResponse)));
+        int bytes = FetchResponse.recordsSize(partitionResponse);
+        Supplier<String> text =
+                () ->
+                        "consumer %s fetches offset %s of partition %s: %s, %s bytes"
+                                .formatted(id, position, partition, error, bytes);
+        cluster.scheduler().recordEvent(17, id, position, error.code(), text);
         switch (error) {
             case NONE -> {
                 if (partitionResponse.preferredReadReplica() >= 0) {
@@ -289,7 +267,7 @@ public final class SimStandaloneConsumer {
                 firstAdvanced |= partition == firstPartition && positions[partition] > position;
             }
             case OFFSET_OUT_OF_RANGE -> {
-                checker.onOutOfRange(partition, topicId, position);
+                cluster.replicationChecker().onOutOfRange(partition, topicId, position);
                 preferredReplicas[partition] = LEADER;
                 resetPosition(partition);
             }

@@ -269,14 +269,9 @@ public final class SimTransactionalProducer {
                                 "a batch of %s with sequence %s was appended before the batch with sequence 0",
                                 transactionalId,
                                 sequence));
+        Runnable retrySecond = () -> append(partition, second, sequence, this::send);
         cluster.schedule(
-                batchRandom.between(10, 100),
-                () ->
-                        append(
-                                partition,
-                                first,
-                                0,
-                                () -> append(partition, second, sequence, this::send)));
+                batchRandom.between(10, 100), () -> append(partition, first, 0, retrySecond));
     }
 
     private PartitionId idOf(int partition) {
@@ -343,13 +338,7 @@ public final class SimTransactionalProducer {
                 error ->
                         cluster.transmit(
                                 () -> onAppended(attemptId, partition, error, next, retry)));
-        cluster.schedule(
-                random.between(TIMEOUT_MS, 2 * TIMEOUT_MS),
-                () -> {
-                    if (attemptId == attempt) {
-                        retry.run();
-                    }
-                });
+        scheduleIfCurrent(attemptId, random.between(TIMEOUT_MS, 2 * TIMEOUT_MS), retry);
     }
 
     private void sendBatch(
@@ -357,7 +346,7 @@ public final class SimTransactionalProducer {
         var topic = cluster.latestImage().topic(partition.topicId());
         var current = producer;
         int leader = topic.partitions().get(partition.partition()).leader();
-        int node = leader < 0 || random.chance(0.1) ? anyNode() : leader;
+        int node = leader < 0 || random.chance(0.1) ? cluster.randomNode(random).id() : leader;
         var options = new AppendOptions(true, TIMEOUT_MS, cluster.hooks().checksFirstSequence());
         sendTo(
                 node,
@@ -446,15 +435,11 @@ public final class SimTransactionalProducer {
                     }
                 };
         sendTo(
-                anyNode(),
+                cluster.randomNode(random).id(),
                 node ->
                         request.accept(
                                 node, outcome -> cluster.transmit(() -> once.accept(outcome))));
         cluster.schedule(random.between(1_200, 2_500), () -> once.accept(null));
-    }
-
-    private int anyNode() {
-        return 1 + random.below(cluster.scenario().nodes());
     }
 
     private void sendTo(int nodeId, Consumer<SimTransactionApis> request) {
@@ -463,14 +448,7 @@ public final class SimTransactionalProducer {
         }
         var node = cluster.node(nodeId);
         Runnable onArrival =
-                () ->
-                        node.deliver(
-                                node.incarnation(),
-                                () -> {
-                                    if (node.broker() != null) {
-                                        request.accept(node.broker().transactions());
-                                    }
-                                });
+                () -> node.deliverToBroker(broker -> request.accept(broker.transactions()));
         cluster.schedule(cluster.network().delayMs(), onArrival);
         if (cluster.network().shouldInject(SimFault.DUPLICATE, 0.15)) {
             cluster.schedule(random.between(1, 1_500), onArrival);
@@ -478,9 +456,12 @@ public final class SimTransactionalProducer {
     }
 
     private void scheduleStep(Runnable step) {
-        int attemptId = ++attempt;
+        scheduleIfCurrent(++attempt, random.between(1, 30), step);
+    }
+
+    private void scheduleIfCurrent(int attemptId, long delayMs, Runnable step) {
         cluster.schedule(
-                random.between(1, 30),
+                delayMs,
                 () -> {
                     if (attemptId == attempt) {
                         step.run();

@@ -1,18 +1,12 @@
 package io.moldau.chaos.sim.client;
 
 import io.moldau.chaos.sim.cluster.SimCluster;
-import io.moldau.chaos.sim.disk.SimBatches;
+import io.moldau.chaos.sim.invariant.CommittedFetcher;
 import io.moldau.chaos.sim.world.InvariantViolation;
 import io.moldau.log.PartitionLog;
-import io.moldau.log.batch.BatchLayout;
-import io.moldau.log.batch.TxnEndMarker;
-import io.moldau.log.segment.AbortedTransaction;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
-import java.util.PriorityQueue;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -20,7 +14,6 @@ import org.jspecify.annotations.Nullable;
 /// `read_committed` consumer does, and checks that either all or none of a transaction's records
 /// are visible.
 public final class TransactionAtomicityChecker {
-    private static final int READ_BYTES = 100_000;
 
     private enum State {
         /// The producer has not requested a commit.
@@ -75,7 +68,7 @@ public final class TransactionAtomicityChecker {
             return "transaction markers are missing: " + transactions.decided().iterator().next();
         }
         for (int partition = 0; partition < cluster.scenario().partitions(); partition++) {
-            var log = logOf(partition);
+            var log = cluster.leaderOf(partition).log();
             if (log == null || log.lastStableOffset(log.logEndOffset()) < log.logEndOffset()) {
                 return "a transaction is open in partition " + partition;
             }
@@ -83,15 +76,11 @@ public final class TransactionAtomicityChecker {
         return null;
     }
 
-    private @Nullable PartitionLog logOf(int partition) {
-        return cluster.node(cluster.partition(partition).leader()).replica(partition).log();
-    }
-
     /// Checks all transactions. Must be called after the cluster has recovered.
     public void check() {
         var visible = new ArrayList<Set<Long>>();
         for (int partition = 0; partition < cluster.scenario().partitions(); partition++) {
-            visible.add(readCommitted(logOf(partition)));
+            visible.add(readCommitted(cluster.leaderOf(partition).log()));
         }
         var withVisibleRecords = new HashSet<Integer>();
         var withMissingRecords = new HashSet<Integer>();
@@ -120,55 +109,15 @@ public final class TransactionAtomicityChecker {
         }
     }
 
-    /// Returns the visible records. Like a consumer, it skips the batches of each transaction that
-    /// the broker lists as aborted, up to the abort marker.
     private static Set<Long> readCommitted(PartitionLog log) {
         var visible = new HashSet<Long>();
         long end = log.lastStableOffset(log.logEndOffset());
         long at = log.logStartOffset();
         while (at < end) {
-            var read = log.read(at, end, READ_BYTES, true);
-            var aborted =
-                    new PriorityQueue<>(Comparator.comparingLong(AbortedTransaction::firstOffset));
-            aborted.addAll(log.transactions().abortedIn(read, end));
-            var bytes = ByteBuffer.allocate(read.slice().length());
-            read.slice().readFully(bytes);
-            read.slice().release();
-            at = addCommitted(bytes.flip(), aborted, visible, at);
+            at =
+                    CommittedFetcher.fetch(
+                            log, at, end, record -> visible.add(record.value().getLong()));
         }
         return visible;
-    }
-
-    private static long addCommitted(
-            ByteBuffer bytes,
-            PriorityQueue<AbortedTransaction> aborted,
-            Set<Long> visible,
-            long from) {
-        var abortedProducerIds = new HashSet<Long>();
-        long next = from;
-        for (int at = 0; at + BatchLayout.HEADER_BYTES <= bytes.limit(); ) {
-            long size = BatchLayout.sizeBytes(bytes, at);
-            if (at + size > bytes.limit()) {
-                break;
-            }
-            long producerId = BatchLayout.producerId(bytes, at);
-            long base = BatchLayout.baseOffset(bytes, at);
-            next = base + SimBatches.count(bytes, at);
-            while (!aborted.isEmpty() && aborted.peek().firstOffset() < next) {
-                abortedProducerIds.add(aborted.poll().producerId());
-            }
-            if (BatchLayout.isControl(bytes, at)) {
-                if (!TxnEndMarker.read(bytes, at).orElseThrow().isCommit()) {
-                    abortedProducerIds.remove(producerId);
-                }
-            } else if (!BatchLayout.isTransactional(bytes, at)
-                    || !abortedProducerIds.contains(producerId)) {
-                for (int i = 0; i < SimBatches.count(bytes, at); i++) {
-                    visible.add(SimBatches.record(bytes, at, i));
-                }
-            }
-            at += (int) size;
-        }
-        return next;
     }
 }

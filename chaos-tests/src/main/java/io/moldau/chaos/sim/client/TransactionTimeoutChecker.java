@@ -125,11 +125,7 @@ public final class TransactionTimeoutChecker {
         }
         for (int partition = 0; partition < cluster.scenario().partitions(); partition++) {
             if (hasLeader(partition)) {
-                var log =
-                        cluster.node(cluster.partition(partition).leader())
-                                .replica(partition)
-                                .log();
-                for (var view : log.transactions().open()) {
+                for (var view : cluster.leaderOf(partition).log().transactions().open()) {
                     open.add(new ProducerEpoch(view.producerId(), view.producerEpoch()));
                 }
             }

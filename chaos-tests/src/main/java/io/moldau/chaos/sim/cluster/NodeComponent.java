@@ -4,46 +4,20 @@ package io.moldau.chaos.sim.cluster;
 /// lifecycle.
 public interface NodeComponent {
     /// Called when the process has started, before it registers with the cluster.
-    void onStart();
+    default void onStart() {}
 
     /// Called when the node has applied the registration of this incarnation.
-    void onRegistered();
+    default void onRegistered() {}
 
     /// Called when the node has applied the metadata log up to `index`.
-    void onApplied(int index);
+    default void onApplied(int index) {}
 
     /// Called before a clean shutdown.
-    void onClose();
+    default void onClose() {}
 
     /// Called when the process has exited.
-    void onStop();
+    default void onStop() {}
 
     /// A component that does nothing.
-    NodeComponent NONE =
-            new NodeComponent() {
-                @Override
-                public void onStart() {
-                    // No-op.
-                }
-
-                @Override
-                public void onRegistered() {
-                    // No-op.
-                }
-
-                @Override
-                public void onApplied(int index) {
-                    // No-op.
-                }
-
-                @Override
-                public void onClose() {
-                    // No-op.
-                }
-
-                @Override
-                public void onStop() {
-                    // No-op.
-                }
-            };
+    NodeComponent NONE = new NodeComponent() {};
 }

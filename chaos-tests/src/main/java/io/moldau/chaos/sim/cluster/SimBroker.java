@@ -194,12 +194,8 @@ public final class SimBroker implements ClusterAccess, ReplicationTransport {
 
     private void observeReplicas() {
         for (int logIndex = 0; logIndex < topicPartitions.size(); logIndex++) {
-            node.replica(logIndex).observe(partition(logIndex));
+            node.replica(logIndex).observe(hostedPartitions[logIndex]);
         }
-    }
-
-    private @Nullable Partition partition(int logIndex) {
-        return hostedPartitions[logIndex];
     }
 
     /// Starts replication. Called once the node has registered, and has thereby reported any
@@ -275,7 +271,7 @@ public final class SimBroker implements ClusterAccess, ReplicationTransport {
 
     /// Deletes records up to a random offset, as a `DeleteRecords` request does.
     public void deleteRecords(int logIndex) {
-        var partition = partition(logIndex);
+        var partition = hostedPartitions[logIndex];
         if (partition != null && partition.replica().isLeader()) {
             long start = partition.log().logStartOffset();
             long end = partition.highWatermark();
@@ -346,7 +342,7 @@ public final class SimBroker implements ClusterAccess, ReplicationTransport {
     /// Runs log maintenance, and notifies the checker of the records that retention deletes.
     private void maintainLogs() {
         for (int logIndex = 0; logIndex < hostedPartitions.length; logIndex++) {
-            var partition = partition(logIndex);
+            var partition = hostedPartitions[logIndex];
             if (partition != null) {
                 long before = logStartOf(partition);
                 partition.maintain();
@@ -366,7 +362,7 @@ public final class SimBroker implements ClusterAccess, ReplicationTransport {
     /// Returns true if the log is open and fully flushed. Otherwise starts a flush if the log is
     /// open, and returns false.
     public boolean flush(int logIndex) {
-        var partition = partition(logIndex);
+        var partition = hostedPartitions[logIndex];
         var log = partition == null ? null : partition.openLog();
         if (log == null || log.unflushedRecords() == 0) {
             return log != null;
@@ -377,7 +373,7 @@ public final class SimBroker implements ClusterAccess, ReplicationTransport {
 
     /// Scrubs the durable part of the log, and returns true if it found corruption.
     public boolean scrub(int logIndex) {
-        var partition = partition(logIndex);
+        var partition = hostedPartitions[logIndex];
         if (partition == null || partition.openLog() == null) {
             return false;
         }
@@ -424,7 +420,7 @@ public final class SimBroker implements ClusterAccess, ReplicationTransport {
 
     /// Flips a bit in the durable part of the log.
     public void injectBitRot(int logIndex) {
-        var partition = partition(logIndex);
+        var partition = hostedPartitions[logIndex];
         var log = partition == null ? null : partition.openLog();
         if (log != null) {
             node.disk().injectBitRot(directory, log);

@@ -33,6 +33,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.internals.Topic;
@@ -127,10 +128,7 @@ public final class SimCluster {
                         new ConfigResource(ConfigResource.Type.BROKER, ""),
                         List.of(clusterMinIsr),
                         false));
-        var assignment = new ArrayList<List<Integer>>();
-        for (int partition = 0; partition < scenario.partitions(); partition++) {
-            assignment.add(randomReplicas(scenario, random));
-        }
+        var assignment = randomAssignment(scenario, scenario.partitions(), random);
         commands.add(dataTopicCommand(scenario, FIRST_TOPIC_ID, assignment));
         if (scenario.groups() > 0) {
             commands.add(offsetsTopicCommand(scenario));
@@ -148,9 +146,18 @@ public final class SimCluster {
         return commands;
     }
 
+    private static List<List<Integer>> randomAssignment(
+            Scenario scenario, int count, SimRandom random) {
+        return Stream.generate(() -> randomReplicas(scenario, random)).limit(count).toList();
+    }
+
+    private static CreateTopic topicCommand(
+            String name, Uuid id, List<List<Integer>> assignment, Map<String, String> configs) {
+        return new CreateTopic(name, id, -1, (short) -1, assignment, configs, 1);
+    }
+
     private static CreateTopic singleReplicaTopicCommand(String name, Uuid id, int nodeId) {
-        return new CreateTopic(
-                name, id, -1, (short) -1, List.of(List.of(nodeId)), Map.of(MIN_ISR, "1"), 1);
+        return topicCommand(name, id, List.of(List.of(nodeId)), Map.of(MIN_ISR, "1"));
     }
 
     /// Deletes [Scenario#SHORT_LIVED_TOPIC] and creates it on the given node.
@@ -177,13 +184,9 @@ public final class SimCluster {
     /// could leave it without a leader.
     private static CreateTopic offsetsTopicCommand(Scenario scenario) {
         var random = new SimRandom(scenario.seed(), 6);
-        var assignment = new ArrayList<List<Integer>>();
-        for (int partition = 0; partition < scenario.groups(); partition++) {
-            assignment.add(randomReplicas(scenario, random));
-        }
+        var assignment = randomAssignment(scenario, scenario.groups(), random);
         var configs = Map.of(MIN_ISR, Integer.toString(scenario.minIsr()));
-        return new CreateTopic(
-                Scenario.OFFSETS_TOPIC, OFFSETS_TOPIC_ID, -1, (short) -1, assignment, configs, 1);
+        return topicCommand(Scenario.OFFSETS_TOPIC, OFFSETS_TOPIC_ID, assignment, configs);
     }
 
     /// Returns the command that creates a compacted topic whose tombstones expire during most
@@ -195,14 +198,7 @@ public final class SimCluster {
         configs.put("cleanup.policy", "compact");
         configs.put("delete.retention.ms", Integer.toString(random.below(30)));
         var assignment = List.of(randomReplicas(scenario, random));
-        return new CreateTopic(
-                Scenario.COMPACTED_TOPIC,
-                COMPACTED_TOPIC_ID,
-                -1,
-                (short) -1,
-                assignment,
-                configs,
-                1);
+        return topicCommand(Scenario.COMPACTED_TOPIC, COMPACTED_TOPIC_ID, assignment, configs);
     }
 
     private static CreateTopic dataTopicCommand(
@@ -214,16 +210,13 @@ public final class SimCluster {
         if (scenario.setsMinIsrOnTopic()) {
             configs.put(MIN_ISR, Integer.toString(scenario.minIsr()));
         }
-        return new CreateTopic(Scenario.TOPIC, id, -1, (short) -1, assignment, configs, 1);
+        return topicCommand(Scenario.TOPIC, id, assignment, configs);
     }
 
     /// Deletes the topic and creates a new one with the same name.
     public void recreateTopic(SimRandom random) {
         var oldTopicId = metadata.latestImage().topic(Scenario.TOPIC).id();
-        var assignment = new ArrayList<List<Integer>>();
-        for (int partition = 0; partition < scenario.partitions(); partition++) {
-            assignment.add(randomReplicas(scenario, random));
-        }
+        var assignment = randomAssignment(scenario, scenario.partitions(), random);
         var id = new Uuid(7, oldTopicId.getLeastSignificantBits() + 1);
         metadata.commitAllOrNone(
                 List.of(new DeleteTopic(oldTopicId), dataTopicCommand(scenario, id, assignment)));
@@ -309,6 +302,15 @@ public final class SimCluster {
 
     public SimNode node(int id) {
         return nodes.get(id - 1);
+    }
+
+    public SimNode randomNode(SimRandom random) {
+        return nodes.get(random.below(nodes.size()));
+    }
+
+    /// Returns the leader's replica of a partition that has a leader.
+    public ReplicaView leaderOf(int logIndex) {
+        return node(partition(logIndex).leader()).replica(logIndex);
     }
 
     /// Returns the topic of the given log index.

@@ -321,6 +321,23 @@ public final class SimNode implements BrokerHost, ControlledNode {
         }
     }
 
+    /// Runs the action as soon as the shards run, if this incarnation has a broker by then.
+    public void deliverToBroker(Consumer<SimBroker> action) {
+        deliver(
+                incarnation,
+                () -> {
+                    if (broker != null) {
+                        action.accept(broker);
+                    }
+                });
+    }
+
+    public void startIfDown() {
+        if (!alive) {
+            start();
+        }
+    }
+
     public void start() {
         alive = true;
         shuttingDown = false;
@@ -373,21 +390,11 @@ public final class SimNode implements BrokerHost, ControlledNode {
     private void restartAfterDiskError() {
         stop();
         disk.kill();
-        scheduler.schedule(
-                100,
-                () -> {
-                    if (!alive) {
-                        start();
-                    }
-                });
+        scheduler.schedule(100, this::startIfDown);
     }
 
     @Override
-    public void registerAgain(long expectedIncarnation) {
-        register(expectedIncarnation);
-    }
-
-    private void register(long expectedIncarnation) {
+    public void register(long expectedIncarnation) {
         var nodeImage = environment.metadata().image(applied).node(id);
         var command =
                 new RegisterNode(
@@ -458,11 +465,10 @@ public final class SimNode implements BrokerHost, ControlledNode {
             if (closing != null) {
                 closing.close();
             }
-            disk.kill();
         } catch (UncheckedIOException e) {
             clean &= DiskErrorType.of(e) != DiskErrorType.FAILED; // Otherwise like a kill.
-            disk.kill();
         }
+        disk.kill();
     }
 
     private void endSession() {

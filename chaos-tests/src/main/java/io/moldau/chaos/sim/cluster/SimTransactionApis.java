@@ -104,25 +104,12 @@ public final class SimTransactionApis {
                 IntStream.range(0, topic.partitions().size())
                         .mapToObj(partition -> new PartitionCommit(partition, offset, -1, ""))
                         .toList();
-        var commit =
-                new CommitOffsets(
-                        group,
-                        nowMs,
-                        -1,
-                        List.of(new TopicCommits(topic.id(), Scenario.TOPIC, commits)),
-                        MetadataCommand.ANY_COORDINATOR);
-        respond(
-                coordinator
-                        .whenMayBegin(transactionalId, producer)
-                        .thenCompose(_ ->
-                                metadata.submit(
-                                        new TxnOffsetCommit(
-                                                transactionalId,
-                                                producer,
-                                                true,
-                                                OffsetBlock.of(commit),
-                                                nowMs))),
-                reply);
+        var topics = List.of(new TopicCommits(topic.id(), Scenario.TOPIC, commits));
+        var commit = new CommitOffsets(group, nowMs, -1, topics, MetadataCommand.ANY_COORDINATOR);
+        var command =
+                new TxnOffsetCommit(transactionalId, producer, true, OffsetBlock.of(commit), nowMs);
+        var mayBegin = coordinator.whenMayBegin(transactionalId, producer);
+        respond(mayBegin.thenCompose(_ -> metadata.submit(command)), reply);
     }
 
     /// The committed offsets of a group.
@@ -134,27 +121,20 @@ public final class SimTransactionApis {
 
     /// Fetches a group's offsets as the `OffsetFetch` handler does.
     public void fetchOffsets(String group, Consumer<FetchedOffsets> reply) {
-        var _ =
-                metadata.barrier()
-                        .thenAccept(_ -> {
-                            var image = metadata.image();
-                            var committedOffsets = metadata.offsets();
-                            int count = image.topic(Scenario.TOPIC).partitions().size();
-                            var offsets =
-                                    IntStream.range(0, count)
-                                            .mapToObj(index ->
-                                                    committedOffsets.get(
-                                                            group, Scenario.TOPIC, index))
-                                            .map(committed ->
-                                                    committed == null ? -1L : committed.offset())
-                                            .toList();
-                            boolean unstable =
-                                    !image.transactions().unstablePartitions(group).isEmpty();
-                            reply.accept(
-                                    new FetchedOffsets(
-                                            offsets, unstable, appliedIndex.getAsLong()));
-                        });
+        var _ = metadata.barrier().thenAccept(_ -> reply.accept(offsetsOf(group)));
         drive.run();
+    }
+
+    private FetchedOffsets offsetsOf(String group) {
+        var image = metadata.image();
+        var committedOffsets = metadata.offsets();
+        var offsets =
+                IntStream.range(0, image.topic(Scenario.TOPIC).partitions().size())
+                        .mapToObj(index -> committedOffsets.get(group, Scenario.TOPIC, index))
+                        .map(committed -> committed == null ? -1L : committed.offset())
+                        .toList();
+        boolean unstable = !image.transactions().unstablePartitions(group).isEmpty();
+        return new FetchedOffsets(offsets, unstable, appliedIndex.getAsLong());
     }
 
     /// Replies with the outcome, or with null if it is unknown.

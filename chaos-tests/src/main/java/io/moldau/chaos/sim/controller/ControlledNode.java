@@ -32,6 +32,6 @@ public interface ControlledNode extends MetadataFollower {
     /// Called when the controlled shutdown has moved all leaderships, so that the node can stop.
     void onControlledShutdownComplete();
 
-    /// Registers again, because the controller does not recognize this incarnation.
-    void registerAgain(long expectedIncarnation);
+    /// Registers the node. This is repeated if the controller does not recognize the incarnation.
+    void register(long expectedIncarnation);
 }

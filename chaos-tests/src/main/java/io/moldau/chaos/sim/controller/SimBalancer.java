@@ -6,6 +6,7 @@ import io.moldau.chaos.sim.network.SimNetwork;
 import io.moldau.chaos.sim.world.EventScheduler;
 import io.moldau.chaos.sim.world.MutationHooks;
 import io.moldau.chaos.sim.world.Scenario;
+import io.moldau.chaos.sim.world.SimContext;
 import io.moldau.chaos.sim.world.SimRandom;
 import io.moldau.metadata.BalancerCommand.MoveReplicas;
 import io.moldau.metadata.ClusterImage;
@@ -38,22 +39,20 @@ public final class SimBalancer {
     private boolean isDeposed;
 
     SimBalancer(
-            EventScheduler scheduler,
+            SimContext context,
             SimNetwork network,
             SimMetadataQuorum metadata,
             List<ControlledNode> nodes,
-            ControlledNode host,
-            BalancerSettings settings,
-            MutationHooks hooks) {
-        this.scheduler = scheduler;
+            ControlledNode host) {
+        this.scheduler = context.scheduler();
         this.network = network;
         this.metadata = metadata;
         this.nodes = nodes;
         this.host = host;
         this.incarnation = host.incarnation();
-        this.settings = settings;
+        this.settings = settingsOf(context.scenario());
         this.core = new BalancerCore(settings);
-        this.hooks = hooks;
+        this.hooks = context.hooks();
         this.diskLimit = new DiskLimitChecker(settings.thresholds().diskLimitPercent());
     }
 

@@ -27,6 +27,7 @@ import org.jspecify.annotations.Nullable;
 public final class SimController {
     private static final long PROBE_TIMEOUT_MS = 250;
 
+    private final SimContext context;
     private final EventScheduler scheduler;
     private final MutationHooks hooks;
     private final SimNetwork network;
@@ -47,6 +48,7 @@ public final class SimController {
     private int currentTerm;
 
     public SimController(SimContext context, SimNetwork network, SimMetadataQuorum metadata) {
+        this.context = context;
         scheduler = context.scheduler();
         hooks = context.hooks();
         scenario = context.scenario();
@@ -187,15 +189,7 @@ public final class SimController {
         node.apply(metadata.latestIndex()); // A new leader applies all earlier terms.
         step(new ControllerEvent.Elected(node.image(), Membership.NONE));
         if (scenario.hasBalancer()) {
-            balancer =
-                    new SimBalancer(
-                            scheduler,
-                            network,
-                            metadata,
-                            nodes,
-                            node,
-                            SimBalancer.settingsOf(scenario),
-                            hooks);
+            balancer = new SimBalancer(context, network, metadata, nodes, node);
         }
     }
 
@@ -292,10 +286,7 @@ public final class SimController {
                         ? Reachability.TIMED_OUT
                         : node.isAlive() ? Reachability.CONNECTED : Reachability.REFUSED;
         long ms = silent ? PROBE_TIMEOUT_MS : network.delayMs();
-        scheduler.schedule(
-                ms,
-                () ->
-                        stepIfActive(
-                                sourceCore, new ControllerEvent.ProbeCompleted(id, reachability)));
+        var event = new ControllerEvent.ProbeCompleted(id, reachability);
+        scheduler.schedule(ms, () -> stepIfActive(sourceCore, event));
     }
 }

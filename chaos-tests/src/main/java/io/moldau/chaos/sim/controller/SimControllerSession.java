@@ -110,7 +110,7 @@ public final class SimControllerSession implements ControllerSession {
         toNode.send(() -> {
             end(sessionId);
             if (reason == Reason.UNKNOWN_NODE) {
-                node.registerAgain(incarnation);
+                node.register(incarnation);
             }
         });
     }

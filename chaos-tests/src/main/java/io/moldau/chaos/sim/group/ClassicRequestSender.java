@@ -15,7 +15,6 @@ import io.moldau.chaos.sim.world.InvariantViolation;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.CompletionException;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -30,11 +29,13 @@ final class ClassicRequestSender {
 
     private final SimGroup<?> group;
     private final SimGroupMember member;
+    private final long rebalanceWaitMs;
     private int memberIdCounter;
 
     ClassicRequestSender(SimGroup<?> group, SimGroupMember member) {
         this.group = group;
         this.member = member;
+        rebalanceWaitMs = group.timeouts().rebalanceTimeoutMs() + TIMEOUT_MS;
     }
 
     InvariantViolation unexpected(Errors error) {
@@ -42,32 +43,27 @@ final class ClassicRequestSender {
     }
 
     void join(List<GroupEvent.Protocol> protocols, Consumer<JoinGroupResult> callback) {
+        var hooks = group.cluster().hooks();
         var id = member.processName() + "-" + ++memberIdCounter;
         var memberId = member.memberId();
         send(
-                new ClassicRequestInfo<>(
-                        JoinGroupResult.class,
-                        memberId,
-                        -1,
-                        group.timeouts().rebalanceTimeoutMs() + TIMEOUT_MS),
+                new ClassicRequestInfo<>(JoinGroupResult.class, memberId, -1, rebalanceWaitMs),
                 caller ->
-                        group.cluster()
-                                .hooks()
-                                .join(
-                                        new GroupEvent.Join(
-                                                caller,
-                                                memberId,
-                                                id,
-                                                member.instanceId(),
-                                                "client",
-                                                "/127.0.0.1",
-                                                group.timeouts().sessionTimeoutMs(),
-                                                group.timeouts().rebalanceTimeoutMs(),
-                                                PROTOCOL_TYPE,
-                                                protocols,
-                                                true,
-                                                true,
-                                                "")),
+                        hooks.join(
+                                new GroupEvent.Join(
+                                        caller,
+                                        memberId,
+                                        id,
+                                        member.instanceId(),
+                                        "client",
+                                        "/127.0.0.1",
+                                        group.timeouts().sessionTimeoutMs(),
+                                        group.timeouts().rebalanceTimeoutMs(),
+                                        PROTOCOL_TYPE,
+                                        protocols,
+                                        true,
+                                        true,
+                                        "")),
                 error -> joinErrorResponse(error, memberId),
                 callback);
     }
@@ -82,10 +78,7 @@ final class ClassicRequestSender {
         var memberId = member.memberId();
         send(
                 new ClassicRequestInfo<>(
-                        SyncGroupResult.class,
-                        memberId,
-                        generation,
-                        group.timeouts().rebalanceTimeoutMs() + TIMEOUT_MS),
+                        SyncGroupResult.class, memberId, generation, rebalanceWaitMs),
                 caller ->
                         new GroupEvent.Sync(
                                 caller,
@@ -143,13 +136,11 @@ final class ClassicRequestSender {
                                     groupCoordinator.handleClassicRequest(
                                             group.name(), requestInfo.type(), event),
                             respond,
-                            failure -> respond.accept(errorResponse.apply(error(failure)), null));
+                            failure ->
+                                    respond.accept(
+                                            errorResponse.apply(Errors.forException(failure)),
+                                            null));
                 };
         member.connector.send(requestInfo.timeoutMs(), handler, callback);
-    }
-
-    static Errors error(Throwable failure) {
-        return Errors.forException(
-                failure instanceof CompletionException ? failure.getCause() : failure);
     }
 }

@@ -10,11 +10,7 @@ record CommitOrigin(int generation, long serial, String memberId) {
     }
 
     static CommitOrigin of(String metadata) {
-        int space = metadata.indexOf(' ');
-        int second = metadata.indexOf(' ', space + 1);
-        return new CommitOrigin(
-                Integer.parseInt(metadata.substring(0, space)),
-                Long.parseLong(metadata.substring(space + 1, second)),
-                metadata.substring(second + 1));
+        var fields = metadata.split(" ", 3);
+        return new CommitOrigin(Integer.parseInt(fields[0]), Long.parseLong(fields[1]), fields[2]);
     }
 }

@@ -36,42 +36,29 @@ final class ConsumerHeartbeatSender {
         boolean sendsAllFields = sentOwned == null;
         boolean sendsOwned = sendsAllFields || !ownedNow.equals(sentOwned);
         sentOwned = ownedNow;
-        send(
-                new ConsumerHeartbeat(
-                        member.memberId(),
-                        member.generation(),
-                        member.instanceId(),
-                        Optional.empty(),
-                        sendsAllFields ? group.timeouts().rebalanceTimeoutMs() : -1,
-                        sendsAllFields
-                                ? Optional.of(SimCooperativeAssignor.TOPICS)
-                                : Optional.empty(),
-                        Optional.empty(),
-                        Optional.empty(),
-                        sendsOwned ? Optional.of(ownedNow) : Optional.empty(),
-                        "client",
-                        "/127.0.0.1",
-                        Optional.empty()),
-                callback);
+        send(request(member.generation(), sendsAllFields, sendsOwned ? ownedNow : null), callback);
     }
 
     /// @param epoch the member epoch that indicates a permanent or a temporary leave
     void leave(int epoch) {
-        send(
-                new ConsumerHeartbeat(
-                        member.memberId(),
-                        epoch,
-                        member.instanceId(),
-                        Optional.empty(),
-                        -1,
-                        Optional.empty(),
-                        Optional.empty(),
-                        Optional.empty(),
-                        Optional.empty(),
-                        "client",
-                        "/127.0.0.1",
-                        Optional.empty()),
-                _ -> {});
+        send(request(epoch, false, null), _ -> {});
+    }
+
+    private ConsumerHeartbeat request(
+            int epoch, boolean hasAllFields, @Nullable Set<PartitionId> owned) {
+        return new ConsumerHeartbeat(
+                member.memberId(),
+                epoch,
+                member.instanceId(),
+                Optional.empty(),
+                hasAllFields ? group.timeouts().rebalanceTimeoutMs() : -1,
+                hasAllFields ? Optional.of(SimCooperativeAssignor.TOPICS) : Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.ofNullable(owned),
+                "client",
+                "/127.0.0.1",
+                Optional.empty());
     }
 
     private void send(ConsumerHeartbeat request, Consumer<ConsumerHeartbeatResult> callback) {
@@ -103,8 +90,7 @@ final class ConsumerHeartbeatSender {
                 group.name(),
                 groupCoordinator -> groupCoordinator.heartbeat(group.name(), received),
                 respond,
-                failure ->
-                        respond.accept(errorResponse(ClassicRequestSender.error(failure)), null));
+                failure -> respond.accept(errorResponse(Errors.forException(failure)), null));
     }
 
     private static ConsumerHeartbeatResult errorResponse(Errors error) {

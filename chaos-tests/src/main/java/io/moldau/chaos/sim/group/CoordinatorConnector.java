@@ -33,18 +33,16 @@ final class CoordinatorConnector {
     /// Returns true if the member is connected. If it is not, first connects to the coordinator
     /// that a random node reports, which may be stale.
     boolean ensureConnected() {
-        return (connection != null && connection.isOpen()) || connect();
-    }
-
-    private boolean connect() {
-        close();
-        connection = open(group, cluster, random);
+        if (connection == null || !connection.isOpen()) {
+            close();
+            connection = open(group, cluster, random);
+        }
         return connection != null;
     }
 
     /// Connects to the coordinator that a random node reports. Returns null if either is down.
     static @Nullable SimClientConnection open(String group, SimCluster cluster, SimRandom random) {
-        var bootstrapNode = cluster.node(1 + random.below(cluster.scenario().nodes()));
+        var bootstrapNode = cluster.randomNode(random);
         if (!bootstrapNode.isAlive()) {
             return null;
         }

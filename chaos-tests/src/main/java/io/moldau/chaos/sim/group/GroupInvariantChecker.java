@@ -21,6 +21,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Supplier;
 
 /// Compares what coordinators persist with what they return to clients, and checks these
 /// invariants:
@@ -215,19 +216,12 @@ final class GroupInvariantChecker implements CommandListener {
 
     void onTakeover(String group, SimNode node, int epoch, GroupImage saved) {
         takeovers++;
-        cluster.scheduler()
-                .recordEvent(
-                        20,
-                        node.id(),
-                        epoch,
-                        group.hashCode(),
-                        () ->
-                                "node %s coordinates %s in epoch %s, generation %s"
-                                        .formatted(
-                                                node.id(),
-                                                group,
-                                                epoch,
-                                                saved == null ? "none" : saved.generation()));
+        var generation = saved == null ? "none" : Integer.toString(saved.generation());
+        Supplier<String> text =
+                () ->
+                        "node %s coordinates %s in epoch %s, generation %s"
+                                .formatted(node.id(), group, epoch, generation);
+        cluster.scheduler().recordEvent(20, node.id(), epoch, group.hashCode(), text);
     }
 
     /// Called when a coordinator rejects a member as unknown or as having an illegal generation. A

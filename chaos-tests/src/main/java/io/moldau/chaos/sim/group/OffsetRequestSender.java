@@ -1,8 +1,9 @@
 package io.moldau.chaos.sim.group;
 
+import static io.moldau.metadata.MetadataCommand.ANY_COORDINATOR;
+
 import io.moldau.chaos.sim.group.SimGroupCoordinator.EpochState;
 import io.moldau.chaos.sim.world.Scenario;
-import io.moldau.metadata.MetadataCommand;
 import io.moldau.metadata.MetadataCommand.CommitOffsets;
 import io.moldau.metadata.MetadataCommand.PartitionCommit;
 import io.moldau.metadata.MetadataCommand.TopicCommits;
@@ -64,13 +65,8 @@ record OffsetRequestSender(SimGroup<?> group, SimGroupMember member) {
                         member.connector.deliverResponse(
                                 connection, pending, () -> callback.accept(error));
                     };
-            var command =
-                    new CommitOffsets(
-                            group.name(),
-                            connection.node().nowMs(),
-                            -1,
-                            topics,
-                            MetadataCommand.ANY_COORDINATOR);
+            long nowMs = connection.node().nowMs();
+            var command = new CommitOffsets(group.name(), nowMs, -1, topics, ANY_COORDINATOR);
             var committer = group.committer(coordinator, memberId, generation);
             coordinator.<Outcome>call(
                     group.name(),
@@ -83,7 +79,7 @@ record OffsetRequestSender(SimGroup<?> group, SimGroupMember member) {
                                     member.usesMemberEpochs()),
                     (outcome, epochState) ->
                             respond.accept(group.onCommitCompleted(command, outcome), epochState),
-                    failure -> respond.accept(ClassicRequestSender.error(failure), null));
+                    failure -> respond.accept(Errors.forException(failure), null));
         });
     }
 

@@ -24,25 +24,19 @@ record SavedGroup(
         var epochs = new HashMap<String, Integer>();
         var consumerGroup = image.consumerGroup(group);
         if (consumerGroup != null) {
-            consumerGroup
-                    .members()
-                    .forEach((id, member) -> {
-                        owned.put(id, member.partitions());
-                        epochs.put(id, member.epoch());
-                    });
+            for (var member : consumerGroup.members().values()) {
+                owned.put(member.memberId(), member.partitions());
+                epochs.put(member.memberId(), member.epoch());
+            }
             return new SavedGroup(consumerGroup.epoch(), owned, epochs, false);
         }
         var streamsGroup = image.streamsGroup(group);
         if (streamsGroup != null) {
-            streamsGroup
-                    .members()
-                    .forEach((id, member) -> {
-                        owned.put(
-                                id,
-                                SimStreamsGroup.partitionsOf(
-                                        member.assignmentEpochs().keySet(), image));
-                        epochs.put(id, member.epoch());
-                    });
+            for (var member : streamsGroup.members().values()) {
+                var tasks = member.assignmentEpochs().keySet();
+                owned.put(member.memberId(), SimStreamsGroup.partitionsOf(tasks, image));
+                epochs.put(member.memberId(), member.epoch());
+            }
             return new SavedGroup(streamsGroup.header().epoch(), owned, epochs, false);
         }
         var classic = image.group(group);

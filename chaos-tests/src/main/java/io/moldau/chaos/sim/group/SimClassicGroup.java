@@ -9,7 +9,6 @@ import io.moldau.chaos.sim.world.MutationHooks.Committer;
 import io.moldau.chaos.sim.world.SimRandom;
 import io.moldau.metadata.GroupImage;
 import java.util.List;
-import java.util.Optional;
 import java.util.TreeSet;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
@@ -26,9 +25,8 @@ final class SimClassicGroup extends SimGroup<SimClassicGroupMember> {
     }
 
     @Override
-    SimClassicGroupMember newMember(
-            Optional<String> instanceId, String processName, SimRandom memberRandom) {
-        return new SimClassicGroupMember(this, instanceId, processName, memberRandom);
+    SimClassicGroupMember newMember(GroupMemberContext context) {
+        return new SimClassicGroupMember(this, context);
     }
 
     @Override

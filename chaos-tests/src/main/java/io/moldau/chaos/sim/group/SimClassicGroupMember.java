@@ -6,13 +6,11 @@ import io.moldau.broker.group.classic.GroupResponse.JoinGroupResult;
 import io.moldau.broker.group.classic.GroupResponse.JoinedMember;
 import io.moldau.broker.group.classic.GroupResponse.SyncGroupResult;
 import io.moldau.chaos.sim.world.Scenario;
-import io.moldau.chaos.sim.world.SimRandom;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import org.apache.kafka.common.message.ConsumerProtocolSubscription;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.protocol.MessageUtil;
@@ -52,9 +50,8 @@ final class SimClassicGroupMember extends SimGroupMember {
     private boolean fetchInFlight;
     private long lastCommitSentMs = -1;
 
-    SimClassicGroupMember(
-            SimGroup<?> group, Optional<String> instanceId, String processName, SimRandom random) {
-        super(group.memberContext(), instanceId, processName, random);
+    SimClassicGroupMember(SimGroup<?> group, GroupMemberContext context) {
+        super(context);
         requests = new ClassicRequestSender(group, this);
         offsets = new OffsetRequestSender(group, this);
     }

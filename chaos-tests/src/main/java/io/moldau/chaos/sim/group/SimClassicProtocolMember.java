@@ -1,14 +1,12 @@
 package io.moldau.chaos.sim.group;
 
 import io.moldau.broker.group.classic.GroupResponse.JoinGroupResult;
-import io.moldau.broker.group.classic.GroupResponse.JoinedMember;
 import io.moldau.broker.group.classic.GroupResponse.SyncGroupResult;
-import io.moldau.chaos.sim.world.SimRandom;
 import io.moldau.metadata.PartitionId;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import org.apache.kafka.common.protocol.Errors;
 
 /// A classic protocol member of a group that migrates between the protocols. It rejoins when the
@@ -43,10 +41,8 @@ final class SimClassicProtocolMember extends SimConsumerGroupMember {
             SimGroup<?> group,
             BiConsumer<SimConsumerGroupMember, PartitionId> onAcquired,
             boolean isEager,
-            Optional<String> instanceId,
-            String processName,
-            SimRandom random) {
-        super(group, onAcquired, instanceId, processName, random);
+            GroupMemberContext context) {
+        super(group, onAcquired, context);
         requests = new ClassicRequestSender(group, this);
         assignor = new SimCooperativeAssignor(cluster);
         this.isEager = isEager;
@@ -137,14 +133,8 @@ final class SimClassicProtocolMember extends SimConsumerGroupMember {
             revokeAll();
         }
         trace("joins", generation);
-        int attemptId = ++attempt;
-        requests.join(
-                List.of(assignor.subscription(owned())),
-                joined -> {
-                    if (attemptId == attempt) {
-                        onJoined(joined);
-                    }
-                });
+        attempt++;
+        requests.join(List.of(assignor.subscription(owned())), inThisAttempt(this::onJoined));
     }
 
     private void onJoined(JoinGroupResult joined) {
@@ -157,19 +147,20 @@ final class SimClassicProtocolMember extends SimConsumerGroupMember {
             memberId = joined.memberId();
             generation = joined.generation();
             stage = Stage.SYNCING;
-            int attemptId = attempt;
+            // Only the group leader receives the members.
             requests.sync(
-                    isGroupLeader(joined.members()) ? assignor.assign(joined.members()) : Map.of(),
-                    synced -> {
-                        if (attemptId == attempt) {
-                            onSynced(synced);
-                        }
-                    });
+                    joined.members().isEmpty() ? Map.of() : assignor.assign(joined.members()),
+                    inThisAttempt(this::onSynced));
         }
     }
 
-    private static boolean isGroupLeader(List<JoinedMember> members) {
-        return !members.isEmpty();
+    private <T> Consumer<T> inThisAttempt(Consumer<T> callback) {
+        int attemptId = attempt;
+        return response -> {
+            if (attemptId == attempt) {
+                callback.accept(response);
+            }
+        };
     }
 
     private void onSynced(SyncGroupResult synced) {

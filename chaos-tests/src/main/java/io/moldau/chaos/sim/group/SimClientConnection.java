@@ -33,26 +33,24 @@ final class SimClientConnection {
     }
 
     void sendRequest(Runnable arrival) {
-        if (cluster.network().shouldInject(SimFault.DROP, 0.02)) {
-            close();
-            return;
-        }
-        long nowMs = cluster.scheduler().nowMs();
-        lastRequestArrivalMs = Math.max(lastRequestArrivalMs, nowMs + cluster.network().delayMs());
-        cluster.schedule(
-                lastRequestArrivalMs - nowMs,
-                () -> node.deliver(incarnation, () -> ifOpen(arrival)));
+        lastRequestArrivalMs =
+                send(lastRequestArrivalMs, () -> node.deliver(incarnation, () -> ifOpen(arrival)));
     }
 
     void sendResponse(Runnable arrival) {
+        lastResponseArrivalMs = send(lastResponseArrivalMs, () -> ifOpen(arrival));
+    }
+
+    /// Returns the arrival time of the last message in this direction.
+    private long send(long lastArrivalMs, Runnable arrival) {
         if (cluster.network().shouldInject(SimFault.DROP, 0.02)) {
             close();
-            return;
+            return lastArrivalMs;
         }
         long nowMs = cluster.scheduler().nowMs();
-        lastResponseArrivalMs =
-                Math.max(lastResponseArrivalMs, nowMs + cluster.network().delayMs());
-        cluster.schedule(lastResponseArrivalMs - nowMs, () -> ifOpen(arrival));
+        long arrivalMs = Math.max(lastArrivalMs, nowMs + cluster.network().delayMs());
+        cluster.schedule(arrivalMs - nowMs, arrival);
+        return arrivalMs;
     }
 
     private void ifOpen(Runnable arrival) {

@@ -7,7 +7,6 @@ import io.moldau.metadata.PartitionId;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.TreeSet;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
@@ -44,19 +43,11 @@ final class SimConsumerGroup extends SimGroup<SimConsumerGroupMember> {
     }
 
     @Override
-    SimConsumerGroupMember newMember(
-            Optional<String> instanceId, String processName, SimRandom memberRandom) {
+    SimConsumerGroupMember newMember(GroupMemberContext context) {
         boolean prefersClassic = cluster().scheduler().nowMs() / PROTOCOL_PERIOD_MS % 2 == 0;
-        return migrates && memberRandom.chance(prefersClassic ? 0.9 : 0.1)
-                ? new SimClassicProtocolMember(
-                        this,
-                        this::onPartitionAcquired,
-                        isEager,
-                        instanceId,
-                        processName,
-                        memberRandom)
-                : new SimConsumerProtocolMember(
-                        this, this::onPartitionAcquired, instanceId, processName, memberRandom);
+        return migrates && context.random().chance(prefersClassic ? 0.9 : 0.1)
+                ? new SimClassicProtocolMember(this, this::onPartitionAcquired, isEager, context)
+                : new SimConsumerProtocolMember(this, this::onPartitionAcquired, context);
     }
 
     @Override

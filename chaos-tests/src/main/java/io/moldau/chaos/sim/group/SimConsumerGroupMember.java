@@ -1,12 +1,10 @@
 package io.moldau.chaos.sim.group;
 
 import io.moldau.chaos.sim.world.Scenario;
-import io.moldau.chaos.sim.world.SimRandom;
 import io.moldau.metadata.PartitionId;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import org.apache.kafka.common.Uuid;
@@ -40,10 +38,8 @@ abstract class SimConsumerGroupMember extends SimGroupMember {
     SimConsumerGroupMember(
             SimGroup<?> group,
             BiConsumer<SimConsumerGroupMember, PartitionId> onAcquired,
-            Optional<String> instanceId,
-            String processName,
-            SimRandom random) {
-        super(group.memberContext(), instanceId, processName, random);
+            GroupMemberContext context) {
+        super(context);
         this.group = group;
         this.onAcquired = onAcquired;
         offsets = new OffsetRequestSender(group, this);

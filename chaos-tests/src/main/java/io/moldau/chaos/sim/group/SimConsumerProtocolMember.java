@@ -2,9 +2,7 @@ package io.moldau.chaos.sim.group;
 
 import io.moldau.broker.group.consumer.ConsumerHeartbeat;
 import io.moldau.broker.group.consumer.ConsumerHeartbeatResult;
-import io.moldau.chaos.sim.world.SimRandom;
 import io.moldau.metadata.PartitionId;
-import java.util.Optional;
 import java.util.function.BiConsumer;
 import org.apache.kafka.common.protocol.Errors;
 
@@ -19,10 +17,8 @@ final class SimConsumerProtocolMember extends SimHeartbeatMember {
     SimConsumerProtocolMember(
             SimGroup<?> group,
             BiConsumer<SimConsumerGroupMember, PartitionId> onAcquired,
-            Optional<String> instanceId,
-            String processName,
-            SimRandom random) {
-        super(group, onAcquired, instanceId, processName, random);
+            GroupMemberContext context) {
+        super(group, onAcquired, context);
         heartbeats = new ConsumerHeartbeatSender(group, this);
     }
 

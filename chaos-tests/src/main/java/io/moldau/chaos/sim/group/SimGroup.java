@@ -67,10 +67,11 @@ abstract class SimGroup<M extends SimGroupMember> {
 
     private M newProcess(int slot) {
         var processName = "%s-%s.%s".formatted(name, slot, ++processCount);
+        var memberRandom =
+                new SimRandom(cluster.scenario().seed(), 50_000 + processName.hashCode());
         return newMember(
-                instanceIds.get(slot),
-                processName,
-                new SimRandom(cluster.scenario().seed(), 50_000 + processName.hashCode()));
+                new GroupMemberContext(
+                        name, cluster, timeouts, instanceIds.get(slot), processName, memberRandom));
     }
 
     /// Replaces stopped members after a random delay.
@@ -85,7 +86,7 @@ abstract class SimGroup<M extends SimGroupMember> {
 
     // ---- protocol-specific behavior ----
 
-    abstract M newMember(Optional<String> instanceId, String processName, SimRandom memberRandom);
+    abstract M newMember(GroupMemberContext context);
 
     /// Returns the member ID and generation that `coordinator` uses to validate a commit.
     abstract Committer committer(SimGroupCoordinator coordinator, String memberId, int generation);
@@ -132,10 +133,6 @@ abstract class SimGroup<M extends SimGroupMember> {
     abstract @Nullable String unmetCondition(long sinceMs);
 
     // ---- accessors ----
-
-    GroupMemberContext memberContext() {
-        return new GroupMemberContext(name, cluster, timeouts);
-    }
 
     SimCluster cluster() {
         return cluster;

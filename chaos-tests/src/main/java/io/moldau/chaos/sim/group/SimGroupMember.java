@@ -16,16 +16,11 @@ abstract class SimGroupMember implements CoordinatorConnector.Client {
     private long pausedUntilMs;
     private boolean stopped;
 
-    /// @param processName a name that is unique in the simulation
-    SimGroupMember(
-            GroupMemberContext context,
-            Optional<String> instanceId,
-            String processName,
-            SimRandom random) {
+    SimGroupMember(GroupMemberContext context) {
         this.cluster = context.cluster();
-        this.instanceId = instanceId;
-        this.processName = processName;
-        this.random = random;
+        this.instanceId = context.instanceId();
+        this.processName = context.processName();
+        this.random = context.random();
         this.pollIntervalMs = context.timeouts().heartbeatMs();
         connector = new CoordinatorConnector(context.group(), this, cluster, random);
         cluster.schedule(random.between(0, 100), this::tick);

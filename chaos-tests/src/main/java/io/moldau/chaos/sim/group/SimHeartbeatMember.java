@@ -1,9 +1,7 @@
 package io.moldau.chaos.sim.group;
 
 import io.moldau.broker.group.consumer.ConsumerHeartbeat;
-import io.moldau.chaos.sim.world.SimRandom;
 import io.moldau.metadata.PartitionId;
-import java.util.Optional;
 import java.util.function.BiConsumer;
 
 /// The poll loop of a member that has a member epoch and receives its assignment in heartbeat
@@ -15,10 +13,8 @@ abstract class SimHeartbeatMember extends SimConsumerGroupMember {
     SimHeartbeatMember(
             SimGroup<?> group,
             BiConsumer<SimConsumerGroupMember, PartitionId> onAcquired,
-            Optional<String> instanceId,
-            String processName,
-            SimRandom random) {
-        super(group, onAcquired, instanceId, processName, random);
+            GroupMemberContext context) {
+        super(group, onAcquired, context);
     }
 
     /// Does the work of one poll.

@@ -1,35 +1,25 @@
 package io.moldau.chaos.sim.group;
 
-import io.moldau.chaos.sim.cluster.SimCluster;
 import io.moldau.chaos.sim.world.SimRandom;
 import io.moldau.metadata.CommittedOffsets;
 import java.util.function.Consumer;
 
 /// A client outside the group that fetches its committed offsets repeatedly, as an admin tool does.
 /// It uses the coordinator that a random node reports, which may be a deposed one.
-final class SimOffsetMonitor {
-    private final SimGroup<?> group;
-    private final SimCluster cluster;
-    private final SimRandom random;
-
-    SimOffsetMonitor(SimGroup<?> group, SimRandom random) {
-        this.group = group;
-        this.cluster = group.cluster();
-        this.random = random;
-    }
+record SimOffsetMonitor(SimGroup<?> group, SimRandom random) {
 
     /// Fetches the offsets at random intervals, without waiting for the responses.
     void scheduleFetch() {
-        cluster.schedule(
-                random.between(20, 200),
-                () -> {
-                    fetchOffsets();
-                    scheduleFetch();
-                });
+        group.cluster().schedule(random.between(20, 200), this::fetchAndRepeat);
+    }
+
+    private void fetchAndRepeat() {
+        fetchOffsets();
+        scheduleFetch();
     }
 
     private void fetchOffsets() {
-        var connection = CoordinatorConnector.open(group.name(), cluster, random);
+        var connection = CoordinatorConnector.open(group.name(), group.cluster(), random);
         if (connection == null) {
             return;
         }

@@ -1,5 +1,7 @@
 package io.moldau.chaos.sim.group;
 
+import static io.moldau.chaos.sim.world.InvariantViolation.require;
+
 import io.moldau.broker.api.NodeAddresses;
 import io.moldau.broker.api.ReadableTopics;
 import io.moldau.broker.api.RecordPayload;
@@ -18,7 +20,6 @@ import io.moldau.chaos.sim.cluster.SimConnection;
 import io.moldau.chaos.sim.cluster.SimMetadataStore;
 import io.moldau.chaos.sim.cluster.SimNode;
 import io.moldau.chaos.sim.group.ShareDeliveryChecker.Position;
-import io.moldau.chaos.sim.world.InvariantViolation;
 import io.moldau.metadata.PartitionId;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -26,6 +27,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.apache.kafka.common.header.internals.RecordHeaders;
 import org.apache.kafka.common.message.ShareAcknowledgeRequestData;
@@ -118,20 +120,15 @@ final class SimShareBroker {
         var context =
                 new RequestContext(
                         handler.key(), handler.key().latestVersion(), 1, "simulated", connection);
+        BiConsumer<S, Throwable> respond =
+                (response, failure) -> {
+                    require(failure == null, "%s failed: %s", handler.key(), failure);
+                    reply.accept(response);
+                };
+        var result = handler.handle(context, request);
         var _ =
-                handler.handle(context, request)
-                        .whenComplete((response, failure) ->
-                                group.cluster()
-                                        .schedule(
-                                                0,
-                                                () -> {
-                                                    InvariantViolation.require(
-                                                            failure == null,
-                                                            "%s failed: %s",
-                                                            handler.key(),
-                                                            failure);
-                                                    reply.accept(response);
-                                                }));
+                result.whenComplete((response, failure) ->
+                        group.cluster().schedule(0, () -> respond.accept(response, failure)));
         broker.drive();
     }
 

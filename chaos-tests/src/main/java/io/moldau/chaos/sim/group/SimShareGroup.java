@@ -3,7 +3,6 @@ package io.moldau.chaos.sim.group;
 import io.moldau.broker.share.core.SharePartitionSettings;
 import io.moldau.chaos.sim.cluster.SimCluster;
 import io.moldau.chaos.sim.cluster.SimNode;
-import io.moldau.chaos.sim.invariant.ReplicaView;
 import io.moldau.chaos.sim.world.Scenario;
 import io.moldau.chaos.sim.world.SimFault;
 import io.moldau.chaos.sim.world.SimRandom;
@@ -52,19 +51,15 @@ final class SimShareGroup {
                         random.chance(0.8) ? "dlq.orders" : "",
                         random.chance(0.5));
         this.checker = new ShareDeliveryChecker(cluster, settings);
-        cluster.metadata()
-                .submit(
-                        new AlterConfigs(
-                                new ConfigResource(ConfigResource.Type.GROUP, NAME),
-                                List.of(
-                                        ConfigChange.set(
-                                                "share.session.timeout.ms",
-                                                Long.toString(random.between(600, 1_500))),
-                                        ConfigChange.set("share.heartbeat.interval.ms", "100"),
-                                        ConfigChange.set(
-                                                "share.assignment.interval.ms",
-                                                Integer.toString(random.below(200)))),
-                                false));
+        var sessionMs = Long.toString(random.between(600, 1_500));
+        var assignmentMs = Integer.toString(random.below(200));
+        var changes =
+                List.of(
+                        ConfigChange.set("share.session.timeout.ms", sessionMs),
+                        ConfigChange.set("share.heartbeat.interval.ms", "100"),
+                        ConfigChange.set("share.assignment.interval.ms", assignmentMs));
+        var resource = new ConfigResource(ConfigResource.Type.GROUP, NAME);
+        cluster.metadata().submit(new AlterConfigs(resource, changes, false));
         for (int count = 1 + random.below(4); count > 0; count--) {
             members.add(newMember());
         }
@@ -149,7 +144,7 @@ final class SimShareGroup {
         }
         for (int partition = 0; partition < cluster.scenario().partitions(); partition++) {
             var state = saved.partitions(image.topic(Scenario.TOPIC).id()).get(partition);
-            long highWatermark = leaderOf(partition).highWatermark();
+            long highWatermark = cluster.leaderOf(partition).highWatermark();
             if (state == null || state.startOffset() != highWatermark) {
                 return "share partition %s is %s, but the high watermark is %s"
                         .formatted(partition, state, highWatermark);
@@ -158,13 +153,9 @@ final class SimShareGroup {
         return null;
     }
 
-    private ReplicaView leaderOf(int partition) {
-        return cluster.node(cluster.partition(partition).leader()).replica(partition);
-    }
-
     void checkCompleteness() {
         for (int partition = 0; partition < cluster.scenario().partitions(); partition++) {
-            var leader = leaderOf(partition);
+            var leader = cluster.leaderOf(partition);
             checker.checkCompleteness(new PartitionId(leader.topicId(), partition), leader.log());
         }
     }

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 
 /// One process of a share consumer. It sends heartbeats, and has a session with the leader of each
 /// assigned partition.
@@ -101,21 +102,17 @@ final class SimShareMember implements CoordinatorConnector.Client {
                         "localhost");
         var pending = coordinator.trackRequest(connection, CoordinatorConnector.TIMEOUT_MS);
         nextHeartbeatMs = Long.MAX_VALUE;
+        Consumer<Runnable> respond =
+                action -> coordinator.deliverResponse(connection, pending, action);
+        var target = group.coordinatorOn(connection.node());
         connection.sendRequest(() ->
-                group.coordinatorOn(connection.node())
-                        .call(
-                                SimShareGroup.NAME,
-                                groups ->
-                                        new ShareGroupCoordinator(groups)
-                                                .heartbeat(SimShareGroup.NAME, request),
-                                (result, _) ->
-                                        coordinator.deliverResponse(
-                                                connection,
-                                                pending,
-                                                () -> onHeartbeatResponse(result)),
-                                _ ->
-                                        coordinator.deliverResponse(
-                                                connection, pending, coordinator::close)));
+                target.call(
+                        SimShareGroup.NAME,
+                        groups ->
+                                new ShareGroupCoordinator(groups)
+                                        .heartbeat(SimShareGroup.NAME, request),
+                        (result, _) -> respond.accept(() -> onHeartbeatResponse(result)),
+                        _ -> respond.accept(coordinator::close)));
     }
 
     private void onHeartbeatResponse(ShareHeartbeatResult result) {

@@ -271,17 +271,14 @@ final class SimShareSession {
         connection.close();
         var node = connection.node();
         long incarnation = node.incarnation();
-        group.cluster()
-                .schedule(
-                        random.chance(0.2) ? random.between(100, 2_000) : random.below(10),
-                        () ->
-                                node.deliver(
-                                        incarnation,
-                                        () -> {
-                                            if (broker.isRunning()) {
-                                                group.checker().onRelease(member.id());
-                                                accepted.close();
-                                            }
-                                        }));
+        long delayMs = random.chance(0.2) ? random.between(100, 2_000) : random.below(10);
+        group.cluster().schedule(delayMs, () -> node.deliver(incarnation, this::closeOnNode));
+    }
+
+    private void closeOnNode() {
+        if (broker.isRunning()) {
+            group.checker().onRelease(member.id());
+            accepted.close();
+        }
     }
 }

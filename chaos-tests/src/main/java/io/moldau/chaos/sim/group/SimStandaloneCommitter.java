@@ -1,9 +1,10 @@
 package io.moldau.chaos.sim.group;
 
+import static io.moldau.metadata.MetadataCommand.ANY_COORDINATOR;
+
 import io.moldau.broker.coordinator.CoordinatorPartition;
 import io.moldau.chaos.sim.cluster.SimCluster;
 import io.moldau.chaos.sim.world.Scenario;
-import io.moldau.metadata.MetadataCommand;
 import io.moldau.metadata.MetadataCommand.CommitOffsets;
 import io.moldau.metadata.MetadataCommand.PartitionCommit;
 import io.moldau.metadata.MetadataCommand.TopicCommits;
@@ -68,13 +69,9 @@ public final class SimStandaloneCommitter {
     private void onRequest(SimGroupCoordinator coordinator) {
         var topicId = cluster.latestImage().topic(Scenario.TOPIC).id();
         var partitions = List.of(new PartitionCommit(0, attempts, -1, ""));
-        var command =
-                new CommitOffsets(
-                        group,
-                        coordinator.node().nowMs(),
-                        -1,
-                        List.of(new TopicCommits(topicId, Scenario.TOPIC, partitions)),
-                        MetadataCommand.ANY_COORDINATOR);
+        var topics = List.of(new TopicCommits(topicId, Scenario.TOPIC, partitions));
+        long nowMs = coordinator.node().nowMs();
+        var command = new CommitOffsets(group, nowMs, -1, topics, ANY_COORDINATOR);
         coordinator.<Outcome>call(
                 group,
                 groupCoordinator ->

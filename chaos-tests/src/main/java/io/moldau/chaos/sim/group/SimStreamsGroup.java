@@ -28,12 +28,10 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.protocol.Errors;
@@ -76,13 +74,12 @@ final class SimStreamsGroup extends SimGroup<SimStreamsMember> {
         this.random = random;
         int repartitions = 1 + random.below(3);
         topology = topology(repartitions);
-        IntStream.range(0, cluster().scenario().partitions())
-                .forEach(partition ->
-                        endOffsets.put(
-                                new TaskId(SOURCE_SUBTOPOLOGY, partition), random.between(0, 300)));
-        IntStream.range(0, repartitions)
-                .forEach(partition ->
-                        endOffsets.put(new TaskId("1", partition), random.between(0, 300)));
+        for (int i = 0; i < cluster().scenario().partitions(); i++) {
+            endOffsets.put(new TaskId(SOURCE_SUBTOPOLOGY, i), random.between(0, 300));
+        }
+        for (int i = 0; i < repartitions; i++) {
+            endOffsets.put(new TaskId("1", i), random.between(0, 300));
+        }
         for (int i = 0; i < 3; i++) {
             instances.add(
                     new SimStreamsInstance(
@@ -175,16 +172,12 @@ final class SimStreamsGroup extends SimGroup<SimStreamsMember> {
     void createTopics(List<InternalTopic> topics) {
         for (var topic : topics) {
             var id = new Uuid(11, nextSerial());
-            cluster()
-                    .metadata()
-                    .submit(
-                            CreateTopic.withAutomaticPlacement(
-                                    topic.name(),
-                                    id,
-                                    topic.partitions(),
-                                    topic.replicationFactor(),
-                                    Map.of(SimCluster.MIN_ISR, "1"),
-                                    1));
+            var configs = Map.of(SimCluster.MIN_ISR, "1");
+            short factor = topic.replicationFactor();
+            var command =
+                    CreateTopic.withAutomaticPlacement(
+                            topic.name(), id, topic.partitions(), factor, configs, 1);
+            cluster().metadata().submit(command);
         }
     }
 
@@ -215,17 +208,16 @@ final class SimStreamsGroup extends SimGroup<SimStreamsMember> {
     // ---- members and checkers ----
 
     @Override
-    SimStreamsMember newMember(
-            Optional<String> instanceId, String processName, SimRandom memberRandom) {
-        var instance = instances.get(memberRandom.below(instances.size()));
+    SimStreamsMember newMember(GroupMemberContext context) {
+        var instance = instances.get(context.random().below(instances.size()));
         boolean isRunning =
                 members.stream()
                         .anyMatch(member ->
                                 !member.isStopped() && member.instance().equals(instance));
-        if (!isRunning && memberRandom.chance(0.5)) {
+        if (!isRunning && context.random().chance(0.5)) {
             instance.positions().clear();
         }
-        return new SimStreamsMember(this, instance, instanceId, processName, memberRandom);
+        return new SimStreamsMember(this, instance, context);
     }
 
     TaskOwnershipChecker taskChecker() {

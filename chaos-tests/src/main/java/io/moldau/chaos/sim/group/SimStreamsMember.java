@@ -2,11 +2,9 @@ package io.moldau.chaos.sim.group;
 
 import io.moldau.broker.group.streams.StreamsHeartbeat;
 import io.moldau.broker.group.streams.StreamsHeartbeatResult;
-import io.moldau.chaos.sim.world.SimRandom;
 import io.moldau.metadata.streams.MemberTasks;
 import io.moldau.metadata.streams.TaskId;
 import java.util.HashSet;
-import java.util.Optional;
 import java.util.TreeMap;
 import org.apache.kafka.common.protocol.Errors;
 
@@ -23,12 +21,8 @@ final class SimStreamsMember extends SimHeartbeatMember {
     private MemberTasks tasks = MemberTasks.NONE;
 
     SimStreamsMember(
-            SimStreamsGroup group,
-            SimStreamsInstance instance,
-            Optional<String> instanceId,
-            String processName,
-            SimRandom random) {
-        super(group, (_, _) -> {}, instanceId, processName, random);
+            SimStreamsGroup group, SimStreamsInstance instance, GroupMemberContext context) {
+        super(group, (_, _) -> {}, context);
         this.streams = group;
         this.instance = instance;
         heartbeats = new StreamsHeartbeatSender(group, this);

@@ -114,8 +114,7 @@ final class StreamsHeartbeatSender {
                 respond,
                 failure ->
                         respond.accept(
-                                StreamsHeartbeatResult.rejected(
-                                        ClassicRequestSender.error(failure), ""),
+                                StreamsHeartbeatResult.rejected(Errors.forException(failure), ""),
                                 null));
     }
 }

@@ -88,12 +88,9 @@ final class TaskOwnershipChecker {
         }
         // A save of several epochs may hide that the owner has left in between.
         if (before != null && after.header().epoch() == before.header().assignmentEpoch() + 1) {
-            after.members()
-                    .values()
-                    .forEach(member ->
-                            member.planned()
-                                    .active()
-                                    .forEach(task -> checkMove(task, member, before, after)));
+            for (var member : after.members().values()) {
+                member.planned().active().forEach(task -> checkMove(task, member, before, after));
+            }
         }
         caughtUp.retainAll(held);
     }

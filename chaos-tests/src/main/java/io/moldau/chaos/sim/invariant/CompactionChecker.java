@@ -3,21 +3,15 @@ package io.moldau.chaos.sim.invariant;
 import static io.moldau.chaos.sim.world.InvariantViolation.require;
 
 import io.moldau.log.PartitionLog;
-import io.moldau.log.segment.AbortedTransaction;
 import java.io.UncheckedIOException;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.PriorityQueue;
 import java.util.Set;
 import java.util.TreeMap;
 import org.apache.kafka.common.KafkaException;
-import org.apache.kafka.common.record.internal.ControlRecordType;
-import org.apache.kafka.common.record.internal.MemoryRecords;
-import org.apache.kafka.common.record.internal.RecordBatch;
+import org.apache.kafka.common.record.internal.Record;
 import org.jspecify.annotations.Nullable;
 
 /// Checks that every replica of the compacted topic gives a `read_committed` consumer the right
@@ -25,7 +19,6 @@ import org.jspecify.annotations.Nullable;
 ///
 /// The expected records are read from each part of the log before any replica has compacted it.
 public final class CompactionChecker {
-    private static final int READ_BYTES = 100_000;
 
     /// @param value null for a tombstone
     private record Entry(long offset, long key, @Nullable Long value) {}
@@ -96,7 +89,9 @@ public final class CompactionChecker {
         try {
             var entries = new ArrayList<Entry>();
             for (long offset = from; offset < to; ) {
-                long next = readOnce(log, offset, to, entries);
+                long next =
+                        CommittedFetcher.fetch(
+                                log, offset, to, record -> entries.add(entryOf(record)));
                 if (next <= offset) {
                     return null;
                 }
@@ -108,49 +103,8 @@ public final class CompactionChecker {
         }
     }
 
-    /// Filters one fetch as Kafka's consumer does, and returns the next fetch offset.
-    private static long readOnce(PartitionLog log, long from, long to, List<Entry> entries) {
-        var read = log.read(from, to, READ_BYTES, true);
-        if (read.slice() == null) {
-            return to;
-        }
-        var bytes = ByteBuffer.allocate(read.slice().length());
-        try {
-            read.slice().readFully(bytes);
-        } finally {
-            read.slice().release();
-        }
-        var aborted =
-                new PriorityQueue<>(Comparator.comparingLong(AbortedTransaction::firstOffset));
-        aborted.addAll(log.transactions().abortedIn(read, to));
-        var abortedProducers = new HashSet<Long>();
-        long next = from;
-        for (var batch : MemoryRecords.readableRecords(bytes.flip()).batches()) {
-            batch.ensureValid();
-            while (!aborted.isEmpty() && aborted.peek().firstOffset() <= batch.lastOffset()) {
-                abortedProducers.add(aborted.poll().producerId());
-            }
-            if (batch.isControlBatch()) {
-                if (isAbortMarker(batch)) {
-                    abortedProducers.remove(batch.producerId());
-                }
-            } else if (!batch.isTransactional() || !abortedProducers.contains(batch.producerId())) {
-                for (var record : batch) {
-                    entries.add(
-                            new Entry(
-                                    record.offset(),
-                                    record.key().getLong(),
-                                    record.hasValue() ? record.value().getLong() : null));
-                }
-            }
-            next = batch.nextOffset();
-        }
-        return next;
-    }
-
-    private static boolean isAbortMarker(RecordBatch batch) {
-        var records = batch.iterator();
-        return records.hasNext()
-                && ControlRecordType.parse(records.next().key()) == ControlRecordType.ABORT;
+    private static Entry entryOf(Record record) {
+        var value = record.hasValue() ? record.value().getLong() : null;
+        return new Entry(record.offset(), record.key().getLong(), value);
     }
 }

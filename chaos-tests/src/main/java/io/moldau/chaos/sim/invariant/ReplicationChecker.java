@@ -304,7 +304,8 @@ public final class ReplicationChecker implements ReplicaView.Listener {
         models.get(partition).onRead(topic, offset, record);
     }
 
-    /// Called when a consumer has received `OFFSET_OUT_OF_RANGE` for `offset`.
+    /// Called when a consumer has received `OFFSET_OUT_OF_RANGE` for `offset`, which makes it reset
+    /// its position and so repeat or skip records.
     public void onOutOfRange(int partition, Uuid topic, long offset) {
         models.get(partition).onOutOfRange(topic, offset);
     }

@@ -82,17 +82,9 @@ public final class SimCommandSubmitter {
             return; // All entries have timed out.
         }
         var outcome = entry.command() == null ? BARRIER_REACHED : metadata.commit(entry.command());
-        int index = metadata.latestIndex();
         if (!metadata.losesResponse() && !sender.hasHungMetadataDisk()) {
-            scheduler.schedule(
-                    random.below(3),
-                    () ->
-                            sender.deliverOffShard(
-                                    incarnation,
-                                    () -> {
-                                        sender.apply(index);
-                                        entry.reply().complete(outcome);
-                                    }));
+            metadata.deliverResponse(
+                    sender, incarnation, random.below(3), () -> entry.reply().complete(outcome));
         }
         schedule();
     }

@@ -132,12 +132,7 @@ public final class SimMetadataQuorum {
             return;
         }
         scheduler.schedule(
-                random.below(3),
-                () -> {
-                    var outcome = commit(command);
-                    int index = latestIndex();
-                    respond(sender, incarnation, index, outcome, reply);
-                });
+                random.below(3), () -> respond(sender, incarnation, commit(command), reply));
         if (shouldInject(SimFault.COMMAND_DUPLICATE, 0.25)) {
             scheduler.schedule(random.between(1, 1500), () -> commit(command));
         }
@@ -163,24 +158,23 @@ public final class SimMetadataQuorum {
     }
 
     private void respond(
-            MetadataFollower sender,
-            long incarnation,
-            int index,
-            Outcome outcome,
-            Consumer<Outcome> reply) {
+            MetadataFollower sender, long incarnation, Outcome outcome, Consumer<Outcome> reply) {
         if (shouldInject(SimFault.COMMAND_LOSS, 0.15) || sender.hasHungMetadataDisk()) {
             timeOut(sender, incarnation, reply);
             return;
         }
-        scheduler.schedule(
-                random.below(3),
-                () ->
-                        sender.deliverOffShard(
-                                incarnation,
-                                () -> {
-                                    sender.apply(index);
-                                    reply.accept(outcome);
-                                }));
+        deliverResponse(sender, incarnation, random.below(3), () -> reply.accept(outcome));
+    }
+
+    /// Runs `reply` after a delay, once the sender has applied all that is committed now.
+    void deliverResponse(MetadataFollower sender, long incarnation, long delayMs, Runnable reply) {
+        int index = latestIndex();
+        Runnable onArrival =
+                () -> {
+                    sender.apply(index);
+                    reply.run();
+                };
+        scheduler.schedule(delayMs, () -> sender.deliverOffShard(incarnation, onArrival));
     }
 
     private void timeOut(

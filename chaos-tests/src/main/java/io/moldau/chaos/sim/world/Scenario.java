@@ -62,6 +62,15 @@ public record Scenario(
     private static final Set<SimFault> PARTIAL_FAILURES =
             EnumSet.range(SimFault.HUNG_DISK, SimFault.VANISHED_MACHINE);
 
+    /// The faults other than a power loss that lose data.
+    private static final Set<SimFault> DATA_LOSS_FAULTS =
+            EnumSet.of(
+                    SimFault.TRUNCATION,
+                    SimFault.DISK_LOSS,
+                    SimFault.SWAPPED_DISK,
+                    SimFault.FAILED_SYNC,
+                    SimFault.BIT_ROT);
+
     /// The faults during which liveness is checked.
     private static final List<SimFault> LASTING_FAULTS =
             Stream.concat(PARTIAL_FAILURES.stream(), Stream.of(SimFault.KILL, SimFault.ISOLATION))
@@ -132,12 +141,7 @@ public record Scenario(
             long interval = random.between(100, 1200);
             boolean toleratesDataLoss =
                     minIsr > 1 || (flushesBeforeAck && fault == SimFault.POWER_LOSS);
-            boolean losesData =
-                    fault == SimFault.TRUNCATION
-                            || fault == SimFault.DISK_LOSS
-                            || fault == SimFault.SWAPPED_DISK
-                            || fault == SimFault.FAILED_SYNC
-                            || fault == SimFault.BIT_ROT;
+            boolean losesData = DATA_LOSS_FAULTS.contains(fault);
             boolean allowed = toleratesDataLoss || !(losesData || fault == SimFault.POWER_LOSS);
             boolean isApplicable = groups > 0 || !GROUP_FAULTS.contains(fault);
             isApplicable &= fault != SimFault.RACK_LOSS || hasBalancer(seed);
@@ -152,11 +156,7 @@ public record Scenario(
         }
         if (flushesBeforeAck && faultIntervalsMs.containsKey(SimFault.POWER_LOSS)) {
             // All machines may lose power at once, which leaves no tolerance for further data loss.
-            faultIntervalsMs.remove(SimFault.TRUNCATION);
-            faultIntervalsMs.remove(SimFault.DISK_LOSS);
-            faultIntervalsMs.remove(SimFault.SWAPPED_DISK);
-            faultIntervalsMs.remove(SimFault.FAILED_SYNC);
-            faultIntervalsMs.remove(SimFault.BIT_ROT);
+            faultIntervalsMs.keySet().removeAll(DATA_LOSS_FAULTS);
         }
         if (faultIntervalsMs.containsKey(SimFault.UNCLEAN_ELECTION)) {
             // The last remaining copy may be elected, and its corrupt records could then not be
@@ -292,12 +292,7 @@ public record Scenario(
 
     /// Returns whether a node may lose data.
     public boolean mayLoseData() {
-        return has(SimFault.DISK_LOSS)
-                || has(SimFault.SWAPPED_DISK)
-                || has(SimFault.TRUNCATION)
-                || has(SimFault.POWER_LOSS)
-                || has(SimFault.FAILED_SYNC)
-                || has(SimFault.BIT_ROT);
+        return has(SimFault.POWER_LOSS) || DATA_LOSS_FAULTS.stream().anyMatch(this::has);
     }
 
     public boolean allowsUncleanElections() {

@@ -18,6 +18,7 @@ import io.moldau.metadata.NodeImage;
 import io.moldau.metadata.TopicImage;
 import io.moldau.metadata.decision.Decision;
 import io.moldau.metadata.decision.FeatureDecisions;
+import io.moldau.metadata.decision.NodeDecisions;
 import io.moldau.metadata.decision.PartitionRules;
 import java.util.List;
 import org.apache.kafka.common.protocol.Errors;
@@ -38,7 +39,7 @@ public final class BalancerDecisions {
             case SetPaused(var paused) -> put(state.withPaused(paused), image);
             case StartDrain(var drain) -> startDrain(drain, image);
             case CancelDrain(var nodeId) when image.node(nodeId) == null ->
-                    notRegistered(nodeId, image);
+                    new Decision(image, NodeDecisions.notRegistered(nodeId));
             case CancelDrain(var nodeId) ->
                     put(state.withDrains(state.drains().minus(nodeId)), image);
             case SetPinned pin -> setPinned(pin, image);
@@ -47,7 +48,7 @@ public final class BalancerDecisions {
         };
     }
 
-    private static Decision put(BalancerImage state, ClusterImage image) {
+    static Decision put(BalancerImage state, ClusterImage image) {
         return done(
                 state.equals(image.balancer())
                         ? image
@@ -57,7 +58,7 @@ public final class BalancerDecisions {
     private static Decision startDrain(Drain drain, ClusterImage image) {
         int nodeId = drain.nodeId();
         if (image.node(nodeId) == null) {
-            return notRegistered(nodeId, image);
+            return new Decision(image, NodeDecisions.notRegistered(nodeId));
         }
         var others = remainingBrokers(image).stream().filter(id -> id != nodeId).toList();
         if (drain.replacement() != Drain.ANY_NODE && !others.contains(drain.replacement())) {
@@ -170,12 +171,5 @@ public final class BalancerDecisions {
                         state.withReplicationFactors(
                                 state.replicationFactors().plus(topic.id(), factor)),
                         image);
-    }
-
-    private static Decision notRegistered(int nodeId, ClusterImage image) {
-        return rejected(
-                image,
-                Errors.BROKER_ID_NOT_REGISTERED,
-                "No node %s is registered.".formatted(nodeId));
     }
 }

@@ -3,7 +3,6 @@ package io.moldau.metadata.balancer.command;
 import io.moldau.metadata.BalancerCommand.Move;
 import io.moldau.metadata.BalancerImage;
 import io.moldau.metadata.ClusterImage;
-import io.moldau.metadata.ImageEdit;
 import io.moldau.metadata.MoveReason;
 import io.moldau.metadata.PartitionId;
 import io.moldau.metadata.PartitionImage;
@@ -37,11 +36,7 @@ final class MoveDecisions {
         var decisions = new MoveDecisions(image);
         moves.forEach(decisions::apply);
         var moved = decisions.edit.build();
-        var state = withoutFinished(decisions.state, moved);
-        return Decision.done(
-                state.equals(moved.balancer())
-                        ? moved
-                        : new ImageEdit(moved).balancer(state).build());
+        return BalancerDecisions.put(withoutFinished(decisions.state, moved), moved);
     }
 
     private void apply(Move move) {

@@ -125,15 +125,9 @@ public final class ShareGroupCodec {
 
     public static ShareGroupImage decode(Group proto) {
         var members = proto.getMembersList().stream().map(ShareGroupCodec::decode).toList();
-        var group =
-                ShareGroupImage.empty(proto.getGroup())
-                        .withMembers(
-                                new ShareGroupChange(
-                                        proto.getGroup(),
-                                        proto.getEpoch(),
-                                        members,
-                                        List.of(),
-                                        List.of()));
+        var groupId = proto.getGroup();
+        var change = new ShareGroupChange(groupId, proto.getEpoch(), members, List.of(), List.of());
+        var group = ShareGroupImage.empty(groupId).withMembers(change);
         for (var state : proto.getPartitionsList()) {
             group = group.with(decode(state.getTopicId()), state.getPartition(), decode(state));
         }
