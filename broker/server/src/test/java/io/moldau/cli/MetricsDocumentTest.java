@@ -60,6 +60,8 @@ class MetricsDocumentTest {
         // given
         var settings =
                 Map.of(
+                        "audit.log.file",
+                        directory.resolve("audit.jsonl").toString(),
                         "offsets.retention.check.interval.ms",
                         "50",
                         "group.streams.session.timeout.ms",

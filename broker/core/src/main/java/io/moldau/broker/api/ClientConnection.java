@@ -31,6 +31,14 @@ public interface ClientConnection {
         return Optional.empty();
     }
 
+    default Auditor auditor() {
+        return Auditor.NONE;
+    }
+
+    default Actor.Channel actorChannel() {
+        return Actor.Channel.KAFKA;
+    }
+
     /// The event loop that serves this connection.
     Executor eventLoop();
 

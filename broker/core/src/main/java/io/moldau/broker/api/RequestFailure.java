@@ -19,6 +19,8 @@ import org.apache.kafka.common.protocol.Errors;
 ///
 /// @param cause the exception, without its `CompletionException` and `ExecutionException` wrappers
 public record RequestFailure(Errors error, String message, Throwable cause) {
+    /// Begins the message for a change that may still be applied.
+    public static final String UNKNOWN_OUTCOME = "The change is not known to be committed";
 
     /// @param apiKey the API of the failed request; the retriable error code depends on it
     public static RequestFailure of(ApiKeys apiKey, Throwable failure) {
@@ -26,9 +28,7 @@ public record RequestFailure(Errors error, String message, Throwable cause) {
         return switch (cause) {
             case QuorumUnavailableException _, NotLeaderException _, TimeoutException _ ->
                     new RequestFailure(
-                            retriableError(apiKey),
-                            withCause("The change is not known to be committed", cause),
-                            cause);
+                            retriableError(apiKey), withCause(UNKNOWN_OUTCOME, cause), cause);
             case RejectedExecutionException _ ->
                     new RequestFailure(
                             retriableError(apiKey), "The broker is shutting down.", cause);

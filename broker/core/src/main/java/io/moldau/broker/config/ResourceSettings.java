@@ -4,8 +4,10 @@ import static io.moldau.broker.config.definition.Setting.ofInt;
 import static io.moldau.broker.config.definition.Setting.ofType;
 
 import io.moldau.broker.config.definition.Setting;
+import io.moldau.broker.config.definition.SettingTable;
 import io.moldau.broker.config.definition.ShareSettings;
 import io.moldau.broker.config.definition.StreamsSettings;
+import io.moldau.broker.config.definition.TopicSetting;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -19,6 +21,7 @@ import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigDef.LambdaValidator;
 import org.apache.kafka.common.config.ConfigDef.Range;
 import org.apache.kafka.common.config.ConfigException;
+import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.requests.DescribeConfigsResponse.ConfigSource;
 import org.apache.kafka.common.requests.DescribeConfigsResponse.ConfigType;
 
@@ -122,6 +125,17 @@ public final class ResourceSettings {
     /// Returns the name of the broker setting that supplies the default of a group config.
     public static String brokerSynonymOfGroupConfig(String name) {
         return StreamsSettings.brokerSynonym(name).orElse("group." + name);
+    }
+
+    /// Returns the definition of a setting of any resource; empty if Moldau has none.
+    public static Optional<Setting> definition(ConfigResource.Type type, String name) {
+        return switch (type) {
+            case TOPIC -> SettingTable.topic(name).map(TopicSetting::setting);
+            case BROKER -> SettingClassifier.definition(name);
+            case GROUP -> GROUP.find(name);
+            case CLIENT_METRICS -> CLIENT_METRICS.find(name);
+            case BROKER_LOGGER, UNKNOWN -> Optional.empty();
+        };
     }
 
     Optional<Setting> find(String name) {

@@ -1,5 +1,8 @@
 package io.moldau.broker.net;
 
+import io.moldau.broker.api.Actor;
+import io.moldau.broker.api.Auditor;
+import io.moldau.broker.api.LoginFailure;
 import io.moldau.broker.quota.ClientQuotas;
 import io.moldau.broker.security.ListenerSecurity;
 import io.moldau.broker.shard.WorkTime;
@@ -54,6 +57,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter implements Fr
     private final CompletableFuture<Void> finished = new CompletableFuture<>();
 
     private ClientQuotas quotas = ClientQuotas.none();
+    private Auditor auditor = Auditor.NONE;
     private volatile NettyClientConnection connection;
     private final ConnectionStats stats = new ConnectionStats();
     private ChannelHandlerContext handlerContext;
@@ -83,6 +87,11 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter implements Fr
         // A failed write must not discard requests that can still be read.
         channel.config().setAutoClose(false);
         channel.config().setOption(ChannelOption.ALLOW_HALF_CLOSURE, true);
+    }
+
+    ConnectionHandler withAuditor(Auditor nodeAuditor) {
+        auditor = nodeAuditor;
+        return this;
     }
 
     /// Sets the client quotas. By default there are none.
@@ -116,6 +125,10 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter implements Fr
                         () -> awaitPrincipal(security.principal(session, clientAddress())));
     }
 
+    void onLoginFailed(LoginFailure failure) {
+        auditor.onLoginFailed(Actor.unauthenticated(connection, ""), failure);
+    }
+
     private InetAddress clientAddress() {
         return connection.clientAddress().getAddress();
     }
@@ -136,6 +149,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter implements Fr
             frames.unpause(ReadGate.NO_PRINCIPAL, handlerContext);
         } else {
             var cause = failure instanceof CompletionException ? failure.getCause() : failure;
+            onLoginFailed(LoginFailure.NO_PRINCIPAL);
             shutdown.reject("failed to build the principal: " + cause);
         }
     }
@@ -166,6 +180,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter implements Fr
                         local,
                         security.newAuthenticator(
                                 client.getAddress(), local.getAddress(), this::onAuthenticated),
+                        auditor,
                         () -> shutdown.endInput());
         shutdown =
                 new ConnectionShutdown(

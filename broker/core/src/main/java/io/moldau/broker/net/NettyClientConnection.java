@@ -1,5 +1,6 @@
 package io.moldau.broker.net;
 
+import io.moldau.broker.api.Auditor;
 import io.moldau.broker.api.ClientConnection;
 import io.moldau.broker.quota.ClientQuotaUsage;
 import io.moldau.broker.quota.FetchQuota;
@@ -26,6 +27,7 @@ final class NettyClientConnection implements ClientConnection {
     private final Optional<SaslAuthenticator> saslAuthenticator;
     private final Runnable closeAfterResponses;
     private final Promise<Void> ended;
+    private final Auditor auditor;
     private volatile KafkaPrincipal principal = KafkaPrincipal.ANONYMOUS;
     private @Nullable WorkTime workTime;
     private FetchQuota fetchQuota = FetchQuota.UNLIMITED;
@@ -40,7 +42,9 @@ final class NettyClientConnection implements ClientConnection {
             InetSocketAddress clientAddress,
             InetSocketAddress localAddress,
             Optional<SaslAuthenticator> saslAuthenticator,
+            Auditor auditor,
             Runnable closeAfterResponses) {
+        this.auditor = auditor;
         this.listener = listener;
         this.channel = channel;
         this.clientAddress = clientAddress;
@@ -68,6 +72,11 @@ final class NettyClientConnection implements ClientConnection {
     @Override
     public Optional<SaslAuthenticator> saslAuthenticator() {
         return saslAuthenticator;
+    }
+
+    @Override
+    public Auditor auditor() {
+        return auditor;
     }
 
     @Override

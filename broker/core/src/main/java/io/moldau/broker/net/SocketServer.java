@@ -1,5 +1,6 @@
 package io.moldau.broker.net;
 
+import io.moldau.broker.api.Auditor;
 import io.moldau.broker.api.RequestRouter;
 import io.moldau.broker.quota.ClientQuotas;
 import io.moldau.broker.security.ListenerSecurity;
@@ -68,6 +69,7 @@ public final class SocketServer implements AutoCloseable {
     private final MemoryBudget budget;
     private final ConnectionQuotas connectionQuotas;
     private final ClientQuotas quotas;
+    private final Auditor auditor;
     private final RequestTimes times = new RequestTimes();
     private final boolean epoll;
     private final IoHandlerFactory io;
@@ -94,8 +96,13 @@ public final class SocketServer implements AutoCloseable {
     private volatile boolean eventLoopsBlocked;
 
     private SocketServer(
-            NetConfig config, IoEventLoopGroup loops, RequestRouter router, ClientQuotas quotas) {
+            NetConfig config,
+            IoEventLoopGroup loops,
+            RequestRouter router,
+            ClientQuotas quotas,
+            Auditor auditor) {
         this.quotas = quotas;
+        this.auditor = auditor;
         this.config = config;
         this.epoll = loops.isIoType(EpollIoHandler.class);
         this.decoder = new RequestDecoder(router, config.requestLimits());
@@ -130,8 +137,12 @@ public final class SocketServer implements AutoCloseable {
     ///
     /// @throws BindFailedException if a listener cannot be bound; all others are closed again
     public static SocketServer bind(
-            NetConfig config, IoEventLoopGroup loops, RequestRouter router, ClientQuotas quotas) {
-        var server = new SocketServer(config, loops, router, quotas);
+            NetConfig config,
+            IoEventLoopGroup loops,
+            RequestRouter router,
+            ClientQuotas quotas,
+            Auditor auditor) {
+        var server = new SocketServer(config, loops, router, quotas, auditor);
         try {
             config.listeners().forEach(server::listen);
         } catch (BindFailedException e) {
@@ -235,6 +246,7 @@ public final class SocketServer implements AutoCloseable {
                 var handler =
                         new ConnectionHandler(security, channel, decoder, budget, config)
                                 .withQuotas(quotas)
+                                .withAuditor(auditor)
                                 .withRequestTimes(times);
                 connections.put(channel, handler);
                 channel.attr(ConnectionQuotas.CONNECTION_FINISHED).set(handler.finished());

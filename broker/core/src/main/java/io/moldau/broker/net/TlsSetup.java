@@ -1,5 +1,6 @@
 package io.moldau.broker.net;
 
+import io.moldau.broker.api.LoginFailure;
 import io.moldau.broker.security.ListenerTls;
 import io.moldau.env.RateLimitedLogger;
 import io.netty.channel.Channel;
@@ -9,6 +10,7 @@ import io.netty.util.ReferenceCountUtil;
 import java.net.InetSocketAddress;
 import java.util.concurrent.Executor;
 import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -60,6 +62,10 @@ final class TlsSetup extends ChannelInboundHandlerAdapter {
             var _ = channel.close();
         } else if (channel.isOpen()) {
             var tlsHandler = new TlsHandler(engine, handshakeExecutor);
+            var _ =
+                    tlsHandler
+                            .handshakeFuture()
+                            .addListener(done -> onHandshakeEnded(done.cause()));
             channel.pipeline()
                     .addFirst(
                             tlsHandler,
@@ -67,6 +73,13 @@ final class TlsSetup extends ChannelInboundHandlerAdapter {
                             new PayloadStreamer())
                     .remove(this);
             channel.config().setAutoRead(true);
+        }
+    }
+
+    /// A client that only connects and disconnects, such as a probe, has not tried to log in.
+    private void onHandshakeEnded(@Nullable Throwable failure) {
+        if (failure instanceof SSLException) {
+            handler.onLoginFailed(LoginFailure.TLS_HANDSHAKE);
         }
     }
 

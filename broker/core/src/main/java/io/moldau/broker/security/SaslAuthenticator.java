@@ -99,6 +99,8 @@ public final class SaslAuthenticator {
     private final Clock clock;
     private Optional<SSLSession> session = Optional.empty();
     private State state = new State.Initial();
+    private String lastMechanism = "";
+    private String claimedUser = "";
 
     /// @param listener supplies the current SASL configuration, so that re-authentication fails for
     ///   credentials that have been removed
@@ -153,6 +155,16 @@ public final class SaslAuthenticator {
         }
         state = new State.Failed();
         return true;
+    }
+
+    /// Returns the mechanism that evaluated the last token; empty if there was none.
+    public String lastMechanism() {
+        return lastMechanism;
+    }
+
+    /// Returns the unverified user name of the last exchange; empty if it had none.
+    public String claimedUser() {
+        return claimedUser;
     }
 
     public List<String> mechanisms() {
@@ -212,6 +224,8 @@ public final class SaslAuthenticator {
                             Errors.ILLEGAL_SASL_STATE, NO_EXCHANGE_MESSAGE, NO_EXCHANGE_MESSAGE));
         }
         var evaluated = exchange.evaluate(token);
+        lastMechanism = exchange.mechanism();
+        claimedUser = exchange.claimedUser();
         return evaluated.handleAsync(
                 (step, failure) ->
                         failure == null

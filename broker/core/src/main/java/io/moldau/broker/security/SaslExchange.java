@@ -3,6 +3,7 @@ package io.moldau.broker.security;
 import static org.apache.kafka.common.security.authenticator.SaslInternalConfigs.CREDENTIAL_LIFETIME_MS_SASL_NEGOTIATED_PROPERTY_KEY;
 
 import java.net.InetAddress;
+import java.nio.charset.StandardCharsets;
 import java.security.NoSuchAlgorithmException;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -28,6 +29,8 @@ final class SaslExchange {
             Optional<KafkaPrincipal> principal,
             Optional<Long> expiryMs) {}
 
+    private static final int USER_BYTES_MAX = 1_024;
+
     private final ServerMechanism mechanism;
     private final ListenerPrincipalBuilder principals;
     private final InetAddress local;
@@ -35,6 +38,7 @@ final class SaslExchange {
     private final Function<SaslServer, AuthenticationContext> contexts;
     private final Optional<KafkaPrincipal> previous;
     private @Nullable SaslServer server;
+    private @Nullable String claimedUser;
 
     /// @param previous the principal of the connection, if this is a re-authentication
     SaslExchange(
@@ -56,8 +60,30 @@ final class SaslExchange {
         return mechanism.name();
     }
 
+    String claimedUser() {
+        return claimedUser == null ? "" : claimedUser;
+    }
+
+    /// Reads the first token of PLAIN (RFC 4616) or SCRAM (RFC 5802).
+    private String userOf(byte[] token) {
+        var text =
+                new String(
+                        token, 0, Math.min(token.length, USER_BYTES_MAX), StandardCharsets.UTF_8);
+        if (mechanism().equals("PLAIN")) {
+            var fields = text.split("\0", 3);
+            return fields.length == 3 ? fields[1] : "";
+        }
+        var fields = text.split(",", 4);
+        return fields.length == 4 && fields[2].startsWith("n=")
+                ? fields[2].substring(2).replace("=2C", ",").replace("=3D", "=")
+                : "";
+    }
+
     /// Never blocks. If nothing that may block is involved, the result is already complete.
     CompletableFuture<Step> evaluate(byte[] token) {
+        if (claimedUser == null) {
+            claimedUser = userOf(token);
+        }
         var executor = mechanism.executor().or(principals::executor);
         if (executor.isPresent()) {
             return executor.get().call(() -> step(token));

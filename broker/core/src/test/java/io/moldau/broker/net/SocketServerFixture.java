@@ -3,6 +3,7 @@ package io.moldau.broker.net;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.moldau.broker.api.Auditor;
 import io.moldau.broker.api.RequestHandler;
 import io.moldau.broker.api.RequestRouter;
 import io.moldau.broker.quota.ClientQuotas;
@@ -41,7 +42,13 @@ final class SocketServerFixture implements AutoCloseable {
                         new DefaultThreadFactory("test-net", true),
                         epoll ? EpollIoHandler.newFactory() : NioIoHandler.newFactory());
         try {
-            server = SocketServer.bind(config, loops, new RequestRouter(List.of(handlers)), quotas);
+            server =
+                    SocketServer.bind(
+                            config,
+                            loops,
+                            new RequestRouter(List.of(handlers)),
+                            quotas,
+                            Auditor.NONE);
         } catch (BindFailedException e) {
             shutDownLoops();
             throw e;

@@ -145,7 +145,10 @@ final class AdminApi implements RouteSecurity {
         if (authenticator == null) {
             var policy =
                     new AdminLoginPolicy(
-                            node, security.authentication(), AdminSecurity.of(node.config()));
+                            node,
+                            security.authentication(),
+                            AdminSecurity.of(node.config()),
+                            security.auditor());
             var nodeName =
                     Integer.toHexString(node.quorum().image().clusterId().hashCode())
                             + "-"
@@ -196,7 +199,8 @@ final class AdminApi implements RouteSecurity {
                                     router,
                                     network.quotas(),
                                     loop,
-                                    security.authorization()::permissionsOf));
+                                    security.authorization()::permissionsOf,
+                                    security.auditor()));
             serveNodeQueries(created);
             serveTopicQueries(created);
             serveGroupQueries(created);

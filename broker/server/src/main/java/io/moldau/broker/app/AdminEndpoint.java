@@ -7,6 +7,7 @@ import io.moldau.broker.admin.RouteDispatcher;
 import io.moldau.broker.admin.cluster.Caller;
 import io.moldau.broker.admin.route.HttpApi;
 import io.moldau.broker.admin.route.PageFormats;
+import io.moldau.broker.api.Actor;
 import io.moldau.broker.api.RequestContext;
 import io.moldau.broker.api.cluster.PageRequestHandler;
 import io.moldau.broker.config.AdminSecurity;
@@ -87,7 +88,11 @@ final class AdminEndpoint implements AutoCloseable {
         }
         var connection = client.connection();
         var caller =
-                new Caller(client.principal(), connection.listener(), connection.clientAddress());
+                new Caller(
+                        client.principal(),
+                        connection.listener(),
+                        connection.clientAddress(),
+                        Actor.Channel.KAFKA);
         return routes.thenApplyAsync(
                 dispatcher -> dispatcher.get().respond(caller, target),
                 task -> Thread.ofVirtual().name("admin").start(task));

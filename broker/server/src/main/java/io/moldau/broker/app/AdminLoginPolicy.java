@@ -2,6 +2,7 @@ package io.moldau.broker.app;
 
 import io.moldau.broker.admin.auth.LoginListener;
 import io.moldau.broker.admin.auth.LoginPolicy;
+import io.moldau.broker.api.Auditor;
 import io.moldau.broker.config.AdminSecurity;
 import io.moldau.broker.config.ListenerSpec;
 import io.moldau.broker.config.definition.ClusterSettings;
@@ -12,7 +13,8 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /// Derives the authentication of the admin API from the node's listeners and the cluster.
-record AdminLoginPolicy(NodeContext node, ClientSecurity security, AdminSecurity selected)
+record AdminLoginPolicy(
+        NodeContext node, ClientSecurity security, AdminSecurity selected, Auditor auditor)
         implements LoginPolicy {
     @Override
     public boolean isLoginRequired() {

@@ -54,6 +54,7 @@ public final class BrokerNode implements AutoCloseable {
     private SocketServer socketServer;
     private AdminEndpoint admin;
     private AccessPlugins accessPlugins;
+    private AuditSubsystem audit;
     private boolean isFirstStart;
 
     private BrokerNode(BrokerConfig config, Clock clock) {
@@ -111,12 +112,14 @@ public final class BrokerNode implements AutoCloseable {
         var plan = StartPlan.of(config);
         var directories = components.add(DataDirectories.open(config, plan.data(), clock));
         isFirstStart = directories.identity().isEmpty();
+        audit = components.add(new AuditSubsystem(config));
         admin = components.add(AdminEndpoint.open(config, authentication));
 
         var node = joinCluster(plan, directories);
         authentication.subscribe(node.settings());
 
         // The subsystems, in the order in which they are opened, connected and started.
+        add(audit.begin(node, authentication.tokens()));
         storage = add(StorageSubsystem.start(node, directories));
         var replicas = storage.replicaManager();
         clusterServices = new ClusterServices(config, node.settings(), quorum, replicas, failure);
@@ -135,7 +138,8 @@ public final class BrokerNode implements AutoCloseable {
                 add(ShareSubsystem.open(node, coordinators, shared, access.readableTopics()));
         add(BalancerSubsystem.open(node, storage));
 
-        var router = RequestHandlers.router(subsystems, shared, access, coordinators.groups());
+        var router =
+                RequestHandlers.router(subsystems, shared, access, audit, coordinators.groups());
         if (quorum.image().brokers().isEmpty()) {
             quorum.submit(node.settings().bootstrapCommand()).join();
         }
@@ -181,7 +185,12 @@ public final class BrokerNode implements AutoCloseable {
         options.beforeServing().run();
         var network =
                 NetworkSubsystem.bind(
-                        node, replicas.shards(), authentication, clientRouter, telemetry);
+                        node,
+                        replicas.shards(),
+                        authentication,
+                        clientRouter,
+                        telemetry,
+                        audit.auditor());
         socketServer = network.server();
         var stalledDisks = new StalledDiskHandler(replicas, socketServer, config.stallTimeoutMs());
         storage.watchdog().onMeasured(stalledDisks::check);
@@ -250,7 +259,8 @@ public final class BrokerNode implements AutoCloseable {
                 authentication,
                 new AuthorizationSetup(
                         node.settings(), quorum, metadata, accessPlugins.authorizer(), clock),
-                new InterNodePortView(plan.peers().policy(), membership::link, clock));
+                new InterNodePortView(plan.peers().policy(), membership::link, clock),
+                audit.auditor());
     }
 
     /// Registers the node and its bound listeners with the controller.

@@ -2,6 +2,7 @@ package io.moldau.broker.app;
 
 import io.moldau.broker.admin.DiagnosticPages;
 import io.moldau.broker.admin.Route;
+import io.moldau.broker.api.Auditor;
 import io.moldau.broker.api.RequestRouter;
 import io.moldau.broker.config.BrokerConfig;
 import io.moldau.broker.config.definition.MetricsSettings;
@@ -28,14 +29,16 @@ record NetworkSubsystem(
             Shards shards,
             ClientSecurity security,
             RequestRouter router,
-            ClientTelemetry telemetry) {
+            ClientTelemetry telemetry,
+            Auditor auditor) {
         var quotas = openQuotas(node);
         var server =
                 SocketServer.bind(
                         NetConfigFactory.netConfig(node.config(), security.listeners()),
                         shards.eventLoops(),
                         router,
-                        quotas);
+                        quotas,
+                        auditor);
         return new NetworkSubsystem(
                 node.nodeId(), node.components().add(server), telemetry, quotas);
     }

@@ -11,11 +11,13 @@ import io.moldau.broker.group.StreamsGroupCoordinator;
 import io.moldau.broker.limits.RequestAdmission;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Supplier;
 import org.apache.kafka.common.message.CreateTopicsRequestData;
 import org.apache.kafka.common.message.CreateTopicsResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 
-/// Combines the handlers of the subsystems, and wraps them in admission control and authorization.
+/// Combines the handlers of the subsystems, and wraps them in admission control, the audit log and
+/// authorization.
 final class RequestHandlers {
     private RequestHandlers() {}
 
@@ -23,6 +25,7 @@ final class RequestHandlers {
             List<Subsystem> subsystems,
             HandlerDependencies shared,
             AuthorizationSetup authorization,
+            AuditSubsystem audit,
             GroupCoordinator groups) {
         var handlers = new ArrayList<RequestHandler<?, ?>>();
         var envelopeServices = new ArrayList<EnvelopeHandler.Service<?>>();
@@ -35,8 +38,10 @@ final class RequestHandlers {
         var admission =
                 new RequestAdmission(
                         shared.store(), groups::usage, shared.settings(), shared.clock());
+        Supplier<List<RequestHandler<?, ?>>> wrapped =
+                () -> authorization.wrap(audit.wrap(admission.wrap(handlers), envelopeServices));
         // A streams group creates its internal topics with the client's permissions and limits.
-        var createTopics = createTopics(authorization.wrap(admission.wrap(handlers)));
+        var createTopics = createTopics(wrapped.get());
         handlers.addAll(
                 StreamsHandlers.create(
                         shared,
@@ -44,7 +49,7 @@ final class RequestHandlers {
                         createTopics,
                         admission::admitTopology));
         handlers.add(ClusterHandlers.apiVersions(shared, handlers));
-        return new RequestRouter(authorization.wrap(admission.wrap(handlers)));
+        return new RequestRouter(wrapped.get());
     }
 
     @SuppressWarnings("unchecked") // The handler of an API key uses that API's message classes.

@@ -2,6 +2,7 @@ package io.moldau.broker.app;
 
 import io.moldau.broker.admin.DiagnosticPages;
 import io.moldau.broker.admin.Route;
+import io.moldau.broker.api.Auditor;
 import io.moldau.broker.api.HandlerDependencies;
 import io.moldau.broker.api.RequestHandler;
 import io.moldau.broker.api.security.SecurityHandlers;
@@ -16,7 +17,8 @@ record SecuritySubsystem(
         NodeContext node,
         ClientSecurity authentication,
         AuthorizationSetup authorization,
-        InterNodePortView interNodePort)
+        InterNodePortView interNodePort,
+        Auditor auditor)
         implements Subsystem {
 
     @Override

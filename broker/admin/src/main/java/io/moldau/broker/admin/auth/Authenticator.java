@@ -9,6 +9,7 @@ import io.moldau.broker.admin.model.SessionModel.LoginMethod;
 import io.moldau.broker.admin.model.SessionModel.LoginRequest;
 import io.moldau.broker.admin.model.SessionModel.Session;
 import io.moldau.broker.admin.route.ApiException;
+import io.moldau.broker.api.LoginFailure;
 import io.moldau.env.Clock;
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
@@ -21,8 +22,6 @@ import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /// Determines the user of each request. The methods block, throw [ApiException] to reject a
 /// request, and are thread-safe.
@@ -32,7 +31,6 @@ import org.slf4j.LoggerFactory;
 /// The same applies to the `Authorization` header of a browser, which a proxy may have requested.
 /// For that reason, a session also takes precedence over the header.
 public final class Authenticator {
-    private static final Logger LOGGER = LoggerFactory.getLogger(Authenticator.class);
 
     /// Status 401 needs a challenge. Clients do not know this scheme, so a browser opens no dialog.
     private static final String SESSION_CHALLENGE = "Session realm=\"Moldau\"";
@@ -159,10 +157,10 @@ public final class Authenticator {
                         Math.min(policy.sessionTimeoutMs(), verified.lifetimeMs()),
                         () -> stored.equals(policy.credentialsOf(user)));
         peer.cookies(cookieName).forEach(sessions::remove);
-        LOGGER.atInfo()
-                .addKeyValue("principal", verified.principal())
-                .addKeyValue("client", peer.address())
-                .log("admin session started");
+        policy.auditor()
+                .onSessionStarted(
+                        new Caller(verified.principal(), verified.listener(), peer.address())
+                                .actor());
         return new LoginResult(describe(peer, identityOf(session)), cookie(peer, session.id()));
     }
 
@@ -220,7 +218,14 @@ public final class Authenticator {
         if (listener != null && peer.hasCertificate()) {
             return listener.security()
                     .principal(peer.tls(), peer.address().getAddress())
-                    .handle((principal, _) -> Optional.ofNullable(principal))
+                    .handle((principal, failure) -> {
+                        if (failure != null) {
+                            policy.auditor()
+                                    .onLoginFailed(
+                                            peer.unauthenticated(), LoginFailure.NO_PRINCIPAL);
+                        }
+                        return Optional.ofNullable(principal);
+                    })
                     .join()
                     .map(principal ->
                             new Identity(
@@ -283,6 +288,7 @@ public final class Authenticator {
 
     private SaslLogin.Authenticated verify(HttpPeer peer, Credentials credentials) {
         if (lacksRequiredCertificate(peer)) {
+            policy.auditor().onLoginFailed(peer.unauthenticated(), LoginFailure.NO_CERTIFICATE);
             throw challenge(peer, ApiError.AUTHENTICATION_FAILED, loginAdvice(peer));
         }
         return verifier.verify(peer, credentials)

@@ -1,7 +1,9 @@
 package io.moldau.broker.admin.auth;
 
+import io.moldau.broker.admin.model.ApiError;
+import io.moldau.broker.admin.route.ApiException;
+import io.moldau.broker.api.LoginFailure;
 import io.moldau.env.Clock;
-import io.moldau.env.RateLimitedLogger;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
@@ -9,15 +11,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-import org.slf4j.event.Level;
+import org.jspecify.annotations.Nullable;
 
 /// Verifies credentials with the listeners of a [LoginPolicy], and slows down failures. The methods
 /// block, and are thread-safe.
 final class CredentialVerifier {
-    private static final Logger LOGGER = LoggerFactory.getLogger(CredentialVerifier.class);
-    private static final RateLimitedLogger FAILURES = new RateLimitedLogger(LOGGER, Level.WARN);
 
     /// The minimum duration of a failed login, which hides whether the user exists.
     private static final long FAILURE_MS = 250;
@@ -50,24 +48,32 @@ final class CredentialVerifier {
 
     /// Returns empty if no listener accepts the credentials.
     ///
-    /// @throws io.moldau.broker.admin.route.ApiException if the client has failed too often
+    /// @throws ApiException if the client has failed too often
     Optional<SaslLogin.Authenticated> verify(HttpPeer peer, Credentials credentials) {
         var minimumDuration =
                 new CompletableFuture<Void>()
                         .completeOnTimeout(null, FAILURE_MS, TimeUnit.MILLISECONDS);
-        var verified =
-                throttles
-                        .get(credentials.scheme())
-                        .attempt(
-                                peer.address().getAddress(),
-                                credentials.user(),
-                                () -> tryListeners(peer, credentials));
+        var verified = attempt(peer, credentials);
         if (verified.isEmpty()) {
             minimumDuration.join();
         } else {
             minimumDuration.cancel(false);
         }
         return verified;
+    }
+
+    private Optional<SaslLogin.Authenticated> attempt(HttpPeer peer, Credentials credentials) {
+        try {
+            return throttles
+                    .get(credentials.scheme())
+                    .attempt(
+                            peer.address().getAddress(),
+                            credentials.user(),
+                            () -> tryListeners(peer, credentials));
+        } catch (ApiException throttled) {
+            audit(peer, credentials, throttled.error().code(), null);
+            throw throttled;
+        }
     }
 
     private Optional<SaslLogin.Authenticated> tryListeners(HttpPeer peer, Credentials credentials) {
@@ -80,10 +86,14 @@ final class CredentialVerifier {
             }
             failures.add(login.failure());
         }
-        FAILURES.event(peer.address().getAddress().getHostAddress())
-                .addKeyValue("client", peer.address())
-                .addKeyValue("reason", String.join("; ", failures))
-                .log("admin API authentication failed");
+        audit(peer, credentials, ApiError.AUTHENTICATION_FAILED, String.join("; ", failures));
         return Optional.empty();
+    }
+
+    private void audit(
+            HttpPeer peer, Credentials credentials, String error, @Nullable String reason) {
+        var failure =
+                new LoginFailure(credentials.scheme().name(), credentials.user(), error, reason);
+        policy.auditor().onLoginFailed(peer.unauthenticated(), failure);
     }
 }

@@ -4,6 +4,7 @@ import com.sun.net.httpserver.Headers;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpsExchange;
 import io.moldau.broker.admin.model.SessionModel;
+import io.moldau.broker.api.Actor;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.List;
@@ -40,6 +41,10 @@ public record HttpPeer(
     /// Returns a copy whose authentication does not affect the response, and so may outlast it.
     public HttpPeer withoutResponse() {
         return new HttpPeer(address, local, tls, headers, new Headers());
+    }
+
+    Actor unauthenticated() {
+        return new Actor(null, address, "", Actor.Channel.HTTP, "");
     }
 
     /// Whether a script of the console sends the request.

@@ -1,5 +1,6 @@
 package io.moldau.broker.admin.auth;
 
+import io.moldau.broker.api.Auditor;
 import java.util.List;
 
 /// The settings and the cluster state that authentication depends on.
@@ -16,6 +17,10 @@ public interface LoginPolicy {
     boolean isDelegationToken(String user);
 
     long sessionTimeoutMs();
+
+    default Auditor auditor() {
+        return Auditor.NONE;
+    }
 
     /// Returns a value that changes when the stored credentials of a user or a token change.
     Object credentialsOf(String user);

@@ -133,9 +133,12 @@ public final class ApiCall implements NameFilter {
     }
 
     /// Submits a command for which Kafka has no request. The caller must have authorized it.
-    public void submit(MetadataCommand command) {
-        if (NodeClient.await(cluster.submit(command))
-                instanceof Outcome.Rejected(var error, var message)) {
+    ///
+    /// @param request its name in the audit log
+    public void submit(String request, Resource resource, MetadataCommand command) {
+        var outcome = cluster.submit(command);
+        cluster.auditor().onChange(caller.actor(), request, resource, outcome);
+        if (NodeClient.await(outcome) instanceof Outcome.Rejected(var error, var message)) {
             throw ApiException.of(error, message);
         }
     }

@@ -1,5 +1,7 @@
 package io.moldau.broker.admin.cluster;
 
+import io.moldau.broker.api.Actor;
+import io.moldau.broker.api.Auditor;
 import io.moldau.broker.api.ClientConnection;
 import io.moldau.broker.quota.ClientQuotaUsage;
 import io.moldau.broker.quota.FetchQuota;
@@ -18,8 +20,10 @@ final class CallerConnection implements ClientConnection {
     private final Caller caller;
     private final EventLoop loop;
     private final ClientQuotaUsage usage;
+    private final Auditor auditor;
 
-    CallerConnection(Caller caller, EventLoop loop, ClientQuotaUsage usage) {
+    CallerConnection(Caller caller, EventLoop loop, ClientQuotaUsage usage, Auditor auditor) {
+        this.auditor = auditor;
         this.caller = caller;
         this.loop = loop;
         this.usage = usage;
@@ -47,6 +51,16 @@ final class CallerConnection implements ClientConnection {
     @Override
     public KafkaPrincipal principal() {
         return caller.principal();
+    }
+
+    @Override
+    public Auditor auditor() {
+        return auditor;
+    }
+
+    @Override
+    public Actor.Channel actorChannel() {
+        return caller.channel();
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.moldau.broker.admin.cluster;
 
 import io.moldau.broker.admin.route.ApiException;
+import io.moldau.broker.api.Auditor;
 import io.moldau.broker.api.Futures;
 import io.moldau.broker.api.RecordPayload;
 import io.moldau.broker.api.RequestContext;
@@ -36,6 +37,7 @@ public final class LocalRequests {
     private final RequestRouter router;
     private final ClientQuotas quotas;
     private final EventLoop loop;
+    private final Auditor auditor;
     private final Function<RequestContext, ClientPermissions> permissions;
 
     /// @param router its handlers authorize the requests
@@ -44,11 +46,17 @@ public final class LocalRequests {
             RequestRouter router,
             ClientQuotas quotas,
             EventLoop loop,
-            Function<RequestContext, ClientPermissions> permissions) {
+            Function<RequestContext, ClientPermissions> permissions,
+            Auditor auditor) {
+        this.auditor = auditor;
         this.router = router;
         this.quotas = quotas;
         this.loop = loop;
         this.permissions = permissions;
+    }
+
+    Auditor auditor() {
+        return auditor;
     }
 
     /// @param key the request under which a denial is recorded
@@ -68,7 +76,7 @@ public final class LocalRequests {
     }
 
     private CallerConnection connect(Caller caller) {
-        return new CallerConnection(caller, loop, new ClientQuotaUsage(quotas));
+        return new CallerConnection(caller, loop, new ClientQuotaUsage(quotas), auditor);
     }
 
     /// Returns the response, whose records are on the heap.

@@ -7,6 +7,7 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.moldau.broker.admin.json.JsonWriter;
 import io.moldau.broker.admin.route.ApiException;
+import io.moldau.broker.api.Auditor;
 import io.moldau.broker.api.Futures;
 import io.moldau.broker.api.RequestFailure;
 import io.moldau.broker.api.authz.ClientPermissions;
@@ -68,6 +69,10 @@ public final class NodeClient {
 
     public int localNodeId() {
         return local.id();
+    }
+
+    public Auditor auditor() {
+        return local.requests().auditor();
     }
 
     public ClusterImage image() {

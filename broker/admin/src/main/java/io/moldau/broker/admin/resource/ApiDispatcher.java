@@ -37,13 +37,11 @@ import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.kafka.common.protocol.Errors;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /// Serves `/api/v1`. Each request is checked for its origin, authenticated, bound to its record,
 /// authorized and then handled. The HTTP server has already checked the `Host` header.
 public final class ApiDispatcher implements HttpApi {
-    private static final Logger LOGGER = LoggerFactory.getLogger(ApiDispatcher.class);
+
     private static final String JSON = "application/json";
 
     /// Enough for a record of 1 MiB in Base64.
@@ -137,11 +135,9 @@ public final class ApiDispatcher implements HttpApi {
         authorize(call, route, request);
         var response = handlers.handle(route, call, request);
         if (isChange) {
-            LOGGER.atInfo()
-                    .addKeyValue("principal", call.caller().principalName())
-                    .addKeyValue("client", peer.address())
-                    .addKeyValue("request", route.method() + " " + exchange.getRequestURI())
-                    .log("admin request completed");
+            cluster.auditor()
+                    .onHttpRequestCompleted(
+                            caller.actor(), route.method() + " " + exchange.getRequestURI());
         }
         exchange.getResponseHeaders()
                 .set(

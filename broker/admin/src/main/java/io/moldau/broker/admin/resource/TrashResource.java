@@ -1,5 +1,6 @@
 package io.moldau.broker.admin.resource;
 
+import io.moldau.broker.access.Resource;
 import io.moldau.broker.admin.cluster.ApiCall;
 import io.moldau.broker.admin.model.Page;
 import io.moldau.broker.admin.model.PageQuery;
@@ -89,6 +90,9 @@ final class TrashResource {
                     "The trash has %s topics named %s. Select one by its id."
                             .formatted(topics.size(), request.topic()));
         }
-        call.submit(new PurgeTopic(topics.getFirst().id()));
+        call.submit(
+                "PurgeTopic",
+                Resource.topic(request.topic()),
+                new PurgeTopic(topics.getFirst().id()));
     }
 }

@@ -25,6 +25,7 @@ final class BuiltInPermissions implements Permissions {
         var result = authorizer.authorize(request);
         if (!result.isAllowed() && !resource.equals(Resource.UNRESOLVED_TOPIC)) {
             denials.add(request, result, client.apiKey(), client.clientId());
+            client.connection().auditor().onDenied(client, operation, resource);
         }
         return result.isAllowed();
     }

@@ -56,6 +56,7 @@ final class PluginPermissions implements Permissions {
                     result,
                     client.apiKey(),
                     client.clientId());
+            client.connection().auditor().onDenied(client, operation, resource);
         }
         return result.isAllowed();
     }

@@ -1,16 +1,16 @@
 package io.moldau.broker.api.security;
 
+import io.moldau.broker.api.Actor;
+import io.moldau.broker.api.LoginFailure;
 import io.moldau.broker.api.RequestContext;
 import io.moldau.broker.api.RequestHandler;
 import io.moldau.broker.security.SaslAuthenticator;
-import io.moldau.env.RateLimitedLogger;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.message.SaslAuthenticateRequestData;
 import org.apache.kafka.common.message.SaslAuthenticateResponseData;
 import org.apache.kafka.common.protocol.Errors;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-import org.slf4j.event.Level;
 
 /// `SaslAuthenticate`, API key 36, versions 0–2.
 ///
@@ -27,8 +27,10 @@ public final class SaslAuthenticateHandler
     /// v0).
     public static final short RAW_TOKEN_VERSION = -1;
 
-    private static final Logger LOGGER = LoggerFactory.getLogger(SaslAuthenticateHandler.class);
-    private static final RateLimitedLogger FAILURES = new RateLimitedLogger(LOGGER, Level.WARN);
+    /// OAUTHBEARER rejects a token with a challenge, which the client should acknowledge with this
+    /// byte (RFC 7628). It may also disconnect, or send another token.
+    private static final byte[] OAUTH_ACKNOWLEDGEMENT = {1};
+
     private static final String SASL_NOT_ENABLED =
             "This listener does not use SASL: set security.protocol to PLAINTEXT.";
 
@@ -50,6 +52,7 @@ public final class SaslAuthenticateHandler
             SaslAuthenticateRequestData request,
             SaslAuthenticator authenticator,
             SaslAuthenticator.Result result) {
+        auditFailure(context, request, authenticator, result);
         return switch (result) {
             case SaslAuthenticator.Result.Token(var bytes, var sessionMs) ->
                     CompletableFuture.completedFuture(
@@ -58,8 +61,7 @@ public final class SaslAuthenticateHandler
                                     : new SaslAuthenticateResponseData()
                                             .setAuthBytes(bytes == null ? new byte[0] : bytes)
                                             .setSessionLifetimeMs(sessionMs));
-            case SaslAuthenticator.Result.Rejected(var error, var message, var reason) -> {
-                logFailure(context, reason);
+            case SaslAuthenticator.Result.Rejected(var error, var message, _) -> {
                 var response =
                         context.apiVersion() == RAW_TOKEN_VERSION
                                 ? null
@@ -70,13 +72,35 @@ public final class SaslAuthenticateHandler
         };
     }
 
-    private static void logFailure(RequestContext context, String reason) {
-        var client = context.connection().clientAddress();
-        FAILURES.event(client.getHostString() + context.listener() + reason)
-                .addKeyValue("client", client)
-                .addKeyValue("listener", context.listener())
-                .addKeyValue("reason", reason)
-                .log("authentication failed");
+    private static void auditFailure(
+            RequestContext context,
+            SaslAuthenticateRequestData request,
+            SaslAuthenticator authenticator,
+            SaslAuthenticator.Result result) {
+        boolean isOAuth = authenticator.lastMechanism().equals("OAUTHBEARER");
+        var reason =
+                switch (result) {
+                    case SaslAuthenticator.Result.Token(var bytes, _) ->
+                            isOAuth && bytes != null && !authenticator.isAuthenticated()
+                                    ? new String(bytes, StandardCharsets.UTF_8)
+                                    : null;
+                    case SaslAuthenticator.Result.Rejected rejected ->
+                            isOAuth && Arrays.equals(request.authBytes(), OAUTH_ACKNOWLEDGEMENT)
+                                    ? null
+                                    : rejected.reason();
+                };
+        if (reason != null) {
+            var connection = context.connection();
+            var failure =
+                    new LoginFailure(
+                            authenticator.lastMechanism(),
+                            authenticator.claimedUser(),
+                            Errors.SASL_AUTHENTICATION_FAILED.name(),
+                            reason);
+            connection
+                    .auditor()
+                    .onLoginFailed(Actor.unauthenticated(connection, context.clientId()), failure);
+        }
     }
 
     @Override

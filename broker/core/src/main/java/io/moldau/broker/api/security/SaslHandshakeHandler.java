@@ -1,5 +1,7 @@
 package io.moldau.broker.api.security;
 
+import io.moldau.broker.api.Actor;
+import io.moldau.broker.api.LoginFailure;
 import io.moldau.broker.api.RequestContext;
 import io.moldau.broker.api.RequestHandler;
 import java.util.List;
@@ -31,6 +33,12 @@ public final class SaslHandshakeHandler
         boolean isReauthentication = authenticator.get().isAuthenticated();
         var error = authenticator.get().selectMechanism(request.mechanism(), rawTokens);
         var response = response(error, authenticator.get().mechanisms());
+        if (error != Errors.NONE) {
+            var actor = Actor.unauthenticated(context.connection(), context.clientId());
+            context.connection()
+                    .auditor()
+                    .onLoginFailed(actor, new LoginFailure("", "", error.name(), null));
+        }
         return error == Errors.NONE
                 ? CompletableFuture.completedFuture(response)
                 : DelayedAuthenticationFailure.respondAndClose(

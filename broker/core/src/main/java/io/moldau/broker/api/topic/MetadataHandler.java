@@ -1,5 +1,7 @@
 package io.moldau.broker.api.topic;
 
+import io.moldau.broker.access.Resource;
+import io.moldau.broker.api.Actor;
 import io.moldau.broker.api.AuthorizedOperations;
 import io.moldau.broker.api.CoordinatorTopic;
 import io.moldau.broker.api.Futures;
@@ -180,7 +182,7 @@ public final class MetadataHandler
         Map<String, Errors> creationErrors = new ConcurrentHashMap<>();
         var created =
                 Futures.offloadIfMany(
-                        missing.size(), () -> createAll(missing, quota, creationErrors));
+                        missing.size(), () -> createAll(context, missing, quota, creationErrors));
         var _ = created.whenComplete((_, _) -> creationsInFlight.addAndGet(-missing.size()));
         // Build the response on the event loop, not on the thread that applies metadata.
         long waitMs = names.size() > WAITING_REQUEST_TOPICS_MAX ? 0 : CREATION_WAIT_MS;
@@ -212,11 +214,14 @@ public final class MetadataHandler
     }
 
     private CompletableFuture<Void> createAll(
-            List<String> names, MutationQuota quota, Map<String, Errors> creationErrors) {
+            RequestContext context,
+            List<String> names,
+            MutationQuota quota,
+            Map<String, Errors> creationErrors) {
         var creations = new ArrayList<CompletableFuture<?>>();
         for (var name : names) {
             creations.add(
-                    create(name, quota)
+                    create(context, name, quota)
                             .thenAccept(error -> {
                                 if (error != Errors.NONE) {
                                     creationErrors.put(name, error);
@@ -226,7 +231,8 @@ public final class MetadataHandler
         return CompletableFuture.allOf(creations.toArray(CompletableFuture[]::new));
     }
 
-    private CompletableFuture<Errors> create(String name, MutationQuota quota) {
+    private CompletableFuture<Errors> create(
+            RequestContext context, String name, MutationQuota quota) {
         for (var topic : coordinatorTopics) {
             if (name.equals(topic.name())) {
                 return topic.ensureExists();
@@ -235,16 +241,18 @@ public final class MetadataHandler
         if (Topic.isInternal(name) || TopicNameRules.isReserved(name)) {
             return CompletableFuture.completedFuture(Errors.UNKNOWN_TOPIC_OR_PARTITION);
         }
-        return topicCreator
-                .autoCreate(name, quota)
-                .thenApply(outcome ->
-                        outcome instanceof Outcome.Rejected(var error, _)
-                                        && error != Errors.TOPIC_ALREADY_EXISTS
-                                        && error != Errors.THROTTLING_QUOTA_EXCEEDED
-                                        && error != Errors.REQUEST_TIMED_OUT // Not created yet.
-                                        && error != Errors.POLICY_VIOLATION // Unknown, as in Kafka.
-                                ? error
-                                : Errors.NONE);
+        var created = topicCreator.autoCreate(name, quota);
+        context.connection()
+                .auditor()
+                .onChange(Actor.of(context), "AutoCreateTopic", Resource.topic(name), created);
+        return created.thenApply(outcome ->
+                outcome instanceof Outcome.Rejected(var error, _)
+                                && error != Errors.TOPIC_ALREADY_EXISTS
+                                && error != Errors.THROTTLING_QUOTA_EXCEEDED
+                                && error != Errors.REQUEST_TIMED_OUT // Not created yet.
+                                && error != Errors.POLICY_VIOLATION // Unknown, as in Kafka.
+                        ? error
+                        : Errors.NONE);
     }
 
     /// Builds one response.

@@ -8,8 +8,8 @@ import java.util.List;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigDef.Range;
 
-/// Defines the settings for authorization, policy plug-ins and the size of DescribeTopicPartitions
-/// responses.
+/// Defines the settings for authorization, the audit log, policy plug-ins and the size of
+/// DescribeTopicPartitions responses.
 public final class AccessSettings {
     public static final Setting AUTHORIZER_CLASS_NAME =
             ofType(
@@ -60,6 +60,14 @@ public final class AccessSettings {
                             "The time limit for one call of an authorizer or policy"
                                     + " plug-in. The request is rejected when it is exceeded.")
                     .withValidator(Range.atLeast(1));
+    public static final Setting AUDIT_LOG_FILE =
+            ofType(
+                    "audit.log.file",
+                    ConfigDef.Type.STRING,
+                    "",
+                    "The file to which this node appends a JSON line for each change, denial and"
+                            + " failed login. If empty, there is no audit log.");
+
     public static final Setting MAX_REQUEST_PARTITION_SIZE_LIMIT =
             ofInt(
                             "max.request.partition.size.limit",
@@ -77,6 +85,7 @@ public final class AccessSettings {
                     CREATE_TOPIC_POLICY_CLASS_NAME,
                     ALTER_CONFIG_POLICY_CLASS_NAME,
                     ACCESS_PLUGIN_TIMEOUT_MS,
+                    AUDIT_LOG_FILE,
                     MAX_REQUEST_PARTITION_SIZE_LIMIT);
 
     private AccessSettings() {}

@@ -161,6 +161,9 @@ class ApiAccessTest {
                     new Sample<>(ApiRoutes.SESSION, new Empty()),
                     new Sample<>(ApiRoutes.LOGIN, new LoginRequest("root", PASSWORD, null)));
 
+    private static final List<ApiRoute<?, ?>> NOT_AUDITED =
+            List.of(ApiRoutes.PRODUCE, ApiRoutes.RESEND);
+
     @TempDir static Path directory;
     private static ApiNodes nodes;
     private static ApiTestClient root;
@@ -176,6 +179,7 @@ class ApiAccessTest {
     static void start() throws Exception {
         var settings = new HashMap<>(ApiNodes.SECURED);
         settings.put("topic.trash.retention.ms", "86400000");
+        settings.put("audit.log.file", directory.resolve("audit.jsonl").toString());
         nodes = new ApiNodes(directory, 1, settings);
         root = nodes.client(1).login("root", PASSWORD);
         root.createTopic(TOPIC, 1, 1, Map.of());
@@ -489,8 +493,10 @@ class ApiAccessTest {
     /// Shows that the samples are valid, so that the other tests reject them for the right reason.
     @Test
     @Order(Integer.MAX_VALUE)
-    void everySampleSucceedsForAnAdmin() {
+    void everySampleSucceedsForAnAdminAndEveryChangeIsAudited() throws Exception {
         var script = nodes.client(1).withPassword("root", PASSWORD);
+        var audit = new AuditLogReader(directory.resolve("audit.jsonl"), List.of(root));
+        audit.next();
 
         assertThat(Stream.concat(PUBLIC.stream(), SAMPLES.stream()))
                 .allSatisfy(sample -> {
@@ -498,6 +504,18 @@ class ApiAccessTest {
                     assertThat(response.status())
                             .as("%s: %s", sample.route(), response.body())
                             .isEqualTo(200);
+                    if (!sample.route().method().equals("GET")) {
+                        // A password is set for each of the two SCRAM mechanisms.
+                        int lines =
+                                sample.route().equals(ApiRoutes.SET_PASSWORD)
+                                                || sample.route().equals(ApiRoutes.DELETE_USER)
+                                        ? 2
+                                        : 1;
+                        assertThat(audit.next("principal", "channel", "result"))
+                                .as("%s", sample.route())
+                                .hasSize(NOT_AUDITED.contains(sample.route()) ? 0 : lines)
+                                .allMatch("User:root HTTP SUCCESS"::equals);
+                    }
                 });
     }
 }

@@ -38,12 +38,14 @@ import io.moldau.broker.admin.route.ApiRoutes;
 import io.moldau.testing.Tier;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.KafkaShareConsumer;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.acl.AclPermissionType;
 import org.apache.kafka.common.resource.PatternType;
@@ -74,7 +76,9 @@ class ApiClusterTest {
 
     @BeforeAll
     static void start() throws Exception {
-        nodes = new ApiNodes(directory, 3, ApiNodes.SECURED);
+        var settings = new HashMap<>(ApiNodes.SECURED);
+        settings.put("audit.log.file", directory.resolve("audit.jsonl").toString());
+        nodes = new ApiNodes(directory, 3, settings);
         all = Stream.of(1, 2, 3).map(id -> nodes.client(id).login("root", PASSWORD)).toList();
         api = all.getFirst();
         await().atMost(TIMEOUT)
@@ -224,6 +228,23 @@ class ApiClusterTest {
                                 .matches(group ->
                                         Long.valueOf(3).equals(group.lagRecords())
                                                 && group.lagSeconds() > 0));
+    }
+
+    @Test
+    void onlyTheCoordinatorAuditsAForwardedChange() throws Exception {
+        createFilled("audited");
+        nodes.commit("audited", new TopicPartition("audited", 0), 0);
+        var audit = new AuditLogReader(directory.resolve("audit.jsonl"), all);
+        audit.next();
+        var reset =
+                new ResetOffsetsRequest(
+                        "audited", ResetTarget.LATEST, null, null, null, List.of(), true);
+
+        all.forEach(client -> client.call(ApiRoutes.RESET_OFFSETS, reset));
+
+        var lines = audit.next("request", "result", "principal", "host", "channel", "nodeId");
+        assertThat(lines).hasSize(3).containsOnly(lines.getFirst());
+        assertThat(lines.getFirst()).startsWith("OffsetCommit SUCCESS User:root 127.0.0.1 HTTP");
     }
 
     @Test

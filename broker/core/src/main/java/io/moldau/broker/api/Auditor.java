@@ -1,0 +1,27 @@
+package io.moldau.broker.api;
+
+import io.moldau.broker.access.Resource;
+import io.moldau.metadata.Outcome;
+import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.common.acl.AclOperation;
+
+/// Receives the logins, denials and changes that a wrapper of a [RequestHandler] cannot observe.
+/// Any thread may call it, including event loops.
+public interface Auditor {
+    Auditor NONE = new Auditor() {};
+
+    default void onLoginFailed(Actor actor, LoginFailure failure) {}
+
+    /// A user has logged in to the admin API.
+    default void onSessionStarted(Actor actor) {}
+
+    default void onDenied(RequestContext request, AclOperation operation, Resource resource) {}
+
+    /// A change has been submitted that has no Kafka request of its own.
+    default void onChange(
+            Actor actor, String request, Resource resource, CompletableFuture<Outcome> outcome) {}
+
+    /// A request of the admin API other than GET has succeeded. Its changes were reported
+    /// separately.
+    default void onHttpRequestCompleted(Actor actor, String methodAndTarget) {}
+}

@@ -1,0 +1,171 @@
+package io.moldau.broker.audit;
+
+import io.moldau.env.RateLimitedLogger;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Queue;
+import java.util.function.LongFunction;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
+
+/// Writes lines on its own thread. Unlike the writer of the node's log, it never makes a caller
+/// wait, and it repeats a failed write. Thread-safe.
+final class AuditWriter {
+    private static final Logger LOGGER = LoggerFactory.getLogger(AuditWriter.class);
+    private static final int BATCH_BYTES = 256 << 10;
+
+    interface Destination {
+        /// Writes all lines. After a failure, the position is that of the first unwritten byte.
+        void append(ByteBuffer lines) throws IOException;
+    }
+
+    private final RateLimitedLogger failures = new RateLimitedLogger(LOGGER, Level.ERROR);
+    private final Destination destination;
+    private final LongFunction<byte[]> droppedNotice;
+    private final long queuedBytesMax;
+    private final long tickMs;
+    private final Thread thread;
+
+    /// A line stays in the queue until it is completely written.
+    private final Queue<byte[]> queue = new ArrayDeque<>();
+
+    private long queuedBytes;
+    private long droppedLines;
+    private long unreportedDrops;
+    private boolean isClosed;
+
+    /// @param tickMs the delay before a retry, and the longest idle time between calls of `onTick`
+    AuditWriter(
+            Destination destination,
+            LongFunction<byte[]> droppedNotice,
+            long queuedBytesMax,
+            long tickMs,
+            Runnable onTick) {
+        this.destination = destination;
+        this.droppedNotice = droppedNotice;
+        this.queuedBytesMax = queuedBytesMax;
+        this.tickMs = tickMs;
+        this.thread =
+                Thread.ofPlatform().name("audit-log").daemon(true).unstarted(() -> run(onTick));
+    }
+
+    void start() {
+        thread.start();
+    }
+
+    synchronized void write(byte[] line) {
+        if (!isClosed && queuedBytes < queuedBytesMax) {
+            enqueue(line);
+            return;
+        }
+        droppedLines++;
+        if (unreportedDrops++ == 0) {
+            // The writer's thread may hang, and the node's log may be on the same disk.
+            Thread.startVirtualThread(() ->
+                    failures.event("drop")
+                            .log(
+                                    "dropping audit log lines: they cannot be written in time; check the disk of audit.log.file"));
+        }
+    }
+
+    synchronized long queuedLines() {
+        return queue.size();
+    }
+
+    synchronized long droppedLines() {
+        return droppedLines;
+    }
+
+    private synchronized void enqueue(byte[] line) {
+        queue.add(line);
+        queuedBytes += line.length;
+        notifyAll();
+    }
+
+    private void run(Runnable onTick) {
+        try {
+            while (awaitWork()) {
+                onTick.run();
+                var batch = nextBatch();
+                if (batch.hasRemaining() && !append(batch)) {
+                    Thread.sleep(tickMs);
+                }
+            }
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    /// Returns false when the writer is closed and all lines are written.
+    @SuppressWarnings("WaitNotInLoop") // An early return is an additional tick.
+    private synchronized boolean awaitWork() throws InterruptedException {
+        if (queue.isEmpty() && !isClosed) {
+            wait(tickMs);
+        }
+        return !queue.isEmpty() || !isClosed;
+    }
+
+    private synchronized ByteBuffer nextBatch() {
+        var batch = ByteBuffer.allocate((int) Math.min(queuedBytes, BATCH_BYTES));
+        for (var line : queue) {
+            if (line.length > batch.remaining()) {
+                break;
+            }
+            batch.put(line);
+        }
+        return batch.flip();
+    }
+
+    private boolean append(ByteBuffer batch) {
+        try {
+            destination.append(batch);
+            return true;
+        } catch (IOException failure) {
+            failures.event("write")
+                    .addKeyValue("reason", failure)
+                    .log(
+                            "failed to write the audit log; retrying. Check the disk and the permissions of audit.log.file");
+            return false;
+        } finally {
+            onWritten(batch.position());
+        }
+    }
+
+    private synchronized void onWritten(int bytes) {
+        int remaining = bytes;
+        while (!queue.isEmpty() && queue.element().length <= remaining) {
+            int length = queue.remove().length;
+            remaining -= length;
+            queuedBytes -= length;
+        }
+        if (unreportedDrops > 0 && queuedBytes < queuedBytesMax) {
+            enqueue(droppedNotice.apply(unreportedDrops));
+            unreportedDrops = 0;
+        }
+    }
+
+    /// Waits for the queued lines, and reports in the node's log how many remain.
+    void close(Duration timeout) {
+        synchronized (this) {
+            isClosed = true;
+            notifyAll();
+        }
+        try {
+            if (thread.join(timeout)) {
+                return;
+            }
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+        }
+        LOGGER.atError()
+                .addKeyValue("count", queuedLines())
+                .addKeyValue("dropped", droppedLines())
+                .log(
+                        "audit log lines were not written before the shutdown; check the disk of audit.log.file");
+        // An interrupt closes the thread's channel, which waits for a write that hangs.
+        Thread.ofPlatform().name("audit-log-stop").daemon(true).start(thread::interrupt);
+    }
+}

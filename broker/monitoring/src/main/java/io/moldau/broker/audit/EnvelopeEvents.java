@@ -1,0 +1,235 @@
+package io.moldau.broker.audit;
+
+import com.google.protobuf.InvalidProtocolBufferException;
+import io.moldau.broker.api.EnvelopePayload;
+import io.moldau.broker.api.RequestContext;
+import io.moldau.broker.api.RequestFailure;
+import io.moldau.metadata.ClusterImage;
+import io.moldau.proto.admin.PageRequest;
+import io.moldau.proto.balancer.BalancerChange;
+import io.moldau.proto.balancer.BalancerRequest;
+import io.moldau.proto.balancer.BalancerResponse;
+import io.moldau.proto.link.LinkRequest;
+import io.moldau.proto.link.LinkResponse;
+import io.moldau.proto.link.LinkSettings;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.message.EnvelopeRequestData;
+import org.apache.kafka.common.message.EnvelopeResponseData;
+import org.apache.kafka.common.protocol.Errors;
+import org.jspecify.annotations.Nullable;
+
+/// Describes the requests for the balancer and for links. No `switch` over their kinds has a
+/// `default`, so a new kind does not compile until it is listed.
+record EnvelopeEvents(Supplier<ClusterImage> image)
+        implements RequestDescriber<EnvelopeRequestData, EnvelopeResponseData> {
+    /// The types that [#begin] has a case for.
+    static final Set<Class<?>> PAYLOAD_TYPES =
+            Set.of(BalancerRequest.class, LinkRequest.class, PageRequest.class);
+
+    private interface ResultReader {
+        AuditResult read(ByteBuffer response) throws InvalidProtocolBufferException;
+    }
+
+    @Override
+    public @Nullable Pending<EnvelopeResponseData> begin(
+            RequestContext context, EnvelopeRequestData envelope) {
+        return switch (EnvelopePayload.of(envelope).request()) {
+            case BalancerRequest request ->
+                    switch (request.getKindCase()) {
+                        case CHANGE -> describe(request.getChange());
+                        case DESCRIBE, DESCRIBE_IMPAIRMENTS, KIND_NOT_SET -> null;
+                    };
+            case LinkRequest request -> describe(request);
+            case null, default -> null; // A malformed payload, or a read of a page.
+        };
+    }
+
+    private @Nullable Pending<EnvelopeResponseData> describe(BalancerChange change) {
+        return switch (change.getKindCase()) {
+            case SET_PAUSED ->
+                    balancer(
+                            change.getSetPaused() ? "PauseBalancer" : "ResumeBalancer",
+                            event -> event.resource("CLUSTER", null));
+            case START_DRAIN -> {
+                var drain = change.getStartDrain();
+                yield balancer(
+                        "DrainNode",
+                        event ->
+                                event.resource("NODE", drain.getNodeId())
+                                        .with("replacement", drain.getReplacement())
+                                        .with("force", drain.getForce())
+                                        .with("acceptDataLoss", drain.getAcceptDataLoss()));
+            }
+            case CANCEL_DRAIN ->
+                    balancer(
+                            "CancelDrain",
+                            event -> event.resource("NODE", change.getCancelDrain()));
+            case PIN ->
+                    balancer(
+                            "PinPartitions",
+                            event ->
+                                    topic(event, change.getPin().getTopicId())
+                                            .with(
+                                                    "partitionIds",
+                                                    change.getPin().getPartitionsList()));
+            case UNPIN ->
+                    balancer(
+                            "UnpinPartitions",
+                            event ->
+                                    topic(event, change.getUnpin().getTopicId())
+                                            .with(
+                                                    "partitionIds",
+                                                    change.getUnpin().getPartitionsList()));
+            case SET_REPLICATION_FACTOR -> {
+                var target = change.getSetReplicationFactor();
+                yield balancer(
+                        "SetReplicationFactor",
+                        event ->
+                                topic(event, target.getTopicId())
+                                        .with("replicationFactor", target.getReplicationFactor()));
+            }
+            case MOVE_REPLICAS, KIND_NOT_SET -> null; // Always rejected.
+        };
+    }
+
+    private static @Nullable Pending<EnvelopeResponseData> describe(LinkRequest request) {
+        var name = request.getLink();
+        return switch (request.getKindCase()) {
+            case CREATE -> {
+                var settings = request.getCreate().getSettings();
+                yield link(
+                        "CreateLink",
+                        name,
+                        event ->
+                                source(event, settings)
+                                        .with("topics", settings.getTopics())
+                                        .with("throttleBytes", settings.getThrottleBytes())
+                                        .with("skipAcls", settings.getSkipAcls())
+                                        .with("skipQuotas", settings.getSkipQuotas())
+                                        .with("skipOffsets", settings.getSkipOffsets())
+                                        .validateOnly(request.getCreate().getDryRun()));
+            }
+            case ALTER -> {
+                var alter = request.getAlter();
+                yield link(
+                        "AlterLink",
+                        name,
+                        event ->
+                                source(event, alter.getConnection())
+                                        .with("paused", alter.getPaused())
+                                        .with(
+                                                "throttleBytes",
+                                                alter.hasThrottleBytes()
+                                                        ? alter.getThrottleBytes()
+                                                        : null)
+                                        .with(
+                                                "replaceClientConfig",
+                                                alter.getReplaceClientConfig()));
+            }
+            case DELETE ->
+                    link(
+                            "DeleteLink",
+                            name,
+                            event ->
+                                    event.with(
+                                            "deleteTopics", request.getDelete().getDeleteTopics()));
+            case PROMOTE -> {
+                var promote = request.getPromote();
+                yield link(
+                        "PromoteLink",
+                        name,
+                        event ->
+                                event.with("topics", promote.getTopics())
+                                        .with("force", promote.getForce())
+                                        .with("fenceSource", promote.getFenceSource())
+                                        .with("accepted", promote.getAcceptedList())
+                                        .with("acceptedNames", promote.getAcceptedNamesList()));
+            }
+            case REVERSE -> {
+                var reverse = request.getReverse();
+                yield link(
+                        "ReverseLink",
+                        name,
+                        event ->
+                                event.with("topics", reverse.getTopics())
+                                        .with("finish", reverse.getFinish())
+                                        .with("accepted", reverse.getAcceptedList())
+                                        .with("acceptedNames", reverse.getAcceptedNamesList()));
+            }
+            case SAVE_COMPARISON -> link("SaveLinkComparison", name, event -> event);
+            case DESCRIBE, VERIFY, COMPARE, KIND_NOT_SET -> null;
+        };
+    }
+
+    private AuditEvent topic(AuditEvent event, String id) {
+        String name;
+        try {
+            name = image.get().topicName(Uuid.fromString(id));
+        } catch (IllegalArgumentException _) {
+            name = null;
+        }
+        return event.resource("TOPIC", name).with("topicId", id);
+    }
+
+    /// An address that was not accepted may be a URL with a password.
+    private static AuditEvent source(AuditEvent event, LinkSettings settings) {
+        var servers = settings.getBootstrapServers();
+        return event.with(
+                "source",
+                event.result() == AuditResult.SUCCESS && !servers.isEmpty() ? servers : null);
+    }
+
+    private static Pending<EnvelopeResponseData> balancer(
+            String request, UnaryOperator<AuditEvent> details) {
+        return pending(
+                request,
+                details,
+                bytes -> {
+                    var response = BalancerResponse.parseFrom(bytes);
+                    return result(response.getError(), response.getRetriable());
+                });
+    }
+
+    private static Pending<EnvelopeResponseData> link(
+            String request, String name, UnaryOperator<AuditEvent> details) {
+        return pending(
+                request,
+                event -> details.apply(event.resource("LINK", name)),
+                bytes -> {
+                    var response = LinkResponse.parseFrom(bytes);
+                    return result(response.getError(), response.getRetriable());
+                });
+    }
+
+    /// These responses have a message but no error code.
+    private static AuditResult result(String error, boolean isRetriable) {
+        if (error.isEmpty()) {
+            return AuditResult.SUCCESS;
+        }
+        return isRetriable || error.contains(RequestFailure.UNKNOWN_OUTCOME)
+                ? AuditResult.UNKNOWN
+                : AuditResult.FAILED;
+    }
+
+    private static Pending<EnvelopeResponseData> pending(
+            String request, UnaryOperator<AuditEvent> details, ResultReader reader) {
+        return new Pending<>(
+                request, response -> List.of(details.apply(eventOf(response, reader))));
+    }
+
+    private static AuditEvent eventOf(EnvelopeResponseData response, ResultReader reader) {
+        if (response.errorCode() != Errors.NONE.code()) {
+            return AuditEvent.of("CLUSTER", null, response.errorCode());
+        }
+        try {
+            return new AuditEvent(reader.read(response.responseData().duplicate()));
+        } catch (InvalidProtocolBufferException impossible) {
+            throw new IllegalStateException("this node encoded the response", impossible);
+        }
+    }
+}

@@ -1,0 +1,67 @@
+package io.moldau.broker.audit;
+
+import io.moldau.broker.api.Actor;
+import io.moldau.broker.api.Auditor;
+import io.moldau.broker.api.LoginFailure;
+import io.moldau.env.RateLimitedLogger;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
+
+/// Writes logins and the requests of the admin API to the node's log, with or without an audit log.
+/// The names of the loggers are released, like the messages and keys.
+public final class NodeLogAuditor implements Auditor {
+    private static final Logger SESSIONS =
+            LoggerFactory.getLogger("io.moldau.broker.admin.auth.Authenticator");
+    private static final Logger REQUESTS =
+            LoggerFactory.getLogger("io.moldau.broker.admin.resource.ApiDispatcher");
+
+    private final RateLimitedLogger saslFailures =
+            failures("io.moldau.broker.api.security.SaslAuthenticateHandler");
+    private final RateLimitedLogger httpFailures =
+            failures("io.moldau.broker.admin.auth.CredentialVerifier");
+
+    private static RateLimitedLogger failures(String logger) {
+        return new RateLimitedLogger(LoggerFactory.getLogger(logger), Level.WARN);
+    }
+
+    @Override
+    public void onLoginFailed(Actor actor, LoginFailure failure) {
+        if (failure.reason() == null) {
+            return;
+        }
+        var host = AuditFormat.host(actor);
+        switch (actor.channel()) {
+            case KAFKA ->
+                    saslFailures
+                            .event(host + actor.listener() + failure.reason())
+                            .addKeyValue("client", actor.address())
+                            .addKeyValue("listener", actor.listener())
+                            .addKeyValue("reason", failure.reason())
+                            .log("authentication failed");
+            case HTTP ->
+                    httpFailures
+                            .event(host)
+                            .addKeyValue("client", actor.address())
+                            .addKeyValue("reason", failure.reason())
+                            .log("admin API authentication failed");
+        }
+    }
+
+    @Override
+    public void onSessionStarted(Actor actor) {
+        SESSIONS.atInfo()
+                .addKeyValue("principal", actor.principal())
+                .addKeyValue("client", actor.address())
+                .log("admin session started");
+    }
+
+    @Override
+    public void onHttpRequestCompleted(Actor actor, String methodAndTarget) {
+        REQUESTS.atInfo()
+                .addKeyValue("principal", AuditFormat.principal(actor))
+                .addKeyValue("client", actor.address())
+                .addKeyValue("request", methodAndTarget)
+                .log("admin request completed");
+    }
+}
