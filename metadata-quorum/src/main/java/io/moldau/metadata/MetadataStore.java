@@ -7,6 +7,7 @@ import java.util.concurrent.CompletableFuture;
 public interface MetadataStore {
     ClusterImage image();
 
+    /// Returns the current table. Do not keep it: a snapshot from the leader replaces it.
     CommittedOffsets offsets();
 
     /// Returns a future that completes once local reads reflect every command that was

@@ -1,5 +1,6 @@
 package io.moldau.broker.partition;
 
+import java.util.function.Supplier;
 import io.moldau.broker.shard.Shard;
 import io.moldau.log.PartitionLog;
 import io.moldau.metadata.CommittedOffsets;
@@ -35,7 +36,7 @@ public final class GroupLagCalculator {
     private static final int LOOKUPS_MAX = 50_000;
 
     private final ReplicaManager replicaManager;
-    private final CommittedOffsets offsets;
+    private final Supplier<CommittedOffsets> offsets;
     private final long firstLookupBudgetNanos;
     private final int lookupsMax;
 
@@ -50,13 +51,13 @@ public final class GroupLagCalculator {
     private record GroupPosition(
             String group, Partition partition, long committed, @Nullable GroupLag previous) {}
 
-    public GroupLagCalculator(ReplicaManager replicaManager, CommittedOffsets offsets) {
+    public GroupLagCalculator(ReplicaManager replicaManager, Supplier<CommittedOffsets> offsets) {
         this(replicaManager, offsets, FIRST_LOOKUP_BUDGET_MS, LOOKUPS_MAX);
     }
 
     /// Returns a calculator with a shorter time budget, for responses that a user waits for.
     public static GroupLagCalculator interactive(
-            ReplicaManager replicaManager, CommittedOffsets offsets) {
+            ReplicaManager replicaManager, Supplier<CommittedOffsets> offsets) {
         return new GroupLagCalculator(replicaManager, offsets, INTERACTIVE_BUDGET_MS, LOOKUPS_MAX);
     }
 
@@ -64,7 +65,7 @@ public final class GroupLagCalculator {
     ///   performs [#LOOKUPS_PER_TASK] of them
     GroupLagCalculator(
             ReplicaManager replicaManager,
-            CommittedOffsets offsets,
+            Supplier<CommittedOffsets> offsets,
             long firstLookupBudgetMs,
             int lookupsMax) {
         this.lookupsMax = lookupsMax;
@@ -128,7 +129,7 @@ public final class GroupLagCalculator {
     public GroupLags read(Function<CompletableFuture<List<GroupLag>>, List<GroupLag>> await) {
         var positions = new ArrayList<GroupPosition>();
         var otherGroups = new ArrayList<String>();
-        for (var group : offsets.groups()) {
+        for (var group : offsets.get().groups()) {
             if (positions.size() < lookupsMax) {
                 addPositions(group, positions);
             } else {
@@ -143,7 +144,7 @@ public final class GroupLagCalculator {
                         .collect(
                                 Collectors.toMap(
                                         GroupLag::partition, range -> range, (first, _) -> first));
-        return new GroupLags(lags, GroupLagSummer.sum(otherGroups, offsets, ranges));
+        return new GroupLags(lags, GroupLagSummer.sum(otherGroups, offsets.get(), ranges));
     }
 
     /// Returns the lag of one group on the partitions that this node leads.
@@ -155,7 +156,7 @@ public final class GroupLagCalculator {
 
     private void addPositions(String group, List<GroupPosition> positions) {
         var cached = cache.getOrDefault(group, Map.of());
-        offsets.forEach(
+        offsets.get().forEach(
                 group,
                 (topic, index, committed) -> {
                     var name = new TopicPartition(topic, index);

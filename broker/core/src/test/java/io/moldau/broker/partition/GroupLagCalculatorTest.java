@@ -1,5 +1,6 @@
 package io.moldau.broker.partition;
 
+import java.util.concurrent.atomic.AtomicReference;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.broker.group.InMemoryMetadataStore;
@@ -69,7 +70,7 @@ class GroupLagCalculatorTest {
             }
 
             var lags =
-                    read(new GroupLagCalculator(node.replicaManager(), store.offsets(), 10_000, 2));
+                    read(new GroupLagCalculator(node.replicaManager(), store::offsets, 10_000, 2));
 
             assertThat(lags.partitions()).hasSize(2);
             assertThat(lags.omittedPartitions()).isEqualTo(4);
@@ -81,6 +82,19 @@ class GroupLagCalculatorTest {
         }
     }
 
+    @Test
+    void readsTheOffsetsThatASnapshotHasInstalled() {
+        try (var node = new ReplicaManagerFixture(directory)) {
+            node.createTopic("t", 1);
+            var table = new AtomicReference<>(new InMemoryMetadataStore().offsets());
+            var lags = new GroupLagCalculator(node.replicaManager(), table::get);
+
+            table.set(committedTo("t").offsets());
+
+            assertThat(read(lags).partitions()).hasSize(1);
+        }
+    }
+
     /// After a restart, the first lookup in a log has to open it.
     @Test
     void repeatedCallsCoverAllPartitionsWithoutATimeBudget() {
@@ -88,7 +102,7 @@ class GroupLagCalculatorTest {
             node.createTopic("t", PARTITIONS);
             var lags =
                     new GroupLagCalculator(
-                            node.replicaManager(), committedTo("t").offsets(), 0, PARTITIONS);
+                            node.replicaManager(), committedTo("t")::offsets, 0, PARTITIONS);
 
             var resultSizes = new ArrayList<Integer>();
             for (int i = 0; i < 6; i++) {

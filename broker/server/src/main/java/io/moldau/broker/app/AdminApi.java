@@ -249,7 +249,7 @@ final class AdminApi implements RouteSecurity {
     private void serveGroupQueries(LocalNode local) {
         var lags =
                 GroupLagCalculator.interactive(
-                        coordinators.replicaManager(), node.quorum().offsets());
+                        coordinators.replicaManager(), node.quorum()::offsets);
         var reporter =
                 new GroupReporter(
                         node.nodeId(),

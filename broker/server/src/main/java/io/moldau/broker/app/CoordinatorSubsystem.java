@@ -107,7 +107,7 @@ record CoordinatorSubsystem(
 
     @Override
     public List<MetricSource> metrics() {
-        var lags = new GroupLagCalculator(replicaManager, node.quorum().offsets());
+        var lags = new GroupLagCalculator(replicaManager, node.quorum()::offsets);
         var streams = new StreamsGroupCoordinator(groups);
         return List.of(
                 new StreamsGroupMetrics(
