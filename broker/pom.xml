@@ -16,6 +16,7 @@
     <module>admin-api</module>
     <module>admin</module>
     <module>migration</module>
+    <module>monitoring</module>
     <module>cli</module>
     <module>server</module>
   </modules>
