@@ -130,18 +130,25 @@ public final class BrokerOnlyPlacement {
             ClusterImage image,
             Function<MetadataCommand, CompletableFuture<Outcome>> log) {
         var allowed = new ArrayList<Reassignment>();
-        var rejected = new ArrayList<PartitionOutcome>();
+        var rejections = new ArrayList<Optional<PartitionOutcome>>();
         for (var move : alter.reassignments()) {
-            rejection(move, image).ifPresentOrElse(rejected::add, () -> allowed.add(move));
+            var rejection = rejection(move, image);
+            rejections.add(rejection);
+            if (rejection.isEmpty()) {
+                allowed.add(move);
+            }
         }
         return log.apply(new AlterReassignments(List.copyOf(allowed), alter.manual()))
                 .thenApply(outcome -> {
                     if (!(outcome instanceof Outcome.PartitionOutcomes(var results))) {
                         return outcome;
                     }
-                    var all = new ArrayList<>(results);
-                    all.addAll(rejected);
-                    return new Outcome.PartitionOutcomes(List.copyOf(all));
+                    // The results keep the order of the command, which may repeat a partition.
+                    var applied = results.iterator();
+                    return new Outcome.PartitionOutcomes(
+                            rejections.stream()
+                                    .map(rejection -> rejection.orElseGet(applied::next))
+                                    .toList());
                 });
     }
 

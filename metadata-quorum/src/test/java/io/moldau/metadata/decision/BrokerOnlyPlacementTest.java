@@ -99,7 +99,7 @@ class BrokerOnlyPlacementTest {
 
         assertThat(((Outcome.PartitionOutcomes) outcome).results())
                 .extracting(PartitionOutcome::partition, PartitionOutcome::error)
-                .containsExactlyInAnyOrder(
+                .containsExactly(
                         tuple(0, Errors.INVALID_REPLICA_ASSIGNMENT), tuple(1, Errors.NONE));
         assertThat(replicas("t")).doesNotContain(9);
     }

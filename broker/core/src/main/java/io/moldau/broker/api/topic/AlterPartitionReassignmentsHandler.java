@@ -8,12 +8,10 @@ import io.moldau.metadata.MetadataCommand.AlterReassignments;
 import io.moldau.metadata.MetadataCommand.Reassignment;
 import io.moldau.metadata.Outcome;
 import java.util.ArrayList;
-import java.util.HashMap;
+import java.util.Iterator;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.message.AlterPartitionReassignmentsRequestData;
 import org.apache.kafka.common.message.AlterPartitionReassignmentsRequestData.ReassignablePartition;
 import org.apache.kafka.common.message.AlterPartitionReassignmentsResponseData;
@@ -36,7 +34,7 @@ public record AlterPartitionReassignmentsHandler(MetadataAccess metadata)
     public CompletableFuture<AlterPartitionReassignmentsResponseData> handle(
             RequestContext context, AlterPartitionReassignmentsRequestData request) {
         var reassignments = new ArrayList<Reassignment>();
-        var rejected = new HashMap<TopicPartition, ItemResult>();
+        var rejections = new ArrayList<@Nullable ItemResult>();
         for (var topic : request.topics()) {
             for (var partition : topic.partitions()) {
                 var rejection =
@@ -49,15 +47,12 @@ public record AlterPartitionReassignmentsHandler(MetadataAccess metadata)
                                     topic.name(),
                                     partition.partitionIndex(),
                                     partition.replicas()));
-                } else {
-                    rejected.put(
-                            new TopicPartition(topic.name(), partition.partitionIndex()),
-                            rejection);
                 }
+                rejections.add(rejection);
             }
         }
         return metadata.submit(new AlterReassignments(reassignments, true))
-                .thenApply(outcome -> response(request, outcome, rejected));
+                .thenApply(outcome -> response(request, outcome, rejections));
     }
 
     /// Returns an error if the reassignment would change the replication factor, otherwise null.
@@ -94,18 +89,19 @@ public record AlterPartitionReassignmentsHandler(MetadataAccess metadata)
     private AlterPartitionReassignmentsResponseData response(
             AlterPartitionReassignmentsRequestData request,
             Outcome outcome,
-            Map<TopicPartition, ItemResult> alreadyRejected) {
+            List<@Nullable ItemResult> rejections) {
         return switch (outcome) {
             case Outcome.Rejected(var error, var message) -> errorResponse(request, error, message);
             case Outcome.PartitionOutcomes(var partitionResults) -> {
-                var results = new HashMap<>(alreadyRejected);
-                for (var partitionResult : partitionResults) {
-                    results.put(
-                            new TopicPartition(
-                                    partitionResult.topic(), partitionResult.partition()),
-                            new ItemResult(partitionResult.error(), partitionResult.message()));
-                }
-                yield response(request, results);
+                // Results are matched by position, because a request may repeat a partition.
+                var applied =
+                        partitionResults.stream()
+                                .map(result -> new ItemResult(result.error(), result.message()))
+                                .iterator();
+                var results =
+                        rejections.stream()
+                                .map(rejection -> rejection == null ? applied.next() : rejection);
+                yield response(request, results.iterator());
             }
             case Outcome.Accepted other ->
                     throw new IllegalStateException(
@@ -114,8 +110,7 @@ public record AlterPartitionReassignmentsHandler(MetadataAccess metadata)
     }
 
     private static AlterPartitionReassignmentsResponseData response(
-            AlterPartitionReassignmentsRequestData request,
-            Map<TopicPartition, ItemResult> results) {
+            AlterPartitionReassignmentsRequestData request, Iterator<ItemResult> results) {
         var response =
                 new AlterPartitionReassignmentsResponseData()
                         .setErrorMessage(null)
@@ -123,8 +118,7 @@ public record AlterPartitionReassignmentsHandler(MetadataAccess metadata)
         for (var topic : request.topics()) {
             var topicResponse = new ReassignableTopicResponse().setName(topic.name());
             for (var partition : topic.partitions()) {
-                var key = new TopicPartition(topic.name(), partition.partitionIndex());
-                topicResponse.partitions().add(partitionResponse(partition, results.get(key)));
+                topicResponse.partitions().add(partitionResponse(partition, results.next()));
             }
             response.responses().add(topicResponse);
         }

@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.AlterPartitionReassignmentsRequestData;
@@ -433,6 +434,28 @@ class ClusterHandlersTest {
         var request = reassignment(topic, partition, replicas);
         var response = call(new AlterPartitionReassignmentsHandler(fixture.metadata), 1, request);
         return error(response.responses().getFirst().partitions().getFirst().errorCode());
+    }
+
+    @Test
+    void eachReassignmentOfARepeatedPartitionHasItsOwnResult() {
+        fixture.store.withTopic("orders", 1);
+        fixture.store.withNode(2);
+        var request = reassignment("orders", 0, List.of()).setAllowReplicationFactorChange(false);
+        request.topics()
+                .getFirst()
+                .setPartitions(
+                        Stream.of(List.of(1, 2), List.of(2), List.of(99))
+                                .map(replicas -> new ReassignablePartition().setReplicas(replicas))
+                                .toList());
+
+        var response = call(new AlterPartitionReassignmentsHandler(fixture.metadata), 1, request);
+
+        assertThat(response.responses().getFirst().partitions())
+                .extracting(partition -> error(partition.errorCode()))
+                .containsExactly(
+                        Errors.INVALID_REPLICATION_FACTOR,
+                        Errors.NONE,
+                        Errors.INVALID_REPLICA_ASSIGNMENT);
     }
 
     private static AlterPartitionReassignmentsRequestData reassignment(
