@@ -144,6 +144,8 @@ record AuditFormat(String clusterId, int nodeId, Clock clock) {
         private @Nullable Object of(@Nullable Object value) {
             return switch (value) {
                 case null -> null;
+                // JSON has no such number, and null would mean that the value was removed.
+                case Double number when !Double.isFinite(number) -> number.toString();
                 case Number _, Boolean _ -> value;
                 case Map<?, ?> map -> ofMap(map);
                 case Collection<?> elements -> limit(elements).map(this::of).toList();
@@ -158,7 +160,9 @@ record AuditFormat(String clusterId, int nodeId, Clock clock) {
 
         private String ofString(String text) {
             hasOccurred |= text.length() > STRING_CHARS_MAX;
-            return text.substring(0, Math.min(text.length(), STRING_CHARS_MAX));
+            var kept = text.substring(0, Math.min(text.length(), STRING_CHARS_MAX));
+            // Encoding replaces an unpaired surrogate, which parsers may reject (RFC 8259, 8.2).
+            return new String(kept.getBytes(UTF_8), UTF_8);
         }
     }
 }

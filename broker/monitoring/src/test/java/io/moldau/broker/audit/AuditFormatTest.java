@@ -12,6 +12,7 @@ import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.protocol.Errors;
@@ -66,5 +67,23 @@ class AuditFormatTest {
 
         assertThat(lines.stream().mapToInt(line -> line.at("/details/configs").size()).sum())
                 .isEqualTo(250);
+    }
+
+    @Test
+    void stringsHaveNoUnpairedSurrogate() throws IOException {
+        var pair = Character.toString(0x1f600);
+        var event = AuditEvent.of("GROUP", pair + pair.charAt(0), Errors.NONE);
+
+        var line = format("x".repeat(511) + pair, event).getFirst();
+
+        assertThat(line.path("claimedClientId").asText()).isEqualTo("x".repeat(511) + "?");
+        assertThat(line.path("name").asText()).isEqualTo(pair + "?");
+    }
+
+    @Test
+    void infiniteQuotaIsNotShownAsARemoval() throws IOException {
+        var event = AuditEvent.of("QUOTA", null, Errors.NONE).withEntries("quotas", Map.of("rate", Double.POSITIVE_INFINITY));
+
+        assertThat(format("edu", event).getFirst().at("/details/quotas/rate").asText()).isEqualTo("Infinity");
     }
 }
