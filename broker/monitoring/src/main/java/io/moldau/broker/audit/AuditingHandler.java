@@ -6,9 +6,11 @@ import io.moldau.broker.api.Futures;
 import io.moldau.broker.api.RequestContext;
 import io.moldau.broker.api.RequestFailure;
 import io.moldau.broker.api.RequestHandler;
+import io.moldau.broker.audit.RequestDescriber.Pending;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.protocol.ApiMessage;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -29,7 +31,7 @@ final class AuditingHandler<Q extends ApiMessage, S extends ApiMessage>
 
     @Override
     public CompletableFuture<S> handle(RequestContext context, Q request) {
-        var pending = describer.begin(context, request);
+        var pending = begin(context, request);
         if (pending == null) {
             return handler.handle(context, request);
         }
@@ -50,6 +52,14 @@ final class AuditingHandler<Q extends ApiMessage, S extends ApiMessage>
                                             event -> log.record(actor, pending.request(), event));
                                     return handled;
                                 }));
+    }
+
+    private @Nullable Pending<S> begin(RequestContext context, Q request) {
+        try {
+            return describer.begin(context, request);
+        } catch (RuntimeException failure) {
+            return new Pending<>(key().name, _ -> undescribed(failure));
+        }
     }
 
     private List<AuditEvent> undescribed(Throwable failure) {

@@ -85,7 +85,11 @@ final class ClusterEvents {
 
     static List<AuditEvent> updateFeatures(
             UpdateFeaturesRequestData request, UpdateFeaturesResponseData response) {
+        // Of a repeated feature, the handler applies only the entry that `find` returns.
         return request.featureUpdates().stream()
+                .map(update -> update.feature())
+                .distinct()
+                .map(feature -> request.featureUpdates().find(feature))
                 .map(update ->
                         AuditEvent.of("FEATURE", update.feature(), response.errorCode())
                                 .with("level", update.maxVersionLevel())

@@ -13,6 +13,7 @@ import io.moldau.proto.link.LinkRequest;
 import io.moldau.proto.link.LinkResponse;
 import io.moldau.proto.link.LinkSettings;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Supplier;
@@ -31,8 +32,8 @@ record EnvelopeEvents(Supplier<ClusterImage> image)
     static final Set<Class<?>> PAYLOAD_TYPES =
             Set.of(BalancerRequest.class, LinkRequest.class, PageRequest.class);
 
-    private interface ResultReader {
-        AuditResult read(ByteBuffer response) throws InvalidProtocolBufferException;
+    private interface ResultReader<T> {
+        T read(ByteBuffer response) throws InvalidProtocolBufferException;
     }
 
     @Override
@@ -131,13 +132,7 @@ record EnvelopeEvents(Supplier<ClusterImage> image)
                                                 "replaceClientConfig",
                                                 alter.getReplaceClientConfig()));
             }
-            case DELETE ->
-                    link(
-                            "DeleteLink",
-                            name,
-                            event ->
-                                    event.with(
-                                            "deleteTopics", request.getDelete().getDeleteTopics()));
+            case DELETE -> deleteLink(name, request.getDelete().getDeleteTopics());
             case PROMOTE -> {
                 var promote = request.getPromote();
                 yield link(
@@ -164,6 +159,20 @@ record EnvelopeEvents(Supplier<ClusterImage> image)
             case SAVE_COMPARISON -> link("SaveLinkComparison", name, event -> event);
             case DESCRIBE, VERIFY, COMPARE, KIND_NOT_SET -> null;
         };
+    }
+
+    private static Pending<EnvelopeResponseData> deleteLink(String name, boolean deletesTopics) {
+        var deletion = link("DeleteLink", name, event -> event.with("deleteTopics", deletesTopics));
+        return new Pending<>(deletion.request(), response -> {
+            var events = new ArrayList<>(deletion.events().apply(response));
+            if (response.errorCode() == Errors.NONE.code()) {
+                var deleted = read(response, bytes -> LinkResponse.parseFrom(bytes).getSelectedMap());
+                for (var topic : deleted.keySet()) {
+                    events.add(AuditEvent.of("TOPIC", topic, Errors.NONE).with("link", name));
+                }
+            }
+            return events;
+        });
     }
 
     private AuditEvent topic(AuditEvent event, String id) {
@@ -217,17 +226,21 @@ record EnvelopeEvents(Supplier<ClusterImage> image)
     }
 
     private static Pending<EnvelopeResponseData> pending(
-            String request, UnaryOperator<AuditEvent> details, ResultReader reader) {
+            String request, UnaryOperator<AuditEvent> details, ResultReader<AuditResult> reader) {
         return new Pending<>(
                 request, response -> List.of(details.apply(eventOf(response, reader))));
     }
 
-    private static AuditEvent eventOf(EnvelopeResponseData response, ResultReader reader) {
+    private static AuditEvent eventOf(EnvelopeResponseData response, ResultReader<AuditResult> reader) {
         if (response.errorCode() != Errors.NONE.code()) {
             return AuditEvent.of("CLUSTER", null, response.errorCode());
         }
+        return new AuditEvent(read(response, reader));
+    }
+
+    private static <T> T read(EnvelopeResponseData response, ResultReader<T> reader) {
         try {
-            return new AuditEvent(reader.read(response.responseData().duplicate()));
+            return reader.read(response.responseData().duplicate());
         } catch (InvalidProtocolBufferException impossible) {
             throw new IllegalStateException("this node encoded the response", impossible);
         }

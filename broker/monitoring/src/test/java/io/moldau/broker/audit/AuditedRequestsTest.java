@@ -30,6 +30,9 @@ import org.apache.kafka.common.message.EnvelopeResponseData;
 import org.apache.kafka.common.message.OffsetCommitRequestData;
 import org.apache.kafka.common.message.UnregisterBrokerRequestData;
 import org.apache.kafka.common.message.UnregisterBrokerResponseData;
+import org.apache.kafka.common.message.UpdateFeaturesRequestData;
+import org.apache.kafka.common.message.UpdateFeaturesRequestData.FeatureUpdateKey;
+import org.apache.kafka.common.message.UpdateFeaturesResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
@@ -170,5 +173,40 @@ class AuditedRequestsTest {
                         "result:FAILED,suppressed:90",
                         "result:DENIED,suppressed:90",
                         "STOPPED");
+    }
+
+    @Test
+    void namesTheTopicsThatAreDeletedWithALink() throws IOException {
+        var request = LinkRequest.newBuilder().setLink("old");
+        request.getDeleteBuilder().setDeleteTopics(true);
+        var response = LinkResponse.newBuilder().putSelected("orders", 1).build().toByteArray();
+
+        send(new EnvelopeRequestData().setRequestData(ByteBuffer.wrap(request.build().toByteArray())),
+            CompletableFuture.completedFuture(new EnvelopeResponseData().setResponseData(ByteBuffer.wrap(response)))).join();
+
+        assertThat(written()).contains("SUCCESS,resource:LINK,name:old", "SUCCESS,resource:TOPIC,name:orders");
+    }
+
+    @Test
+    void repeatedFeatureHasOnlyTheLevelThatWasApplied() throws IOException {
+        var request = new UpdateFeaturesRequestData();
+        for (short level = 7; level <= 8; level++) {
+            request.featureUpdates().add(new FeatureUpdateKey().setFeature("f").setMaxVersionLevel(level));
+        }
+
+        send(request, CompletableFuture.completedFuture(new UpdateFeaturesResponseData())).join();
+
+        assertThat(written()).contains("level:7").doesNotContain("level:8");
+    }
+
+    @Test
+    void failureToDescribeARequestDoesNotFailIt() throws IOException {
+        ApiMessage response = new UnregisterBrokerResponseData();
+        var key = ApiKeys.UNREGISTER_BROKER;
+        var handler = new AuditingHandler<>(new FixedHandler(key, CompletableFuture.completedFuture(response)),
+                (_, _) -> { throw new IllegalStateException("expected by the test"); }, log);
+
+        assertThat(handler.handle(new TestConnection().context(key, 0), new UnregisterBrokerRequestData())).isCompletedWithValue(response);
+        assertThat(written()).contains("result:UNKNOWN");
     }
 }
