@@ -13,7 +13,7 @@ import java.util.Set;
 
 /// The file of the audit log. It is opened for each write, so that it can be renamed, deleted or
 /// truncated at any time.
-public final class AuditFile {
+final class AuditFile implements AuditDestination {
     private final Path path;
 
     private AuditFile(Path path) {
@@ -21,16 +21,17 @@ public final class AuditFile {
     }
 
     /// Creates the file if it does not exist, and checks that it can be opened.
-    public static AuditFile at(Path path) throws IOException {
+    static AuditFile at(Path path) throws IOException {
         var file = new AuditFile(path);
         file.open().close();
         return file;
     }
 
-    /// See [AuditWriter.Destination#append].
-    void append(ByteBuffer lines) throws IOException {
+    @Override
+    public void append(ByteBuffer lines) throws IOException {
         try (var channel = open()) {
-            boolean isRegular = Files.isRegularFile(path);
+            // A file that was renamed after it was opened must still be synced.
+            boolean isRegular = Files.isRegularFile(path) || Files.notExists(path);
             if (isRegular && Files.isReadable(path) && endsWithinLine()) {
                 channel.write(ByteBuffer.wrap(new byte[] {'\n'}));
             }

@@ -42,12 +42,12 @@ public final class AuditLog implements Auditor, AutoCloseable {
     private final EventLimiter rejections;
     private final EventLimiter commits;
 
-    private AuditLog(AuditFile file, int nodeId, Supplier<ClusterImage> image, Clock clock) {
+    private AuditLog(AuditDestination file, int nodeId, Supplier<ClusterImage> image, Clock clock) {
         this.image = image;
         format = new AuditFormat(image.get().clusterId(), nodeId, clock);
         writer =
                 new AuditWriter(
-                        file::append,
+                        file,
                         count -> format.notice("DROPPED", Map.of("count", count)),
                         QUEUED_BYTES_MAX,
                         TICK_MS,
@@ -64,7 +64,7 @@ public final class AuditLog implements Auditor, AutoCloseable {
     }
 
     public static AuditLog start(
-            AuditFile file, int nodeId, Supplier<ClusterImage> image, Clock clock) {
+            AuditDestination file, int nodeId, Supplier<ClusterImage> image, Clock clock) {
         var log = new AuditLog(file, nodeId, image, clock);
         log.writer.write(log.format.notice("STARTED", Map.of()));
         log.writer.start();

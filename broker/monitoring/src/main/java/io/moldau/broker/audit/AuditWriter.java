@@ -17,13 +17,8 @@ final class AuditWriter {
     private static final Logger LOGGER = LoggerFactory.getLogger(AuditWriter.class);
     private static final int BATCH_BYTES = 256 << 10;
 
-    interface Destination {
-        /// Writes all lines. After a failure, the position is that of the first unwritten byte.
-        void append(ByteBuffer lines) throws IOException;
-    }
-
     private final RateLimitedLogger failures = new RateLimitedLogger(LOGGER, Level.ERROR);
-    private final Destination destination;
+    private final AuditDestination destination;
     private final LongFunction<byte[]> droppedNotice;
     private final long queuedBytesMax;
     private final long tickMs;
@@ -39,7 +34,7 @@ final class AuditWriter {
 
     /// @param tickMs the delay before a retry, and the longest idle time between calls of `onTick`
     AuditWriter(
-            Destination destination,
+            AuditDestination destination,
             LongFunction<byte[]> droppedNotice,
             long queuedBytesMax,
             long tickMs,
@@ -94,6 +89,9 @@ final class AuditWriter {
                     Thread.sleep(tickMs);
                 }
             }
+            destination.close();
+        } catch (IOException failure) {
+            LOGGER.atWarn().addKeyValue("reason", failure).log("failed to close the audit log");
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }
@@ -124,6 +122,10 @@ final class AuditWriter {
             destination.append(batch);
             return true;
         } catch (IOException failure) {
+            if (!batch.hasRemaining()) {
+                // The sync failed, which is how NFS reports a full disk. Any line may be lost.
+                batch.rewind();
+            }
             failures.event("write")
                     .addKeyValue("reason", failure)
                     .log(

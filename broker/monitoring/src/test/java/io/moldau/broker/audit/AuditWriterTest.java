@@ -16,7 +16,7 @@ class AuditWriterTest {
 
     private final StringBuilder written = new StringBuilder();
 
-    private static AuditWriter writer(AuditWriter.Destination destination) {
+    private static AuditWriter writer(AuditDestination destination) {
         return new AuditWriter(
                 destination, count -> ("dropped " + count).getBytes(UTF_8), 10, 1, () -> {});
     }
@@ -73,5 +73,23 @@ class AuditWriterTest {
 
         assertThat(writer.queuedLines()).isOne();
         responds.complete(null);
+    }
+
+    @Test
+    void linesAreWrittenAgainAfterAFailedSync() {
+        var isFull = new AtomicBoolean(true);
+        var writer = writer(lines -> {
+                    var text = UTF_8.decode(lines);
+                    if (isFull.getAndSet(false)) {
+                        throw new IOException("full");
+                    }
+                    written.append(text);
+                });
+        writer.write("aa,".getBytes(UTF_8));
+
+        writer.start();
+        writer.close(TIMEOUT);
+
+        assertThat(written).hasToString("aa,");
     }
 }

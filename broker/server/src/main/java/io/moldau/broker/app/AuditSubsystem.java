@@ -3,7 +3,7 @@ package io.moldau.broker.app;
 import io.moldau.broker.api.Auditor;
 import io.moldau.broker.api.EnvelopeHandler;
 import io.moldau.broker.api.RequestHandler;
-import io.moldau.broker.audit.AuditFile;
+import io.moldau.broker.audit.AuditDestination;
 import io.moldau.broker.audit.AuditLog;
 import io.moldau.broker.audit.AuditMetrics;
 import io.moldau.broker.audit.AuditedRequests;
@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 /// It is opened before the node joins its cluster and closed after the quorum, so that an invalid
 /// file stops the start early, and the requests that a shutdown ends are recorded.
 final class AuditSubsystem implements Subsystem, AutoCloseable {
-    private final @Nullable AuditFile file;
+    private final @Nullable AuditDestination file;
     private Auditor auditor = new NodeLogAuditor();
     private @Nullable AuditLog log;
     private @Nullable AuditedRequests requests;
@@ -32,7 +32,7 @@ final class AuditSubsystem implements Subsystem, AutoCloseable {
     AuditSubsystem(BrokerConfig config) {
         var path = config.getString(AccessSettings.AUDIT_LOG_FILE);
         try {
-            file = path.isEmpty() ? null : AuditFile.at(Path.of(path));
+            file = path.isEmpty() ? null : AuditDestination.at(Path.of(path));
         } catch (IOException | InvalidPathException e) {
             throw new StartupException(
                     ExitReason.BAD_SETTING,
