@@ -126,6 +126,7 @@ final class DiskGuard {
                 }
                 long needed = reserved.getOrDefault(disk, 0L) + remaining;
                 if (move.reason == MoveReason.MANUAL
+                        || (isInternalRepair(move, image) && needed < disk.freeBytes())
                         || needed <= disk.roomBytes(thresholds.diskLimitPercent())) {
                     reserved.put(disk, needed);
                 } else {
@@ -134,6 +135,12 @@ final class DiskGuard {
             }
         }
         return overLimit;
+    }
+
+    /// See [NodeSpace#accepts].
+    private static boolean isInternalRepair(RunningMoves.Move move, ClusterImage image) {
+        return move.reason.isUrgent()
+                && Objects.requireNonNull(image.topic(move.id.topicId())).internal();
     }
 
     /// Returns the disk to which the node copies the partition, or null if that is unknown.

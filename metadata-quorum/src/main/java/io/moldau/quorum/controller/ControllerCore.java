@@ -29,6 +29,7 @@ public final class ControllerCore {
     private final PreferredLeaderBalancer balance;
     private final VoterSetManager voters;
     private final InternalTopicExpander internalTopics;
+    private final GroupCoordinatorElector groupCoordinators;
     private final FeatureFinalizer features;
     private ClusterImage image = ClusterImage.empty();
 
@@ -39,6 +40,7 @@ public final class ControllerCore {
         balance = new PreferredLeaderBalancer(nodeId, settings, requests);
         voters = new VoterSetManager(nodeId, settings, liveness);
         internalTopics = new InternalTopicExpander(settings, requests);
+        groupCoordinators = new GroupCoordinatorElector(settings, requests);
         features = new FeatureFinalizer(settings, requests);
     }
 
@@ -82,6 +84,7 @@ public final class ControllerCore {
                 balance.tick(image, liveness::hasSession, nowMs, effects);
                 voters.tick(image, nowMs, effects);
                 internalTopics.tick(image, nowMs, effects);
+                groupCoordinators.tick(image, nowMs, effects);
                 features.tick(image, nowMs, effects);
             }
         }

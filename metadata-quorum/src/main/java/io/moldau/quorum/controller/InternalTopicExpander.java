@@ -68,7 +68,7 @@ final class InternalTopicExpander {
     }
 
     /// A partition whose last in-sync replica has lost its disk would stay offline, and with it its
-    /// coordinator. An unclean election loses nothing, because internal topics hold no records.
+    /// coordinator. An unclean election loses nothing, because its state is in the quorum.
     private void electWhereNoReplicaIsEligible(
             TopicImage topic, ClusterImage image, List<ControllerEffect> effects) {
         ElectLeaders.unclean(

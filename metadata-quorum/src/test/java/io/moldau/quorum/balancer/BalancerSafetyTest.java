@@ -29,6 +29,7 @@ import org.apache.kafka.common.internals.Topic;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Tests that no move takes a disk over its limit or lowers the availability of a partition.
 class BalancerSafetyTest {
@@ -131,12 +132,14 @@ class BalancerSafetyTest {
         assertThat(replicas(cluster)).containsExactly(1, 3);
     }
 
-    @Test
-    void theOffsetsTopicIsRestoredOnDisksAboveTheLimit() {
+    @ParameterizedTest
+    @ValueSource(ints = {0, 20})
+    void theOffsetsTopicIsRestoredOnDisksAboveTheLimit(int sizeMib) {
         var cluster = ModelCluster.of(3);
         cluster.capacities.put(3, DISK);
         cluster.createManually("large", List.of(List.of(3)), 900 * MIB);
-        createUnpinned(cluster, Topic.GROUP_METADATA_TOPIC_NAME, List.of(List.of(1, 2)), 0);
+        createUnpinned(
+                cluster, Topic.GROUP_METADATA_TOPIC_NAME, List.of(List.of(1, 2)), sizeMib * MIB);
         cluster.fence(2);
 
         cluster.run(RESTORE_AFTER_MS + 4 * INTERVAL_MS);

@@ -26,11 +26,11 @@ public final class NodeSpace {
 
     /// Returns true if a move for `reason` may add a replica of `size` bytes.
     ///
-    /// @param isInternal whether it is a replica of an internal topic. These hold no records, and
-    ///   coordinators depend on them, so they are repaired on any disk that accepts writes.
+    /// @param isInternal whether it is a replica of an internal topic. Coordinators depend on
+    ///   these, so they are repaired on any node that has the space.
     public boolean accepts(long size, boolean isInternal, MoveReason reason) {
-        if (isInternal && size == 0 && reason.isUrgent()) {
-            return total.freeBytes() > 0;
+        if (isInternal && reason.isUrgent()) {
+            return total.freeBytes() > size;
         }
         int percent = thresholds.receivePercent(reason);
         return size <= total.roomBytes(percent) && size <= disks.get(roomiest).roomBytes(percent);
