@@ -64,8 +64,8 @@ public record BalancerImage(
     }
 
     /// Returns true if a partition without a leader may start again without records, because all
-    /// its original replicas are on drained nodes. The partitions of internal topics hold no
-    /// records.
+    /// its original replicas are on drained nodes. The partitions of internal topics hold at most a
+    /// copy of the metadata.
     public boolean mayRecreate(TopicImage topic, PartitionImage partition) {
         return partition.leader() == PartitionImage.NO_LEADER
                 && partition.originalReplicas().stream()

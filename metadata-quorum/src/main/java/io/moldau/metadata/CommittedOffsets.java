@@ -35,6 +35,12 @@ public interface CommittedOffsets {
                                 entry.getValue().offset()));
     }
 
+    /// Returns a hash of all fields of a group's offsets. It lets a reader detect changes at no
+    /// cost to commits.
+    default long checksum(String group) {
+        return all(group).hashCode();
+    }
+
     /// Returns the retained offset history of a group, oldest entry first.
     default List<OffsetHistoryEntry> offsetHistory(String group) {
         return List.of();

@@ -86,6 +86,13 @@ public final class OffsetTable implements CommittedOffsets {
     }
 
     @Override
+    public long checksum(String group) {
+        var checksum = new OffsetChecksum();
+        topics(group).values().forEach(checksum::add);
+        return checksum.value();
+    }
+
+    @Override
     public Set<String> groups() {
         return Set.copyOf(groups.keySet());
     }

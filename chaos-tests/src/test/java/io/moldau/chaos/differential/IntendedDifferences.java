@@ -161,7 +161,7 @@ final class IntendedDifferences {
                                     ANY)
                             .when(DifferenceConditions::onlyKafkaFoundDeletedRecord),
                     byDesign(
-                                    "The coordinators store their state in the metadata quorum, so `__consumer_offsets` and `__transaction_state` are empty, and `__share_group_state` does not exist.")
+                                    "The coordinators store their state in the metadata quorum, so `__consumer_offsets` is written only while clients read it, `__transaction_state` is empty, and `__share_group_state` does not exist.")
                             .rule(
                                     "DescribeLogDirs",
                                     ".*(__consumer_offsets|__transaction_state).*partition_size",

@@ -121,6 +121,20 @@ class FeaturesIT {
     }
 
     @Test
+    void aLagMonitorReadsCommittedOffsetsFromTheOffsetsTopic() {
+        view.create(new NewTopic("visits", 1, (short) 3));
+        var offsets = Map.of(new TopicPartition("visits", 0), new OffsetAndMetadata(7, "note"));
+        get(view.admin().alterConsumerGroupOffsets("monitored", offsets).all());
+
+        try (var reader = new OffsetsTopicReader(cluster.bootstrap(), "")) {
+            await().atMost(TIMEOUT)
+                    .pollInSameThread()
+                    .untilAsserted(
+                            () -> assertThat(reader.poll()).containsEntry("monitored", offsets));
+        }
+    }
+
+    @Test
     void aStreamsGroupCountsEachRecordOnce() throws Exception {
         try (var application = new CountingApplication(cluster, "4.4.0")) {
             application.send(200);

@@ -171,8 +171,8 @@ public final class ClusterRecovery {
         return ids.stream().filter(survivors::contains).toList();
     }
 
-    /// The partitions of the internal topics hold no records and only select a coordinator, so any
-    /// broker can take the place of a lost replica.
+    /// The partitions of the internal topics hold at most a copy of the metadata, so any broker can
+    /// take the place of a lost replica.
     private PartitionImage onSurvivor(PartitionImage partition) {
         for (int id : survivors) {
             var node = before.node(id);

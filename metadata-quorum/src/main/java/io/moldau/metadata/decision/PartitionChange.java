@@ -273,7 +273,7 @@ public final class PartitionChange {
 
     /// Returns true if a new leader epoch would stop writes that succeed now. A replica that does
     /// not apply metadata keeps replicating only in the epoch that it knows, and
-    /// `min.insync.replicas` may require that replica. Internal topics have no records, and their
+    /// `min.insync.replicas` may require that replica. Internal topics have no producers, and their
     /// leaders are coordinators, which must apply metadata.
     private boolean mustKeepLeader() {
         int stalled = 0;

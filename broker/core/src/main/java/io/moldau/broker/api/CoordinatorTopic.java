@@ -16,9 +16,9 @@ import org.apache.kafka.common.protocol.Errors;
 /// `__consumer_offsets` or `__transaction_state`, the topics in which Kafka stores groups and
 /// transactions.
 ///
-/// Moldau writes nothing to them, because it stores both in the metadata quorum. They exist because
-/// tools list and describe them, and because the leaders of their partitions are the coordinators.
-/// As in Kafka, each is created by the first coordinator lookup.
+/// Moldau stores both in the metadata quorum instead. The topics exist because tools describe and
+/// read them, and because the leaders of their partitions are the coordinators. As in Kafka, each
+/// is created by the first coordinator lookup.
 public final class CoordinatorTopic {
     private final String name;
     private final String settingsPrefix;

@@ -6,8 +6,8 @@ import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.utils.Utils;
 
 /// The partition of `__consumer_offsets` or `__transaction_state` whose leader coordinates a group
-/// or a transactional id. The id is hashed to a partition as in Kafka. No records are written to
-/// the partition; only its leadership is used.
+/// or a transactional id. The id is hashed to a partition as in Kafka. A coordinator uses only the
+/// partition's leadership, not its log.
 ///
 /// @param node the leader, or `PartitionImage.NO_LEADER`
 /// @param epoch the partition's leader epoch, which serves as the coordinator epoch

@@ -24,6 +24,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.ToIntBiFunction;
 import org.apache.kafka.common.TopicPartition;
@@ -55,6 +56,7 @@ public final class ReplicaManager {
     private volatile ReplicationPeers peers = ReplicationPeers.NONE;
     private volatile ReplicationQuotas quotas = ReplicationQuotas.NONE;
     private volatile @Nullable Set<PartitionId> remainingLeaderships;
+    private volatile Consumer<Partition> offsetsTopicListener = _ -> {};
     private volatile ClusterImage image;
     private int recoveryThreads;
 
@@ -126,6 +128,15 @@ public final class ReplicaManager {
     /// Sets the quotas for out-of-sync replicas. Must be called before [ReplicationService] starts.
     public void setQuotas(ReplicationQuotas newQuotas) {
         quotas = newQuotas;
+    }
+
+    /// Sets the listener for authorized fetches from `__consumer_offsets`. It must not block.
+    public void setOffsetsTopicListener(Consumer<Partition> listener) {
+        offsetsTopicListener = listener;
+    }
+
+    public void onOffsetsTopicFetch(Partition partition) {
+        offsetsTopicListener.accept(partition);
     }
 
     ReplicationQuotas quotas() {

@@ -137,6 +137,7 @@ public final class BrokerNode implements AutoCloseable {
         var shareGroups =
                 add(ShareSubsystem.open(node, coordinators, shared, access.readableTopics()));
         add(BalancerSubsystem.open(node, storage));
+        add(new OffsetsTopicSubsystem(node, replicas));
 
         var router =
                 RequestHandlers.router(subsystems, shared, access, audit, coordinators.groups());

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.moldau.cli.common.ExitStatus;
 import io.moldau.testing.Tier;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Executors;
@@ -295,6 +296,18 @@ class LinkComparisonTest {
         assertThat(output).contains("may keep deleted keys", "--accept records");
     }
 
+    /// Records in the source's `__consumer_offsets` must not be taken for all of its commits.
+    private void fillOffsetsPartitionOfFirst() throws Exception {
+        source.commit("first", "orders", new OffsetAndMetadata(0));
+        try (var monitor = source.consumer(Map.of("auto.offset.reset", "earliest"))) {
+            int count = monitor.partitionsFor("__consumer_offsets").size();
+            monitor.assign(
+                    List.of(new TopicPartition("__consumer_offsets", "first".hashCode() % count)));
+            eventually().until(() -> !monitor.poll(Duration.ofMillis(50)).isEmpty());
+        }
+        source.admin().deleteConsumerGroups(List.of("first")).all().get();
+    }
+
     private static KafkaProducer<String, String> beginFirstOffset(LinkNode node) {
         var producer = node.producer(Map.of("transactional.id", "first"));
         try (var consumer = node.consumer(Map.of("group.id", "first"))) {
@@ -308,6 +321,7 @@ class LinkComparisonTest {
 
     @Test
     void promotionWaitsForAFirstOffsetInAnOpenTransaction() throws Exception {
+        fillOffsetsPartitionOfFirst();
         try (var producer = beginFirstOffset(source)) {
             eventually()
                     .until(() ->

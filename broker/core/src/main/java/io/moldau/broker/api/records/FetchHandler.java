@@ -24,6 +24,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.message.FetchResponseData.AbortedTransaction;
@@ -247,6 +248,11 @@ public final class FetchHandler implements RequestHandler<FetchRequestData, Fetc
                                 target.lastFetchedEpoch());
                 if (request.isolationLevel() == READ_COMMITTED) {
                     item.withReadCommitted();
+                }
+                if (partition.name().topic().equals(Topic.GROUP_METADATA_TOPIC_NAME)) {
+                    // Only the leader serves it, because it writes only while it sees readers.
+                    replicaManager.onOffsetsTopicFetch(partition);
+                    yield item;
                 }
                 yield anyReplica ? withPreferredReplica(item, partition, request.rackId()) : item;
             }

@@ -151,7 +151,7 @@ public record DeleteTopicsHandler(
                 .thenApply(outcome -> result(ref, topic, outcome));
     }
 
-    /// Internal topics hold no records and are recreated automatically, so they are not kept.
+    /// Internal topics and their records are recreated automatically, so they are not kept.
     private MetadataCommand deletion(TopicImage topic) {
         long retentionMs = settings.get().getLong(LogSettings.TOPIC_TRASH_RETENTION_MS);
         if (retentionMs == 0 || topic.internal()) {

@@ -6,9 +6,11 @@ import static org.awaitility.Awaitility.await;
 import io.moldau.broker.api.RecordPayload;
 import io.moldau.broker.api.TestConnection;
 import io.moldau.broker.partition.AppendOptions;
+import io.moldau.broker.partition.Partition;
 import io.moldau.broker.partition.ReplicaManagerFixture;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.Uuid;
@@ -362,6 +364,25 @@ class FetchHandlerTest {
 
         // then
         assertThat(connection.closeListeners()).isZero();
+    }
+
+    @Test
+    void reportsOnlyAuthorizedFetchesFromTheOffsetsTopic() {
+        // given
+        var offsets = "__consumer_offsets";
+        fixture.createTopic(offsets, 2);
+        fixture.createTopic("t", 1);
+        var reported = new ArrayList<Partition>();
+        fixture.replicaManager().setOffsetsTopicListener(reported::add);
+
+        // when
+        fetch(request(0, "t", 0));
+        fetch(request(0, offsets, 0));
+        handler = FetchHandlers.over(fixture, CompletableFuture::new, (_, _) -> false);
+        fetch(request(0, offsets, 1));
+
+        // then
+        assertThat(reported).containsExactly(fixture.partition(offsets, 0));
     }
 
     private void append(String topic, int index, String... values) {

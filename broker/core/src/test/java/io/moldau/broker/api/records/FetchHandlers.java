@@ -31,6 +31,13 @@ final class FetchHandlers {
     /// @param barrier supplies the result of [MetadataAccess#barrier]
     static FetchHandler over(
             ReplicaManagerFixture fixture, Supplier<CompletableFuture<?>> barrier) {
+        return over(fixture, barrier, ReadableTopics.ALL);
+    }
+
+    static FetchHandler over(
+            ReplicaManagerFixture fixture,
+            Supplier<CompletableFuture<?>> barrier,
+            ReadableTopics readable) {
         return new FetchHandler(
                 fixture.replicaManager(),
                 new MetadataAccess(
@@ -39,7 +46,7 @@ final class FetchHandlers {
                 NodeAddresses.advertised(ReplicaManagerFixture.NODE),
                 RESPONSE_BYTES_MAX,
                 ReadReplicaSelector.SAME_RACK,
-                ReadableTopics.ALL);
+                readable);
     }
 
     private record StubMetadataStore(

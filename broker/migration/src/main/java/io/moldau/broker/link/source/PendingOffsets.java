@@ -1,6 +1,7 @@
 package io.moldau.broker.link.source;
 
 import io.moldau.broker.link.common.LinkException;
+import io.moldau.metadata.FeatureLevel;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
@@ -30,7 +31,8 @@ record PendingOffsets(SourceCluster source, List<TopicPartition> partitions) {
         if (partitions.isEmpty() || groups.isEmpty()) {
             return pending;
         }
-        var candidates = coordinators == 0 ? groups : candidates(groups, coordinators);
+        var candidates =
+                coordinators == 0 || isMoldau() ? groups : candidates(groups, coordinators);
         int size = Math.ceilDiv(OFFSETS_PER_REQUEST, partitions.size());
         for (var batch : candidates.stream().gather(Gatherers.windowFixed(size)).toList()) {
             var stable = answerCounts(batch, true);
@@ -46,8 +48,16 @@ record PendingOffsets(SourceCluster source, List<TopicPartition> partitions) {
         return pending;
     }
 
+    /// Moldau's `__consumer_offsets` may have records, but never those of an open transaction.
+    private boolean isMoldau() throws LinkException {
+        var features = source.admin().describeFeatures().featureMetadata();
+        return source.get(features, "read the source's features")
+                .supportedFeatures()
+                .containsKey(FeatureLevel.FEATURE_NAME);
+    }
+
     /// Omits the groups whose partition of `__consumer_offsets` has no open transaction. An empty
-    /// partition proves nothing, because Moldau keeps its offsets elsewhere.
+    /// partition proves nothing, because the source may keep its offsets elsewhere.
     private List<String> candidates(Set<String> groups, int coordinators) throws LinkException {
         var logs =
                 IntStream.range(0, coordinators)

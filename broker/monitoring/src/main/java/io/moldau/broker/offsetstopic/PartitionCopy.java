@@ -1,0 +1,95 @@
+package io.moldau.broker.offsetstopic;
+
+import io.moldau.env.Clock;
+import io.moldau.env.RateLimitedLogger;
+import io.moldau.metadata.MetadataStore;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Supplier;
+import org.apache.kafka.common.record.internal.Record;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
+
+/// Makes the last value of each key in one partition equal to the metadata. Not thread-safe.
+///
+/// It learns what the log contains only by reading it, including its own appends. So it needs to
+/// know neither the outcome of an append nor what happened before it started.
+final class PartitionCopy {
+    private static final Logger LOGGER = LoggerFactory.getLogger(PartitionCopy.class);
+    private static final RateLimitedLogger FAILURES = new RateLimitedLogger(LOGGER, Level.WARN);
+
+    private final LeaderLog log;
+    private final MetadataStore store;
+    private final Clock clock;
+    private final Map<String, GroupCopy> groups = new HashMap<>();
+
+    private LeaderLog.@Nullable State previous;
+    private long nextOffset;
+
+    PartitionCopy(LeaderLog log, MetadataStore store, Clock clock) {
+        this.log = log;
+        this.store = store;
+        this.clock = clock;
+    }
+
+    /// Reads a part of the log, and appends the difference if that was the last part. Appends
+    /// nothing while earlier records are uncommitted, so that slow followers receive fewer records.
+    ///
+    /// @param groupIds supplies the existing groups of this partition
+    /// @return false if there is more to read
+    boolean update(Supplier<Set<String>> groupIds) {
+        var state = log.state(previous);
+        previous = state;
+        if (!state.isContinued()) {
+            groups.clear();
+            nextOffset = state.startOffset();
+        }
+        if (nextOffset < state.endOffset()) {
+            var chunk = log.read(state, nextOffset);
+            chunk.records().records().forEach(this::replay);
+            nextOffset = chunk.nextOffset();
+        }
+        if (nextOffset < state.endOffset()) {
+            return false;
+        }
+        if (state.isCommitted()) {
+            appendDifference(groupIds.get(), new BatchWriter(log, state, clock));
+        }
+        return true;
+    }
+
+    private void replay(Record record) {
+        var key = RecordKey.parse(record.key());
+        if (key != null) {
+            var group = groups.computeIfAbsent(key.group(), GroupCopy::new);
+            group.replay(key.partition(), record.value());
+            if (group.isEmpty()) {
+                groups.remove(key.group());
+            }
+        }
+    }
+
+    private void appendDifference(Set<String> existing, BatchWriter out) {
+        existing.forEach(id -> groups.computeIfAbsent(id, GroupCopy::new));
+        groups.forEach((id, group) -> {
+            try {
+                if (existing.contains(id)) {
+                    group.writeChanges(store, out);
+                } else {
+                    group.writeTombstones(out);
+                }
+            } catch (IllegalArgumentException e) {
+                FAILURES.event("group")
+                        .addKeyValue("group", id)
+                        .addKeyValue("reason", e.getMessage())
+                        .log(
+                                "a group is incomplete in __consumer_offsets; the group itself is not affected");
+            }
+        });
+        out.flush();
+        groups.values().removeIf(GroupCopy::isEmpty);
+    }
+}

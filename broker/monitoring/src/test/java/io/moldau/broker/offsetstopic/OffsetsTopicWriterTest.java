@@ -1,0 +1,76 @@
+package io.moldau.broker.offsetstopic;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.moldau.env.Clock;
+import io.moldau.metadata.MetadataCommand.DeleteTopic;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class OffsetsTopicWriterTest {
+    private static final Duration TIMEOUT = Duration.ofMinutes(1);
+
+    private final AtomicLong skippedNanos = new AtomicLong();
+    private OffsetsTopicFixture fixture;
+    private OffsetsTopicWriter writer;
+
+    @BeforeEach
+    void open(@TempDir Path directory) {
+        var clock =
+                new Clock() {
+                    @Override
+                    public long wallMs() {
+                        return System.currentTimeMillis();
+                    }
+
+                    @Override
+                    public long monotonicNanos() {
+                        return System.nanoTime() + skippedNanos.get();
+                    }
+                };
+        fixture = new OffsetsTopicFixture(directory);
+        writer = new OffsetsTopicWriter(fixture.replicas.replicaManager(), fixture.store, clock);
+        fixture.commit("g", 0, 7);
+    }
+
+    @AfterEach
+    void close() {
+        writer.close();
+        fixture.close();
+        assertThat(hasThread()).isFalse();
+    }
+
+    @Test
+    void runsOnlyWhileThereAreReaders() {
+        assertThat(hasThread()).isFalse();
+        writer.onFetch(fixture.partition);
+        await().atMost(TIMEOUT).until(() -> fixture.records().size() == 2);
+
+        skippedNanos.addAndGet(OffsetsTopicWriter.IDLE_TIMEOUT_NANOS);
+        await().atMost(TIMEOUT).until(() -> !hasThread());
+
+        fixture.commit("g", 0, 8);
+        writer.onFetch(fixture.partition);
+        await().atMost(TIMEOUT).until(() -> fixture.records().size() == 3);
+    }
+
+    @Test
+    void doesNotStartForADeletedPartition() {
+        fixture.replicas.apply(new DeleteTopic(fixture.partition.topicId()));
+
+        writer.onFetch(fixture.partition);
+
+        assertThat(hasThread()).isFalse();
+    }
+
+    private static boolean hasThread() {
+        return Thread.getAllStackTraces().keySet().stream()
+                .anyMatch(thread -> thread.getName().equals(OffsetsTopicWriter.THREAD_NAME));
+    }
+}
