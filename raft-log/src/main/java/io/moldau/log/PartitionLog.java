@@ -314,6 +314,14 @@ public final class PartitionLog {
         return producers.load(segments, bounds.endOffset(), nowMs);
     }
 
+    /// Starts a new segment, unless the active one is empty.
+    public void roll() {
+        checkWritable();
+        if (!segments.isEmpty() && segments.last().baseOffset() < bounds.endOffset()) {
+            appender.roll(context.clock().wallMs());
+        }
+    }
+
     /// Advances the log start offset and deletes the segments that lie entirely below it. The
     /// change survives a crash only up to [#durableStartOffset()].
     public void advanceLogStart(long offset) {

@@ -285,6 +285,11 @@ public final class ReplicaLogHandle {
     /// Truncates the corrupt records so that they are replicated again; see [CorruptLogRepair].
     void repair() {
         CorruptLogRepair.repair(this, corruption);
+        onRepaired();
+    }
+
+    /// Must be called when no segment has the corrupt records any more.
+    public void onRepaired() {
         corruption = null;
         logProvider.onRepaired();
     }

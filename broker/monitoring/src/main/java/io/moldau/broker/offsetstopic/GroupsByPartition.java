@@ -25,6 +25,19 @@ final class GroupsByPartition {
         return groups.getOrDefault(partition, Set.of());
     }
 
+    /// Checks the latest metadata. A previous leader may have written a group that [#of] lacks.
+    boolean containsNow(int partition, String id) {
+        var image = store.image();
+        boolean exists =
+                image.group(id) != null
+                        || image.consumerGroup(id) != null
+                        || store.offsets().contains(id);
+        return exists
+                && CoordinatorPartition.of(id, image)
+                        .filter(coordinator -> coordinator.partition() == partition)
+                        .isPresent();
+    }
+
     private Map<Integer, Set<String>> read() {
         var image = store.image();
         var found = new HashMap<Integer, Set<String>>();

@@ -66,9 +66,10 @@ final class LeaderLog {
                                 "the partition has fewer in-sync replicas than min.insync.replicas");
                     }
                     var log = partition.log();
-                    var corruption = replica.logHandle().corruption();
-                    if (corruption != null && corruption.fromOffset() >= log.logStartOffset()) {
-                        discardRecords();
+                    if (replica.logHandle().corruption() != null
+                            && !partition.query(this::discardRecords, false)) {
+                        throw new KafkaStorageException(
+                                "the log is corrupt and cannot be discarded yet");
                     }
                     return new State(
                             replica.leaderEpoch(),
@@ -135,24 +136,28 @@ final class LeaderLog {
         var corruption = log.findCorruptionNear(offset, 2 * CHUNK_BYTES);
         if (corruption != null) {
             partition.onCorruption(corruption);
-            if (partition.replica().isLeader()) {
-                discardRecords();
-            }
         }
         return corruption != null;
     }
 
     /// A replica that leads despite corruption has the last copy. No reader would get past the
     /// corrupt batch, and all records can be written again.
-    private void discardRecords() {
-        long offset = partition.highWatermark();
-        if (offset > partition.log().logStartOffset()) {
-            LOGGER.atWarn()
-                    .addKeyValue("partition", partition.name())
-                    .addKeyValue("offset", offset)
-                    .log("discarding a corrupt copy of the committed offsets to write it again");
-            partition.recordDeleter().delete(offset, TIMEOUT_MS, _ -> {});
+    ///
+    /// The active segment is deleted too, because compaction reads whole segments.
+    private boolean discardRecords(PartitionLog log) {
+        long offset = log.logEndOffset();
+        if (partition.highWatermark() < offset) {
+            return false;
         }
+        LOGGER.atWarn()
+                .addKeyValue("partition", partition.name())
+                .addKeyValue("offset", offset)
+                .log("discarding a corrupt copy of the committed offsets to write it again");
+        log.roll();
+        log.advanceLogStart(offset);
+        partition.replica().onLogStartAdvanced();
+        partition.replica().logHandle().onRepaired();
+        return true;
     }
 
     /// Appends one batch, and does not wait for the followers.

@@ -115,7 +115,7 @@ public final class OffsetsTopicWriter implements AutoCloseable {
 
     private boolean update(Partition partition, PartitionCopy copy, GroupsByPartition groups) {
         try {
-            return copy.update(() -> groups.of(partition.name().partition()));
+            return copy.update(groups, partition.name().partition());
         } catch (NotLeaderOrFollowerException e) {
             LOGGER.atDebug().setCause(e).log("update of __consumer_offsets was interrupted");
         } catch (RuntimeException e) {

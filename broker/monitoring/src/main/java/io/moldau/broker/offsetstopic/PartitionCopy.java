@@ -5,8 +5,6 @@ import io.moldau.env.RateLimitedLogger;
 import io.moldau.metadata.MetadataStore;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.Set;
-import java.util.function.Supplier;
 import org.apache.kafka.common.record.internal.Record;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -38,9 +36,9 @@ final class PartitionCopy {
     /// Reads a part of the log, and appends the difference if that was the last part. Appends
     /// nothing while earlier records are uncommitted, so that slow followers receive fewer records.
     ///
-    /// @param groupIds supplies the existing groups of this partition
+    /// @param partition the index of this partition
     /// @return false if there is more to read
-    boolean update(Supplier<Set<String>> groupIds) {
+    boolean update(GroupsByPartition existing, int partition) {
         var state = log.state(previous);
         previous = state;
         if (!state.isContinued()) {
@@ -56,7 +54,7 @@ final class PartitionCopy {
             return false;
         }
         if (state.isCommitted()) {
-            appendDifference(groupIds.get(), new BatchWriter(log, state, clock));
+            appendDifference(existing, partition, new BatchWriter(log, state, clock));
         }
         return true;
     }
@@ -72,11 +70,11 @@ final class PartitionCopy {
         }
     }
 
-    private void appendDifference(Set<String> existing, BatchWriter out) {
-        existing.forEach(id -> groups.computeIfAbsent(id, GroupCopy::new));
+    private void appendDifference(GroupsByPartition existing, int partition, BatchWriter out) {
+        existing.of(partition).forEach(id -> groups.computeIfAbsent(id, GroupCopy::new));
         groups.forEach((id, group) -> {
             try {
-                if (existing.contains(id)) {
+                if (existing.containsNow(partition, id)) {
                     group.writeChanges(store, out);
                 } else {
                     group.writeTombstones(out);

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import io.moldau.env.Clock;
+import io.moldau.log.LogSummary;
 import io.moldau.metadata.GroupImage;
 import io.moldau.metadata.MetadataCommand.DeleteGroup;
 import io.moldau.metadata.MetadataCommand.DeleteOffsets;
@@ -19,7 +20,10 @@ import java.nio.file.StandardOpenOption;
 import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Locale;
 import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.compress.Compression;
@@ -194,15 +198,59 @@ class PartitionCopyTest {
     @ParameterizedTest
     @ValueSource(ints = {9, 16, 80})
     void writesACorruptLogAgain(int position) throws IOException {
-        var segment = directory.resolve("__consumer_offsets-0/00000000000000000000.log");
-        try (var file = FileChannel.open(segment, StandardOpenOption.WRITE)) {
-            file.write(ByteBuffer.wrap(hex("7f")), position);
-        }
+        corrupt(0, position);
         assertThatThrownBy(this::update).isInstanceOf(KafkaStorageException.class);
 
         update();
 
         assertCopied();
+        assertThat(onShard(() -> fixture.partition.log().summary(0, 0).segments()))
+                .as("the corrupt segment would make every compaction fail")
+                .extracting(LogSummary.Segment::baseOffset)
+                .containsExactly(2L);
+    }
+
+    @Test
+    void writesTheLogAgainAfterEachCorruptionThatAnotherReaderFinds() throws IOException {
+        for (long baseOffset : List.of(0L, 2L)) {
+            update();
+            corrupt(baseOffset, 80);
+            var partition = fixture.partition;
+            var found = onShard(() -> partition.log().findCorruptionNear(baseOffset, 1_000));
+            CompletableFuture.runAsync(() -> partition.onCorruption(found), partition.shard())
+                    .join();
+
+            update();
+
+            assertCopied();
+        }
+    }
+
+    /// One list serves all partitions of a node, so it can be older than a partition's leadership.
+    @Test
+    void anOldListOfGroupsDeletesNoGroupThatThePreviousLeaderWrote() {
+        var old = new GroupsByPartition(fixture.store);
+        assertThat(old.of(0)).containsExactly("g");
+        fixture.commit("new", 0, 1);
+        update();
+        restart();
+
+        assertThat(copy.update(old, 0)).isTrue();
+
+        assertCopied();
+    }
+
+    private void corrupt(long baseOffset, int position) throws IOException {
+        var segment =
+                directory.resolve(
+                        String.format(Locale.ROOT, "__consumer_offsets-0/%020d.log", baseOffset));
+        try (var file = FileChannel.open(segment, StandardOpenOption.WRITE)) {
+            file.write(ByteBuffer.wrap(hex("7f")), position);
+        }
+    }
+
+    private <T> T onShard(Supplier<T> task) {
+        return CompletableFuture.supplyAsync(task, fixture.partition.shard()).join();
     }
 
     private void restart() {
@@ -210,7 +258,7 @@ class PartitionCopyTest {
     }
 
     private void update() {
-        assertThat(copy.update(() -> new GroupsByPartition(fixture.store).of(0))).isTrue();
+        assertThat(copy.update(new GroupsByPartition(fixture.store), 0)).isTrue();
     }
 
     private void assertCopied() {
