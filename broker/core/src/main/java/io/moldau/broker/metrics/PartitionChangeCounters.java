@@ -26,7 +26,7 @@ public final class PartitionChangeCounters implements ImageListener {
         boolean isController = after.controllerId() == nodeId;
         for (var change : after.topicChangesSince(before)) {
             if (isSameTopic(change.before(), change.after())) {
-                compare(change.before().partitions(), change.after().partitions(), isController);
+                compare(change.before().partitions(), change.after().partitions(), isController, change.after().internal());
             }
         }
     }
@@ -35,7 +35,8 @@ public final class PartitionChangeCounters implements ImageListener {
         return before != null && after != null && before.id().equals(after.id());
     }
 
-    void compare(List<PartitionImage> before, List<PartitionImage> after, boolean isController) {
+    /// @param isInternal if true, no election loses data, because the state is in the quorum
+    void compare(List<PartitionImage> before, List<PartitionImage> after, boolean isController, boolean isInternal) {
         for (int i = 0; i < before.size(); i++) {
             var previous = before.get(i);
             var current = after.get(i);
@@ -46,7 +47,7 @@ public final class PartitionChangeCounters implements ImageListener {
                     && current.leader() != previous.leader()
                     && current.leader() != PartitionImage.NO_LEADER) {
                 leaderChanges.increment();
-                if (!previous.isr().contains(current.leader())
+                if (!isInternal && !previous.isr().contains(current.leader())
                         && !previous.elr().contains(current.leader())) {
                     uncleanElections.increment();
                 }

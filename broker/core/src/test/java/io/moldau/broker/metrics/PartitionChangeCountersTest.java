@@ -15,7 +15,7 @@ class PartitionChangeCountersTest {
     }
 
     private void change(PartitionImage before, PartitionImage after, boolean isController) {
-        changes.compare(List.of(before), List.of(after), isController);
+        changes.compare(List.of(before), List.of(after), isController, false);
     }
 
     @Test
@@ -49,6 +49,16 @@ class PartitionChangeCountersTest {
         // then
         assertThat(changes.leaderChanges()).isEqualTo(2);
         assertThat(changes.uncleanElections()).isEqualTo(1);
+    }
+
+    @Test
+    void anElectionInAnInternalTopicIsNotCountedAsUnclean() {
+        // when
+        changes.compare(List.of(ledBy(3, 3)), List.of(ledBy(2, 2)), true, true);
+
+        // then
+        assertThat(changes.leaderChanges()).isEqualTo(1);
+        assertThat(changes.uncleanElections()).isZero();
     }
 
     @Test
