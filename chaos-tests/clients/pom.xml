@@ -33,6 +33,7 @@
         <module>kafka-tools-3.9.1</module>
         <module>kafka-tools-2.8.2</module>
         <module>strimzi-oauth</module>
+        <module>monitoring-agents</module>
       </modules>
     </profile>
   </profiles>

@@ -9,6 +9,8 @@
 #   MOLDAU_JVM_OPTS      additional JVM options, passed after the launcher's own
 #   KAFKA_OPTS           additional JVM options, passed before MOLDAU_JVM_OPTS; KAFKA_OPTS_FILE reads them from a file
 #   KAFKA_HEAP_OPTS      heap options; replace those derived from the machine's memory
+#   JMX_PORT             the remote JMX port of a node; also KAFKA_JMX_PORT, KAFKA_JMX_OPTS and KAFKA_JMX_HOSTNAME
+#   MOLDAU_JMX=off       ignore these, and the Java agents and JMX options in KAFKA_OPTS
 #   CLASSPATH            plug-in jars, searched after Moldau's own classes
 #   MOLDAU_AOT=off       neither use nor create the AOT cache, which shortens startup
 
@@ -173,6 +175,35 @@ read_kafka_opts() {
     }
 }
 
+# Removes the Java agents and JMX options from kafka_opts.
+remove_agents() {
+    kafka_opts=''
+    for option in $KAFKA_OPTS; do
+        case $option in -javaagent:* | -Dcom.sun.management.*) ;; *) kafka_opts="$kafka_opts $option" ;; esac
+    done
+}
+
+# Sets jmx to the options of the JVM's JMX agent, from the variables of Kafka's scripts and container images.
+jmx_options() {
+    port=''
+    for value in "$JMX_PORT" "$KAFKA_JMX_PORT"; do
+        case $value in '' | *://*) continue ;; esac # Kubernetes sets a URL for a service named kafka-jmx.
+        port=$value
+    done
+    [ -n "$port$KAFKA_JMX_OPTS" ] || return 0
+    remote=-Dcom.sun.management.jmxremote
+    jmx=${KAFKA_JMX_OPTS:-$remote.authenticate=false $remote.ssl=false}
+    if [ -n "$port" ]; then
+        if ! { [ "$port" -ge 0 ] && [ "$port" -le 65535 ]; } 2>/dev/null; then
+            echo "moldau: JMX_PORT or KAFKA_JMX_PORT is $port, which is not a port number; correct or unset it." >&2
+            exit 3
+        fi
+        jmx="$remote.rmi.port=$port $jmx $remote.port=$port"
+    fi
+    # Local tools find a JVM by its performance data. RMI requests a full garbage collection every hour.
+    jmx="-XX:+UsePerfData -XX:+ExplicitGCInvokesConcurrent $jmx ${KAFKA_JMX_HOSTNAME:+-Djava.rmi.server.hostname=$KAFKA_JMX_HOSTNAME}"
+}
+
 self=$0
 case $self in */*) ;; *) self=./$self ;; esac
 [ -L "$self" ] && self=$(readlink -f "$self")
@@ -195,6 +226,11 @@ export MALLOC_ARENA_MAX="${MALLOC_ARENA_MAX:-2}"
 export LANGUAGE=C
 # An AOT cache is shared by all commands, so it is created without the user's options.
 [ "$1" = --train ] && KAFKA_OPTS='' MOLDAU_JVM_OPTS='' KAFKA_HEAP_OPTS=''
+set -f # Options are split at white space but must not be expanded as globs.
+# JMX and agents bind ports, so a command in a node's environment must not start them again. dev passes them to its first node.
+case $1 in start | dev) ;; *) export MOLDAU_JMX=off ;; esac
+jmx='' kafka_opts=$KAFKA_OPTS
+if [ "$1" = start ] && [ "$MOLDAU_JMX" != off ]; then jmx_options; else remove_agents; fi
 collector=-XX:+UseSerialGC
 case "$1 $2" in
     'start '*) broker_options ;;
@@ -203,8 +239,10 @@ case "$1 $2" in
     'chaos fuzz') fuzz_options ;;
     *) tool_options ;;
 esac
-# The JVM does not start if two garbage collectors are selected. It reads the last three variables itself.
-case "$options $KAFKA_OPTS $MOLDAU_JVM_OPTS $JAVA_TOOL_OPTIONS $JDK_JAVA_OPTIONS $_JAVA_OPTIONS" in
+# The JVM reads the last three variables itself.
+all_options="$options $jmx $kafka_opts $MOLDAU_JVM_OPTS $JAVA_TOOL_OPTIONS $JDK_JAVA_OPTIONS $_JAVA_OPTIONS"
+# It does not start if two garbage collectors are selected.
+case $all_options in
     *-XX:+UseZGC*) MOLDAU_AOT=off ;; # ZGC cannot use a cache that was created with compressed pointers.
     *-XX:+UseSerialGC* | *-XX:+UseG1GC* | *-XX:+UseParallelGC* | *-XX:+UseShenandoahGC*) ;;
     *) common="$collector $common" ;;
@@ -217,10 +255,11 @@ if [ "$1" = --train ]; then
     rm -rf "$work_dir"
     exit $status
 fi
+# An agent adds a module that the cache lacks. The JVM would reject the cache, and not use its default one either.
+case $all_options in *-javaagent:* | *-Dcom.sun.management.*) MOLDAU_AOT=off ;; esac
 find_aot
-set -f # Options are split at white space but must not be expanded as globs.
 # shellcheck disable=SC2086
 exec "$java_bin" $common $options ${aot:+"-XX:AOTCache=$aot" "-Dmoldau.aot=$aot"} -XX:AOTMode=auto -Xlog:disable \
-    "-Dmoldau.executable=$self" "-Dmoldau.terminal=$terminal" $KAFKA_OPTS $MOLDAU_JVM_OPTS \
+    "-Dmoldau.executable=$self" "-Dmoldau.terminal=$terminal" $jmx $kafka_opts $MOLDAU_JVM_OPTS \
     -cp "$self${CLASSPATH:+:$CLASSPATH}" io.moldau.cli.Main "$@"
 exit 1

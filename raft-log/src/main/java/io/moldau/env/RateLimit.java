@@ -2,6 +2,8 @@ package io.moldau.env;
 
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.DoubleAdder;
+import java.util.concurrent.atomic.LongAdder;
 
 /// A token bucket that limits a rate per second and allows recently unused quota as a burst.
 ///
@@ -21,6 +23,12 @@ public final class RateLimit {
     private final long burstNanos;
     private final long throttleNanosMax;
     private final AtomicLong consumedUntilNanos;
+    private final DoubleAdder recordedAmount = new DoubleAdder();
+    private final LongAdder recordings = new LongAdder();
+    private final LongAdder recordedThrottleMs = new LongAdder();
+
+    /// The number of calls of [#record], and the sums of their amounts and results.
+    public record Totals(long count, double amount, long throttleMs) {}
 
     /// Creates a full bucket whose throttle time is at most one hour.
     ///
@@ -55,7 +63,15 @@ public final class RateLimit {
     ///
     /// @return the throttle time in milliseconds, or 0 if the usage is within the limit
     public long record(double amount, long nowNanos) {
-        return toThrottleMs(reserve(amount, nowNanos) - nowNanos);
+        long throttleMs = toThrottleMs(reserve(amount, nowNanos) - nowNanos);
+        recordings.increment();
+        recordedAmount.add(amount);
+        recordedThrottleMs.add(throttleMs);
+        return throttleMs;
+    }
+
+    public Totals totals() {
+        return new Totals(recordings.sum(), recordedAmount.sum(), recordedThrottleMs.sum());
     }
 
     /// Like [#record], but returns the time in nanoseconds from which the usage is within the

@@ -253,6 +253,10 @@ public final class PartitionLog {
         return bounds.sizeBytes();
     }
 
+    public int segmentCount() {
+        return segments.count();
+    }
+
     /// Returns the offset below which all records are durable. Thread-safe.
     public long recoveryPoint() {
         return flushes.recoveryPoint();

@@ -21,6 +21,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// Tests the launcher script at the start of the executable, using fake JVMs that print their
 /// arguments.
 class LauncherTest {
+    private static final String JMX = "-Dcom.sun.management.jmxremote.";
     private static final Path SCRIPT =
             Path.of("..", "deploy", "src", "main", "launcher", "moldau.sh")
                     .toAbsolutePath()
@@ -132,6 +133,75 @@ class LauncherTest {
                 .contains("-Djava.security.auth.login.config=jaas.conf", "-XX:+UseG1GC")
                 .contains(SCRIPT + ":plugins/*")
                 .doesNotContain("-XX:+UseSerialGC");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"JMX_PORT", "KAFKA_JMX_PORT"})
+    void opensTheJmxPortOfANode(String variable) throws Exception {
+        // given
+        fakeJava("jvm/jdk", "25.0.3");
+        environment.put(variable, "9999");
+        environment.put("KAFKA_JMX_HOSTNAME", "kafka-1");
+
+        // when
+        var run = run("start");
+
+        // then
+        assertThat(run.lines())
+                .contains(
+                        JMX + "port=9999",
+                        JMX + "rmi.port=9999",
+                        JMX + "authenticate=false",
+                        "-Djava.rmi.server.hostname=kafka-1");
+    }
+
+    @Test
+    void jmxOptionsReplaceTheUnauthenticatedDefaults() throws Exception {
+        // given
+        fakeJava("jvm/jdk", "25.0.3");
+        environment.put("JMX_PORT", "9999");
+        environment.put("KAFKA_JMX_OPTS", JMX + "password.file=users");
+
+        // when
+        var run = run("start");
+
+        // then
+        assertThat(run.lines())
+                .contains(JMX + "password.file=users")
+                .doesNotContain(JMX + "authenticate=false", JMX + "ssl=false");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"topics, on", "dev, on", "--train, on", "start, off"})
+    void onlyANodeStartsJmxAndAgents(String command, String jmx) throws Exception {
+        // given
+        fakeJava("jvm/jdk", "25.0.3");
+        environment.put("MOLDAU_JMX", jmx);
+        environment.put("JMX_PORT", "9999");
+        environment.put("KAFKA_OPTS", "-javaagent:exporter.jar=9404 " + JMX + "port=1");
+
+        // when
+        var run = run(command);
+
+        // then
+        assertThat(run.lines())
+                .contains("-cp")
+                .noneMatch(line -> line.startsWith(JMX) || line.startsWith("-javaagent"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"tcp://127.0.0.1:5555, 0", "jmx, 3", "70000, 3"})
+    void opensNoJmxPortWithoutAPortNumber(String value, int status) throws Exception {
+        // given
+        fakeJava("jvm/jdk", "25.0.3");
+        environment.put("KAFKA_JMX_PORT", value);
+
+        // when
+        var run = run("start");
+
+        // then
+        assertThat(run.status()).isEqualTo(status);
+        assertThat(run.lines()).noneMatch(line -> line.startsWith(JMX));
     }
 
     @Test

@@ -1,6 +1,7 @@
 package io.moldau.chaos.tools;
 
 import static java.util.Map.entry;
+import static org.awaitility.Awaitility.await;
 
 import io.moldau.chaos.run.AcceptanceSupport;
 import java.io.File;
@@ -58,6 +59,7 @@ public final class KafkaTools {
                     entry("kafka-delegation-tokens", "DelegationTokenCommand"),
                     entry("kafka-delete-records", "DeleteRecordsCommand"),
                     entry("kafka-e2e-latency", "EndToEndLatency"),
+                    entry("kafka-jmx", "JmxTool"),
                     entry("kafka-groups", "GroupsCommand"),
                     entry("kafka-producer-perf-test", "ProducerPerformance"),
                     entry("kafka-transactions", "TransactionsCommand"),

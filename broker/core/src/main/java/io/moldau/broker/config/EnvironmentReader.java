@@ -51,9 +51,10 @@ final class EnvironmentReader {
         script(
                 "JVM_PERFORMANCE_OPTS|GC_LOG_OPTS|HEAP_OPTS_FILE|DEBUG|DEBUG_SUSPEND_FLAG",
                 SettingEffect.ignored("has no effect: put JVM options into MOLDAU_JVM_OPTS"));
+        script("JMX_(PORT|OPTS|HOSTNAME)", SettingEffect.honored("configures the JVM's JMX agent"));
         script(
                 "JMX_.*",
-                SettingEffect.ignored("has no effect: metrics are served at /metrics, not by JMX"));
+                SettingEffect.ignored("has no effect: put JMX options into KAFKA_JMX_OPTS"));
         script(
                 "(TOOLS_)?LOG4J_.*",
                 SettingEffect.ignored("has no effect: MOLDAU_LOG_LEVEL sets the log levels"));

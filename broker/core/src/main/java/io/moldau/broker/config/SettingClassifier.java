@@ -6,6 +6,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /// Decides for every key, in every spelling, whether it is honored, ignored or refused.
 ///
@@ -21,7 +22,7 @@ final class SettingClassifier {
                             + "|connections\\.max\\.reauth\\.ms");
 
     private static final Pattern NAMES_CLASS =
-            Pattern.compile(".*\\.class(\\.name)?|security\\.providers");
+            Pattern.compile(".*\\.class(\\.name)?|security\\.providers|metric\\.reporters");
 
     private final Map<String, String> settings;
     private final DeclaredListeners listeners;
@@ -37,9 +38,12 @@ final class SettingClassifier {
     private static boolean namesPlugin(Map.Entry<String, String> setting) {
         return NAMES_CLASS.matcher(setting.getKey()).matches()
                 && definition(setting.getKey()).isPresent()
-                && !setting.getValue().isEmpty()
-                && !setting.getValue().startsWith("org.apache.kafka.")
-                && !setting.getValue().startsWith("kafka.");
+                && Stream.of(setting.getValue().split(","))
+                        .map(String::strip)
+                        .anyMatch(name ->
+                                !name.isEmpty()
+                                        && !name.startsWith("org.apache.kafka.")
+                                        && !name.startsWith("kafka."));
     }
 
     /// Returns the definition of a key that has an effect, with or without a listener prefix.

@@ -45,8 +45,6 @@ final class UnrecognizedSettings {
         OBSOLETE.put("quota.producer.default", "set a default client quota instead");
         OBSOLETE.put("replica.lag.max.messages", "");
         OBSOLETE.put("reserved.broker.max.id", "");
-        OBSOLETE.put("metrics.jmx.exclude", "");
-        OBSOLETE.put("metrics.jmx.include", "");
     }
 
     private static final Set<String> CLIENT =

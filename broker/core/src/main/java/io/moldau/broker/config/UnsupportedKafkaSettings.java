@@ -100,11 +100,11 @@ final class UnsupportedKafkaSettings {
                 "group.streams.topology.description.plugin.class");
         ignore("has no effect: segment files grow as they are written", "log.preallocate");
         ignore(
-                "has no effect: metrics are served at /metrics and over OTLP",
-                """
-                kafka.metrics.polling.interval.secs kafka.metrics.reporters metric.reporters
-                metrics.num.samples metrics.recording.level metrics.sample.window.ms
-                """);
+                "has no effect: these reporters need Kafka's server classes and export nothing; use JMX or /metrics",
+                "kafka.metrics.polling.interval.secs kafka.metrics.reporters");
+        ignore(
+                "has no effect: the set of metrics and their windows are fixed",
+                "metrics.num.samples metrics.recording.level metrics.sample.window.ms");
 
         ignore(
                 "has no effect: the leaders of partitions save the state of share groups in the"

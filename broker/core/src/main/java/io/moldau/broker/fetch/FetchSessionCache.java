@@ -25,6 +25,7 @@ public final class FetchSessionCache {
     private final AtomicLong cachedPartitions = new AtomicLong();
 
     private final Map<Integer, FetchSession> sessions = new ConcurrentHashMap<>();
+    private long evictions;
 
     /// @param sessionsMax `max.incremental.fetch.session.cache.slots`; 0 makes every fetch
     ///   sessionless
@@ -125,6 +126,7 @@ public final class FetchSessionCache {
         long now = clock.monotonicNanos();
         for (var session : sessions.values()) {
             if (now - session.lastUsedNanos() > EVICT_AFTER_NANOS) {
+                evictions++;
                 remove(session.id());
             }
         }
@@ -141,7 +143,15 @@ public final class FetchSessionCache {
         }
     }
 
-    int size() {
+    public long partitionCount() {
+        return cachedPartitions.get();
+    }
+
+    public synchronized long evictionCount() {
+        return evictions;
+    }
+
+    public int size() {
         return sessions.size();
     }
 }

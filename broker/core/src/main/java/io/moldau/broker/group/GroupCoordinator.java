@@ -381,6 +381,13 @@ public final class GroupCoordinator implements ImageListener, AutoCloseable {
                 });
     }
 
+    /// Returns the rebalances of the groups of a [type][GroupView#type] on this node.
+    public long rebalanceCount(String type) {
+        return groupShards.stream()
+                .mapToLong(shard -> shard.context().recorder().count(type))
+                .sum();
+    }
+
     public GroupCoordinatorSettings settings() {
         return settings;
     }

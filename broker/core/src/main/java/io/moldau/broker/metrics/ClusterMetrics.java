@@ -59,7 +59,7 @@ public final class ClusterMetrics extends MetricSource {
         return countPartitions(image.get(), condition);
     }
 
-    private static long countPartitions(ClusterImage image, Predicate<PartitionImage> condition) {
+    public static long countPartitions(ClusterImage image, Predicate<PartitionImage> condition) {
         return image.topics().stream()
                 .flatMap(topic -> topic.partitions().stream())
                 .filter(condition)

@@ -65,22 +65,22 @@ public final class PartitionChangeCounters implements ImageListener {
     }
 
     /// Returns the number of ISR shrinks of partitions that this node leads.
-    long isrShrinks() {
+    public long isrShrinks() {
         return isrShrinks.sum();
     }
 
     /// Returns the number of ISR expansions of partitions that this node leads.
-    long isrExpands() {
+    public long isrExpands() {
         return isrExpands.sum();
     }
 
     /// Returns the number of leader changes while this node was the controller.
-    long leaderChanges() {
+    public long leaderChanges() {
         return leaderChanges.sum();
     }
 
     /// Returns how many of those changes elected a leader that may lack committed records.
-    long uncleanElections() {
+    public long uncleanElections() {
         return uncleanElections.sum();
     }
 }

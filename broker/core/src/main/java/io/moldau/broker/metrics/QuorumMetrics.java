@@ -106,7 +106,7 @@ public final class QuorumMetrics extends MetricSource {
                         .averageMsSince(commits.update(commitTimes.get(), nowNanos).value()));
     }
 
-    private static String stateOf(int nodeId, QuorumStatus quorum) {
+    public static String stateOf(int nodeId, QuorumStatus quorum) {
         if (quorum.leaderId() == nodeId) {
             return "leader";
         }
@@ -116,7 +116,7 @@ public final class QuorumMetrics extends MetricSource {
         return quorum.leaderId() < 0 ? "candidate" : "follower";
     }
 
-    private static long logEndOffset(int nodeId, QuorumStatus quorum) {
+    public static long logEndOffset(int nodeId, QuorumStatus quorum) {
         return Stream.concat(quorum.voters().stream(), quorum.observers().stream())
                 .filter(replica -> replica.id() == nodeId)
                 .mapToLong(QuorumStatus.Replica::logEndOffset)

@@ -4,16 +4,16 @@ import java.util.concurrent.TimeUnit;
 
 /// Keeps an earlier sample of a metric, so that its recent change can be computed independently of
 /// how often, and by how many scrapers, it is read. Not thread-safe.
-final class SampleWindow<T> {
+public final class SampleWindow<T> {
     private final long windowNanos;
     private Sample<T> older;
     private Sample<T> newer;
 
     /// @param nanos the time of the sample
-    record Sample<T>(T value, long nanos) {}
+    public record Sample<T>(T value, long nanos) {}
 
     /// @param first the value at `nowNanos`
-    SampleWindow(T first, long nowNanos, long windowSeconds) {
+    public SampleWindow(T first, long nowNanos, long windowSeconds) {
         this.windowNanos = TimeUnit.SECONDS.toNanos(windowSeconds);
         this.older = new Sample<>(first, nowNanos);
         this.newer = older;
@@ -23,7 +23,7 @@ final class SampleWindow<T> {
     ///
     /// @return a sample that is between one and two windows old, or the previous sample if that is
     ///   older
-    Sample<T> update(T current, long nowNanos) {
+    public Sample<T> update(T current, long nowNanos) {
         if (nowNanos - newer.nanos >= windowNanos) {
             older = newer;
             newer = new Sample<>(current, nowNanos);

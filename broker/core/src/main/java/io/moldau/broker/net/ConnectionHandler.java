@@ -5,7 +5,9 @@ import io.moldau.broker.api.Auditor;
 import io.moldau.broker.api.LoginFailure;
 import io.moldau.broker.quota.ClientQuotas;
 import io.moldau.broker.security.ListenerSecurity;
+import io.moldau.broker.security.SaslAuthenticator;
 import io.moldau.broker.shard.WorkTime;
+import io.moldau.broker.traffic.ClientObserver.ConnectionEvent;
 import io.moldau.broker.traffic.RequestTimes;
 import io.moldau.env.RateLimitedLogger;
 import io.netty.buffer.ByteBuf;
@@ -24,6 +26,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSession;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
 import org.apache.kafka.common.security.auth.SecurityProtocol;
@@ -136,7 +139,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter implements Fr
     /// Pauses reading until the principal is built. If that fails, no request is read.
     private void awaitPrincipal(CompletableFuture<KafkaPrincipal> principal) {
         if (principal.state() == Future.State.SUCCESS) {
-            connection.setPrincipal(principal.resultNow());
+            setPrincipal(principal.resultNow());
             return;
         }
         frames.pause(ReadGate.NO_PRINCIPAL);
@@ -145,7 +148,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter implements Fr
 
     private void onPrincipal(KafkaPrincipal principal, @Nullable Throwable failure) {
         if (failure == null) {
-            connection.setPrincipal(principal);
+            setPrincipal(principal);
             frames.unpause(ReadGate.NO_PRINCIPAL, handlerContext);
         } else {
             var cause = failure instanceof CompletionException ? failure.getCause() : failure;
@@ -154,9 +157,24 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter implements Fr
         }
     }
 
+    private void setPrincipal(KafkaPrincipal principal) {
+        connection.setPrincipal(principal);
+        report(ConnectionEvent.AUTHENTICATED);
+    }
+
+    private void report(ConnectionEvent event) {
+        times.observer().onConnection(listener(), event);
+    }
+
+    private boolean hasAuthenticationFailed() {
+        var tls = handlerContext.pipeline().get(TlsHandler.class);
+        return (tls != null && tls.handshakeFuture().cause() instanceof SSLException)
+                || connection.saslAuthenticator().filter(SaslAuthenticator::hasFailed).isPresent();
+    }
+
     /// Handles a successful SASL authentication.
     private void onAuthenticated(KafkaPrincipal principal) {
-        connection.setPrincipal(principal);
+        setPrincipal(principal);
         frames.setFrameBytesMax(requestBytesMax);
     }
 
@@ -213,6 +231,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter implements Fr
     @Override
     public void channelActive(ChannelHandlerContext context) {
         idleTracker.start(requests::isIdle, () -> closeIdle(context));
+        report(ConnectionEvent.OPENED);
         context.fireChannelActive();
     }
 
@@ -302,6 +321,10 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter implements Fr
         idleTracker.stop();
         requests.disableThrottling();
         shutdown.onClosed();
+        if (hasAuthenticationFailed()) {
+            report(ConnectionEvent.AUTHENTICATION_FAILED);
+        }
+        report(ConnectionEvent.CLOSED);
         context.fireChannelInactive();
     }
 

@@ -91,6 +91,7 @@ final class ConnectionThrottle {
     void onRequestCompleted(InFlightRequest inFlight, @Nullable ApiMessage response) {
         inFlightBytes -= inFlight.requestBytes;
         long throttleMs = usage.end(inFlight.request, inFlight.requestBytes);
+        inFlight.observer.onCompleted(inFlight.context.apiKey(), throttleMs);
         if (throttleMs > 0) {
             if (response != null) {
                 ThrottleTime.set(response, throttleMs);

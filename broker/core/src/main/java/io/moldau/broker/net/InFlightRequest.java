@@ -3,6 +3,7 @@ package io.moldau.broker.net;
 import io.moldau.broker.api.RequestContext;
 import io.moldau.broker.api.RequestHandler;
 import io.moldau.broker.api.security.SaslAuthenticateHandler;
+import io.moldau.broker.traffic.ClientObserver;
 import io.moldau.broker.traffic.RequestTimes;
 import io.netty.buffer.ByteBuf;
 import org.apache.kafka.common.message.ProduceRequestData;
@@ -30,6 +31,9 @@ final class InFlightRequest {
     final short responseVersion;
 
     final int requestBytes;
+
+    /// The observer at the start of the request, which also receives its other events.
+    ClientObserver observer = ClientObserver.NONE;
 
     private State state = State.IN_PROGRESS;
     private @Nullable ApiMessage response;
@@ -63,7 +67,9 @@ final class InFlightRequest {
         return taken;
     }
 
-    void markStarted(long arrivedAtNanos, long nowNanos) {
+    void markStarted(long arrivedAtNanos, long nowNanos, ClientObserver currentObserver) {
+        observer = currentObserver;
+        observer.onStarted(context.listener(), context.apiKey(), responseVersion, requestBytes);
         arrivedNanos = arrivedAtNanos;
         startedNanos = nowNanos;
     }

@@ -179,7 +179,7 @@ final class RequestPipeline {
                         decoded.context().apiVersion(),
                         frame.readableBytes(),
                         retainFrame ? frame : null);
-        inFlight.markStarted(arrivedNanos, System.nanoTime());
+        inFlight.markStarted(arrivedNanos, System.nanoTime(), times.observer());
         inFlightRequests.add(inFlight);
         shutdown.onRequest(inFlight.expectsResponse());
         stats.onRequest(inFlight.context.clientId(), inFlight.requestBytes);
@@ -215,7 +215,7 @@ final class RequestPipeline {
         var inFlight =
                 new InFlightRequest(
                         unsupported.context(), unsupported.handler(), request, (short) 0, 0, null);
-        inFlight.markStarted(arrivedNanos, System.nanoTime());
+        inFlight.markStarted(arrivedNanos, System.nanoTime(), times.observer());
         inFlightRequests.add(inFlight);
         var error = Errors.UNSUPPORTED_VERSION;
         complete(

@@ -60,6 +60,8 @@ final class ResponseWriter {
                 bytes += SocketServer.sizeBytes(part);
                 ctx.write(part, ctx.voidPromise());
             }
+            inFlight.observer.onResponse(
+                    connection.listener(), inFlight.context.apiKey(), response, bytes);
         } catch (RuntimeException | Error e) {
             // A file is unreadable, memory is exhausted, or the response violates its schema.
             discard(response);

@@ -341,6 +341,10 @@ public final class SocketServer implements AutoCloseable {
         return budget.usedBytes();
     }
 
+    public long queuedRequestBytesMax() {
+        return config.queuedRequestBytesMax();
+    }
+
     /// Returns the bytes of direct memory in use, excluding free pooled memory.
     long pinnedBytes() {
         return allocator.pinnedDirectMemory();

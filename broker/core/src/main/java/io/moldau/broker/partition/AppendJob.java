@@ -138,20 +138,24 @@ public final class AppendJob {
             item.completed = true;
             item.result = appendResult;
             item.logStartOffset = partition.logStartOffset();
-            recordMetrics(partition.traffic(), appendResult);
+            recordMetrics(partition.traffic(), item, appendResult);
             onItemCompleted();
         }
     }
 
-    private static void recordMetrics(TopicTraffic traffic, AppendResult appendResult) {
+    private static void recordMetrics(TopicTraffic traffic, Item item, AppendResult appendResult) {
         switch (appendResult) {
             case AppendResult.Appended appended ->
                     traffic.appended(
                             appended.lastOffset() - appended.baseOffset() + 1,
                             appended.sizeBytes());
             case AppendResult.Duplicate _ -> traffic.notAppended(false);
-            case AppendResult.Rejected rejected ->
-                    traffic.notAppended(rejected.error() != Errors.NOT_LEADER_OR_FOLLOWER);
+            case AppendResult.Rejected rejected -> {
+                traffic.notAppended(rejected.error() != Errors.NOT_LEADER_OR_FOLLOWER);
+                if (rejected.error() == Errors.MESSAGE_TOO_LARGE) {
+                    traffic.rejectedAsTooLarge(item.records.remaining());
+                }
+            }
         }
     }
 

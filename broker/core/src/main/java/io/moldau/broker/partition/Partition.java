@@ -422,6 +422,14 @@ public final class Partition implements MovableLog {
         @Override
         public void onBytesAppended(int bytes) {
             appender.onBytesAppended(bytes);
+            if (replica.isFollower()) {
+                traffic.receivedFromLeader(bytes);
+            }
+        }
+
+        @Override
+        public void onBytesSent(int bytes) {
+            traffic.sentToFollower(bytes);
         }
 
         @Override

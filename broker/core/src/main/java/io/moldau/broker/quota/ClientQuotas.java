@@ -6,7 +6,10 @@ import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.ImageListener;
 import io.moldau.metadata.QuotaKey;
 import java.net.InetAddress;
+import java.util.HashSet;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -73,7 +76,7 @@ public final class ClientQuotas implements ImageListener {
 
     /// The length of one quota window, which is also the longest throttle time for
     /// `request_percentage`.
-    long windowMs() {
+    public long windowMs() {
         return windows.sizeMs();
     }
 
@@ -93,6 +96,24 @@ public final class ClientQuotas implements ImageListener {
                         limit(current.find(QuotaKey.CONSUMER_BYTE_RATE, user, clientId)),
                         limit(current.find(QuotaKey.REQUEST_PERCENTAGE, user, clientId)),
                         limit(current.find(QuotaKey.CONTROLLER_MUTATION_RATE, user, clientId)));
+    }
+
+    /// A quota in use. The user or the client id is empty if all of them share the quota.
+    public record TrackedQuota(QuotaKey key, String user, String clientId, RateLimit limit) {}
+
+    /// Returns the quotas that clients have used and that are still configured.
+    public Set<TrackedQuota> tracked() {
+        var tracked = new HashSet<TrackedQuota>();
+        limits.forEach((scope, limit) -> {
+            if (scope.owner() instanceof QuotaResolver.ClientKey client) {
+                var user = Objects.requireNonNullElse(client.user(), "");
+                var clientId = Objects.requireNonNullElse(client.clientId(), "");
+                if (scope.equals(resolver.find(scope.key(), user, clientId))) {
+                    tracked.add(new TrackedQuota(scope.key(), user, clientId, limit));
+                }
+            }
+        });
+        return tracked;
     }
 
     /// Records a new connection against the `connection_creation_rate` of its IP address, unless

@@ -23,7 +23,7 @@ final class QuotaResolver {
     record Scope(QuotaKey key, double perSecond, Object owner) {}
 
     /// The clients with the given user and client id. A null component matches any value.
-    private record ClientKey(@Nullable String user, @Nullable String clientId) {}
+    record ClientKey(@Nullable String user, @Nullable String clientId) {}
 
     QuotaResolver(Map<QuotaEntity, ? extends Map<QuotaKey, Double>> quotas) {
         this.quotas = quotas;

@@ -44,6 +44,7 @@ final class FollowerRole implements ReplicaRole, FollowerPartition {
     private @Nullable LeaderStream stream;
     private int handle = NO_HANDLE;
     private long expectedOffset;
+    private long leaderHighWatermark;
     private long acknowledgedOffset = -1; // For the current handle.
     private boolean throttled;
     private boolean ended;
@@ -79,6 +80,10 @@ final class FollowerRole implements ReplicaRole, FollowerPartition {
     public void start(PartitionView view) {
         throttled = isThrottled();
         context.peers().follow(leaderId, this);
+    }
+
+    long leaderHighWatermark() {
+        return leaderHighWatermark;
     }
 
     int leaderId() {
@@ -144,6 +149,7 @@ final class FollowerRole implements ReplicaRole, FollowerPartition {
                 // The update carries records or only a new high watermark.
             }
         }
+        leaderHighWatermark = update.getHighWatermark();
         if (records.hasRemaining() && !checkContiguous(update)) {
             return;
         }

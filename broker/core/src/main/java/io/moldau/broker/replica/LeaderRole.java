@@ -382,6 +382,7 @@ final class LeaderRole implements ReplicaRole {
     private void onFilled(FollowerCursor follower, PartitionLog log, long nextOffset, int bytes) {
         follower.sentUpTo(nextOffset);
         throttles.onSent(follower, bytes);
+        listener.onBytesSent(bytes);
         if (nextOffset < log.logEndOffset()) {
             follower.scheduleSend();
         }

@@ -52,7 +52,7 @@ public interface LogProvider {
     void storeLogStart(TopicPartition name, Runnable done);
 
     /// Called after a flush of the log has completed.
-    void onFlushed(TopicPartition name);
+    void onFlushed(TopicPartition name, long tookNanos);
 
     /// Classifies a disk error of the log. If the disk seems to have failed or to be full, triggers
     /// a check of the data directory.

@@ -60,6 +60,14 @@ public final class Replica {
         return roleManager.role() instanceof FollowerRole;
     }
 
+    /// Returns the committed offsets that a follower lacks, as of the leader's last update;
+    /// otherwise 0. The log must be open.
+    public long followerLag() {
+        return roleManager.role() instanceof FollowerRole follower
+                ? Math.max(0, follower.leaderHighWatermark() - logHandle.log().logEndOffset())
+                : 0;
+    }
+
     /// Returns the partition's leader epoch as of this replica's current role.
     public int leaderEpoch() {
         return roleManager.role().leaderEpoch();

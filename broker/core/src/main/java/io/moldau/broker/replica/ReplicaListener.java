@@ -20,6 +20,9 @@ public interface ReplicaListener {
     /// Called when uncommitted bytes were appended by a client or replicated from the leader.
     void onBytesAppended(int bytes);
 
+    /// Called when records were sent to a follower.
+    void onBytesSent(int bytes);
+
     /// Called when the ISR is smaller than `min.insync.replicas`.
     void onUnderMinIsr();
 

@@ -1,6 +1,7 @@
 package io.moldau.broker.replica;
 
 import io.moldau.broker.shard.Shard;
+import io.moldau.env.Clock;
 import io.moldau.env.DiskErrorType;
 import io.moldau.env.Tasks;
 import io.moldau.log.FlushTicket;
@@ -20,6 +21,7 @@ final class ReplicaLogFlusher {
 
     private final TopicPartition name;
     private final Shard shard;
+    private final Clock clock;
     private final LogProvider logProvider;
     private final Supplier<@Nullable PartitionLog> openLog;
     private final Runnable onFlushed;
@@ -27,6 +29,7 @@ final class ReplicaLogFlusher {
 
     private long ackableEndOffset;
     private boolean flushing;
+    private long startedNanos;
     private boolean timerSet;
     private boolean overdue;
 
@@ -41,6 +44,7 @@ final class ReplicaLogFlusher {
             Consumer<RuntimeException> onFailed) {
         this.name = context.name();
         this.shard = context.shard();
+        this.clock = context.clock();
         this.logProvider = logProvider;
         this.openLog = openLog;
         this.onFlushed = onFlushed;
@@ -129,6 +133,7 @@ final class ReplicaLogFlusher {
             return;
         }
         flushing = true;
+        startedNanos = clock.monotonicNanos();
         boolean isAwaited = ackableEndOffset < log.logEndOffset();
         var awaited = isAwaited ? logProvider.directoryOf(name).progress().begin() : null;
         logProvider
@@ -169,7 +174,7 @@ final class ReplicaLogFlusher {
             return;
         }
         long durableEnd = log.completeFlush(ticket);
-        logProvider.onFlushed(name);
+        logProvider.onFlushed(name, clock.monotonicNanos() - startedNanos);
         ackableEndOffset = Math.min(Math.max(ackableEndOffset, durableEnd), log.logEndOffset());
         // A flush is also due if a segment was rolled during this one.
         if (ackableEndOffset < log.logEndOffset() || overdue || log.flushDue()) {

@@ -134,6 +134,10 @@ public final class SaslAuthenticator {
         return state instanceof State.Authenticating authenticating && authenticating.rawTokens();
     }
 
+    public boolean hasFailed() {
+        return state instanceof State.Failed;
+    }
+
     public boolean isAuthenticated() {
         return state instanceof State.Authenticated;
     }

@@ -252,6 +252,11 @@ public final class Shard implements Executor, AutoCloseable {
         return task == null ? second.poll() : task;
     }
 
+    /// Counts the tasks that wait for the thread. Thread-safe.
+    public int queuedTasks() {
+        return tasks.size();
+    }
+
     boolean isIdle() {
         return tasks.isEmpty() && queries.isEmpty();
     }

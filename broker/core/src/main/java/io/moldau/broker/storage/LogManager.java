@@ -5,6 +5,8 @@ import static io.moldau.env.Invariant.check;
 import io.moldau.broker.disk.DataDir;
 import io.moldau.broker.disk.DiskSpaceLevel;
 import io.moldau.broker.replica.LogProvider;
+import io.moldau.broker.traffic.DurationHistogram;
+import io.moldau.broker.traffic.DurationStats;
 import io.moldau.env.DiskErrorType;
 import io.moldau.env.RateLimitedLogger;
 import io.moldau.log.FutureLog;
@@ -48,6 +50,7 @@ public final class LogManager implements LogProvider, AutoCloseable {
     private static final int PREFERRED_DIRECTORIES_MAX = 10_000;
     private static final long STALLED_MS = 1_000;
 
+    private final DurationHistogram flushTimes = new DurationHistogram();
     private final List<ManagedDirectory> managedDirectories;
     private final AssignedReplicas assigned;
     private final TrashedLogs trash;
@@ -444,8 +447,13 @@ public final class LogManager implements LogProvider, AutoCloseable {
     }
 
     /// Writes a checkpoint in the background if one is due after this flush.
+    public DurationStats flushTimes() {
+        return flushTimes.snapshot();
+    }
+
     @Override
-    public void onFlushed(TopicPartition name) {
+    public void onFlushed(TopicPartition name, long tookNanos) {
+        flushTimes.add(tookNanos);
         var managed = directoryByPartition.get(name);
         var logs = managed == null ? null : managed.dir.logs();
         if (logs != null && logs.checkpointDue()) {

@@ -6,7 +6,7 @@ import java.util.concurrent.atomic.LongAdder;
 
 /// A histogram of durations with fixed buckets from 10 microseconds to 50 seconds. In that range, a
 /// quantile is accurate to within one bucket, a factor of at most 1.7. Thread-safe.
-final class DurationHistogram {
+public final class DurationHistogram {
     /// The upper bounds of the buckets, six per decade.
     private static final long[] UPPER_BOUNDS_NANOS = upperBounds();
 
@@ -26,7 +26,7 @@ final class DurationHistogram {
         return bounds;
     }
 
-    void add(long nanos) {
+    public void add(long nanos) {
         counts.getAndIncrement(bucketOf(nanos));
         sumNanos.add(nanos);
     }
@@ -46,7 +46,7 @@ final class DurationHistogram {
         return low;
     }
 
-    DurationStats snapshot() {
+    public DurationStats snapshot() {
         var bucketCounts = new long[counts.length()];
         for (int i = 0; i < bucketCounts.length; i++) {
             bucketCounts[i] = counts.get(i);

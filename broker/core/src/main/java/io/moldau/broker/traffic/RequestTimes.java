@@ -13,6 +13,8 @@ public final class RequestTimes {
     private final AtomicReferenceArray<ApiHistograms> byApi =
             new AtomicReferenceArray<>(API_ID_CAPACITY);
 
+    private volatile ClientObserver observer = ClientObserver.NONE;
+
     private static final class ApiHistograms {
         private final DurationHistogram queued = new DurationHistogram();
         private final DurationHistogram handled = new DurationHistogram();
@@ -73,5 +75,14 @@ public final class RequestTimes {
             }
         }
         return all;
+    }
+
+    /// Returns the observer of the connections that record their latencies here.
+    public ClientObserver observer() {
+        return observer;
+    }
+
+    public void setObserver(ClientObserver newObserver) {
+        observer = newObserver;
     }
 }

@@ -11,6 +11,9 @@ public final class TopicTraffic {
     private final LongAdder failedAppends = new LongAdder();
     private final LongAdder reads = new LongAdder();
     private final LongAdder failedReads = new LongAdder();
+    private final LongAdder bytesRejected = new LongAdder();
+    private final LongAdder replicationBytesIn = new LongAdder();
+    private final LongAdder replicationBytesOut = new LongAdder();
 
     /// Records a successful append to one partition.
     public void appended(long records, long bytes) {
@@ -39,6 +42,18 @@ public final class TopicTraffic {
         bytesOut.add(bytes);
     }
 
+    public void rejectedAsTooLarge(long bytes) {
+        bytesRejected.add(bytes);
+    }
+
+    public void receivedFromLeader(long bytes) {
+        replicationBytesIn.add(bytes);
+    }
+
+    public void sentToFollower(long bytes) {
+        replicationBytesOut.add(bytes);
+    }
+
     TrafficStats snapshot() {
         return new TrafficStats(
                 recordsIn.sum(),
@@ -47,6 +62,9 @@ public final class TopicTraffic {
                 appends.sum(),
                 failedAppends.sum(),
                 reads.sum(),
-                failedReads.sum());
+                failedReads.sum(),
+                bytesRejected.sum(),
+                replicationBytesIn.sum(),
+                replicationBytesOut.sum());
     }
 }

@@ -9,8 +9,11 @@ public record TrafficStats(
         long appends,
         long failedAppends,
         long reads,
-        long failedReads) {
-    public static final TrafficStats NONE = new TrafficStats(0, 0, 0, 0, 0, 0, 0);
+        long failedReads,
+        long bytesRejected,
+        long replicationBytesIn,
+        long replicationBytesOut) {
+    public static final TrafficStats NONE = new TrafficStats(0, 0, 0, 0, 0, 0, 0, 0, 0, 0);
 
     public TrafficStats plus(TrafficStats other) {
         return new TrafficStats(
@@ -20,6 +23,9 @@ public record TrafficStats(
                 appends + other.appends,
                 failedAppends + other.failedAppends,
                 reads + other.reads,
-                failedReads + other.failedReads);
+                failedReads + other.failedReads,
+                bytesRejected + other.bytesRejected,
+                replicationBytesIn + other.replicationBytesIn,
+                replicationBytesOut + other.replicationBytesOut);
     }
 }

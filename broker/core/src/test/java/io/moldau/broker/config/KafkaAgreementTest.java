@@ -53,6 +53,7 @@ class KafkaAgreementTest {
             Set.of(
                     "config.providers",
                     "principal.builder.class",
+                    "metric.reporters",
                     "ssl.endpoint.identification.algorithm",
                     "ssl.engine.factory.class",
                     "listeners",

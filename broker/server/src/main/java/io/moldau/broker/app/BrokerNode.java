@@ -125,7 +125,7 @@ public final class BrokerNode implements AutoCloseable {
         clusterServices = new ClusterServices(config, node.settings(), quorum, replicas, failure);
         add(components.add(clusterServices));
         var coordinators = add(CoordinatorSubsystem.open(node, replicas));
-        add(ClusterSubsystem.start(node, storage, admin::quorumProblem));
+        var cluster = add(ClusterSubsystem.start(node, storage, admin::quorumProblem));
         var shared = handlerDependencies(node);
         var security = add(openSecurity(node, authentication, shared.metadata(), plan));
         var access = security.authorization();
@@ -145,6 +145,7 @@ public final class BrokerNode implements AutoCloseable {
             quorum.submit(node.settings().bootstrapCommand()).join();
         }
         var network = add(bindListeners(node, authentication, router, telemetry, options));
+        add(JmxSubsystem.open(cluster, coordinators, shareGroups, network));
         register(node, directories, replicas.logManager());
         subsystems.forEach(Subsystem::start);
 

@@ -31,7 +31,11 @@ record CoreApiSubsystem(
         var handlers = new ArrayList<>(TopicHandlers.create(shared));
         handlers.addAll(
                 RecordHandlers.create(
-                        shared, replicas, coordinators.transactions(), access.readableTopics()));
+                        shared,
+                        replicas,
+                        storage.fetchSessions(),
+                        coordinators.transactions(),
+                        access.readableTopics()));
         handlers.addAll(
                 ConfigHandlers.create(
                         shared,

@@ -6,10 +6,13 @@ import io.moldau.broker.config.BrokerConfig;
 import io.moldau.broker.config.definition.BalancerSettingDefinitions;
 import io.moldau.broker.config.definition.CleanerSettings;
 import io.moldau.broker.config.definition.DiskSettings;
+import io.moldau.broker.config.definition.LimitSettings;
 import io.moldau.broker.config.definition.LogSettings;
+import io.moldau.broker.config.definition.NetworkSettings;
 import io.moldau.broker.config.definition.ReplicaSettings;
 import io.moldau.broker.disk.DataDir;
 import io.moldau.broker.disk.DiskMonitor;
+import io.moldau.broker.fetch.FetchSessionCache;
 import io.moldau.broker.metrics.DiskMetrics;
 import io.moldau.broker.metrics.DiskStats;
 import io.moldau.broker.metrics.LogMetrics;
@@ -42,6 +45,7 @@ final class StorageSubsystem implements Subsystem {
     private final Shards shards;
     private final ReplicaManager replicaManager;
     private final LogDirMover mover;
+    private final FetchSessionCache fetchSessions;
     private final DiskWatchdog watchdog;
     private volatile boolean stopping;
 
@@ -59,6 +63,11 @@ final class StorageSubsystem implements Subsystem {
         cordon(node.settings().current());
         node.settings().onBrokerConfigChanged(this::cordon);
         this.replicaManager = openReplicaManager(node, directories, shards);
+        this.fetchSessions =
+                new FetchSessionCache(
+                        node.config().getInt(NetworkSettings.FETCH_SESSION_SLOTS),
+                        node.config().getInt(LimitSettings.FETCH_SESSION_PARTITIONS),
+                        node.clock());
         this.watchdog =
                 DiskWatchdog.start(
                         directories.watched(),
@@ -223,6 +232,10 @@ final class StorageSubsystem implements Subsystem {
         try (watchdog) {
             return StalledShutdown.run(shutdown, directories.watched(), closePorts);
         }
+    }
+
+    FetchSessionCache fetchSessions() {
+        return fetchSessions;
     }
 
     LogDirMover mover() {

@@ -59,6 +59,10 @@ final class DevNode {
                         .redirectErrorStream(true)
                         .redirectInput(Path.of("/dev/null").toFile());
         builder.environment().putIfAbsent(HEAP_OPTIONS, SMALL_HEAP);
+        if (id > 1) {
+            // Only one process can bind the ports of JMX and of an agent.
+            builder.environment().put("MOLDAU_JMX", "off");
+        }
         builder.environment()
                 .merge(
                         JVM_OPTIONS,

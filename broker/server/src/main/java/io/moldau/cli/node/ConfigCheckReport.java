@@ -7,7 +7,10 @@ import io.moldau.broker.app.StartupException;
 import io.moldau.broker.config.BrokerConfig;
 import io.moldau.broker.config.ClassifiedSetting;
 import io.moldau.broker.config.InvalidSettingException;
+import io.moldau.broker.config.SettingEffect;
 import io.moldau.broker.config.SettingSources;
+import io.moldau.broker.config.definition.MetricsSettings;
+import io.moldau.broker.jmx.ReporterPlugin;
 import io.moldau.broker.security.SecurityProviders;
 import io.moldau.cli.common.CliException;
 import io.moldau.cli.common.ExitStatus;
@@ -38,6 +41,7 @@ record ConfigCheckReport(
             SecurityProviders.install(config);
             ports.addAll(PortAccess.ofListeners(config));
             AccessSettingsValidator.validate(config);
+            markUnusableReporters(settings, ReporterPlugin.loadFailures(config));
             var plan = StartPlan.of(config);
             cluster.addAll(plan.cluster().describe());
             ports.addAll(PortAccess.ofNode(plan));
@@ -47,5 +51,17 @@ record ConfigCheckReport(
             failure = new CliException(rejected.reason().exitCode(), rejected.getMessage());
         }
         return new ConfigCheckReport(settings, cluster, ports, Optional.ofNullable(failure));
+    }
+
+    private static void markUnusableReporters(
+            List<ClassifiedSetting> settings, List<String> failures) {
+        if (failures.isEmpty()) {
+            return;
+        }
+        var effect = new SettingEffect(SettingEffect.Status.IGNORED, String.join(" ", failures));
+        settings.replaceAll(line ->
+                line.name().equals(MetricsSettings.METRIC_REPORTERS.name())
+                        ? new ClassifiedSetting(line.name(), line.value(), line.source(), effect)
+                        : line);
     }
 }

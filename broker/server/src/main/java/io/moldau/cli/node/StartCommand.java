@@ -4,6 +4,7 @@ import io.moldau.broker.app.BrokerNode;
 import io.moldau.broker.app.StartupException;
 import io.moldau.broker.config.BrokerConfig;
 import io.moldau.broker.config.InvalidSettingException;
+import io.moldau.broker.jmx.RemoteJmx;
 import io.moldau.broker.kafkaimport.PendingImport;
 import io.moldau.broker.logging.Logging;
 import io.moldau.cli.common.CliException;
@@ -66,6 +67,7 @@ public final class StartCommand extends MoldauCommand {
     private void serve(BrokerConfig config, List<UserImage> users) {
         config.warnings().forEach(warning -> LOGGER.atWarn().log(warning));
         PendingImport.outdatedWarning(config.metadataDir()).ifPresent(LOGGER::warn);
+        RemoteJmx.warning(System.getProperties()).ifPresent(LOGGER::warn);
         var shutdown = new ShutdownOnSignal();
         shutdown.install();
         var node = BrokerNode.start(config, users, Clock.system(), shutdown::onAcceptingRequests);

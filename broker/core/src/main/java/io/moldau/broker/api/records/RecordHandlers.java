@@ -3,7 +3,6 @@ package io.moldau.broker.api.records;
 import io.moldau.broker.api.HandlerDependencies;
 import io.moldau.broker.api.ReadableTopics;
 import io.moldau.broker.api.RequestHandler;
-import io.moldau.broker.config.definition.LimitSettings;
 import io.moldau.broker.config.definition.NetworkSettings;
 import io.moldau.broker.config.definition.ReplicaSettings;
 import io.moldau.broker.fetch.FetchSessionCache;
@@ -20,14 +19,10 @@ public final class RecordHandlers {
     public static List<RequestHandler<?, ?>> create(
             HandlerDependencies node,
             ReplicaManager replicaManager,
+            FetchSessionCache sessions,
             TransactionCoordinator transactions,
             ReadableTopics readableTopics) {
         var config = node.config();
-        var sessions =
-                new FetchSessionCache(
-                        config.getInt(NetworkSettings.FETCH_SESSION_SLOTS),
-                        config.getInt(LimitSettings.FETCH_SESSION_PARTITIONS),
-                        node.clock());
         return List.of(
                 new ProduceHandler(
                         replicaManager, new TxnPartitionVerifier(transactions), node.addresses()),

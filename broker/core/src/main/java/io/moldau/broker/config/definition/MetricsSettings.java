@@ -7,19 +7,48 @@ import java.net.URI;
 import java.net.URISyntaxException;
 import java.util.List;
 import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.regex.PatternSyntaxException;
 import java.util.stream.Stream;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigDef.LambdaValidator;
 import org.apache.kafka.common.config.ConfigDef.Range;
 import org.apache.kafka.common.config.ConfigException;
 
-/// Defines the settings for client telemetry (KIP-714) and for the export of metrics over OTLP.
+/// Defines the settings for client telemetry (KIP-714) and for the export of metrics.
 public final class MetricsSettings {
     private static final Set<String> SCHEMES = Set.of("http", "https");
 
     private static final ConfigDef.Validator ENDPOINT =
             LambdaValidator.with(
                     (name, value) -> checkEndpoint(name, (String) value), () -> "http://host:port");
+
+    private static final ConfigDef.Validator REGEX =
+            LambdaValidator.with(
+                    (name, value) -> checkRegex(name, (String) value),
+                    () -> "a regular expression");
+
+    public static final Setting METRIC_REPORTERS =
+            Setting.ofType(
+                    "metric.reporters",
+                    ConfigDef.Type.LIST,
+                    "org.apache.kafka.common.metrics.JmxReporter",
+                    "Classes that implement Kafka's MetricsReporter. One that cannot start is"
+                            + " logged and skipped. The MBeans do not depend on this list.");
+
+    public static final Setting JMX_INCLUDE =
+            withoutDefault(
+                            "metrics.jmx.include",
+                            ConfigDef.Type.STRING,
+                            "If set, only the MBeans whose whole name matches are registered.")
+                    .withValidator(REGEX);
+
+    public static final Setting JMX_EXCLUDE =
+            withoutDefault(
+                            "metrics.jmx.exclude",
+                            ConfigDef.Type.STRING,
+                            "The MBeans whose whole name matches are not registered.")
+                    .withValidator(REGEX);
 
     public static final Setting TELEMETRY_MAX_BYTES =
             ofInt(
@@ -60,6 +89,9 @@ public final class MetricsSettings {
 
     private static final List<Setting> GENERAL =
             List.of(
+                    METRIC_REPORTERS,
+                    JMX_INCLUDE,
+                    JMX_EXCLUDE,
                     TELEMETRY_MAX_BYTES,
                     OTEL_EXPORTER_OTLP_ENDPOINT,
                     OTEL_EXPORTER_OTLP_METRICS_ENDPOINT,
@@ -117,6 +149,19 @@ public final class MetricsSettings {
                         "otel.exporter.otlp.metrics." + option,
                         type,
                         "Overrides " + general + "."));
+    }
+
+    private static void checkRegex(String name, String value) {
+        try {
+            if (value != null) {
+                var _ = Pattern.compile(value);
+            }
+        } catch (PatternSyntaxException malformed) {
+            throw new ConfigException(
+                    name,
+                    value,
+                    "Value must be a regular expression: " + malformed.getDescription());
+        }
     }
 
     private static void checkEndpoint(String name, String value) {

@@ -6,6 +6,8 @@ import io.moldau.broker.group.history.RebalanceHistory;
 import io.moldau.broker.group.history.RebalanceReason;
 import io.moldau.broker.group.history.RebalanceReason.Kind;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -15,19 +17,27 @@ public final class RebalanceRecorder {
     private static final Logger LOGGER = LoggerFactory.getLogger(RebalanceRecorder.class);
 
     private final RebalanceHistory history = new RebalanceHistory();
+    private final Map<String, Long> countsByType = new ConcurrentHashMap<>();
+
+    /// Returns the rebalances of the groups of a [type][GroupView#type]. Thread-safe.
+    public long count(String type) {
+        return countsByType.getOrDefault(type, 0L);
+    }
 
     public List<RebalanceEvent> rebalanceHistory(String groupId) {
         return history.of(groupId);
     }
 
-    /// Adds a rebalance that the caller has already logged.
+    /// Adds a classic group's rebalance that the caller has already logged.
     public void add(String groupId, RebalanceEvent event) {
+        countsByType.merge(GroupView.CLASSIC, 1L, Long::sum);
         history.add(groupId, event);
     }
 
     /// Records the rebalances of a group whose assignment the coordinator computes.
-    public void onReassigned(String groupId, List<RebalanceEvent> events) {
+    public void onReassigned(String type, String groupId, List<RebalanceEvent> events) {
         for (var event : events) {
+            countsByType.merge(type, 1L, Long::sum);
             LOGGER.atInfo()
                     .addKeyValue("group", groupId)
                     .addKeyValue("epoch", event.epoch())

@@ -132,7 +132,8 @@ final class ConsumerGroupEntry extends HeartbeatGroupEntry implements ClassicReq
     /// Records new rebalances, then downgrades the group or saves its changes. Must be called after
     /// every step.
     void afterStep() {
-        context.recorder().onReassigned(id(), group.takeRebalanceEvents());
+        context.recorder()
+                .onReassigned(ConsumerGroupAdapter.TYPE, id(), group.takeRebalanceEvents());
         if (runtime.isLoaded(this)
                 && group.classicMembers().areOnlyMembers()
                 && settings().migration().allowsDowngrade()) {

@@ -41,7 +41,7 @@ final class ShareGroupEntry extends HeartbeatGroupEntry {
     ///
     /// @return completes on the serial executor once the current state is saved
     CompletableFuture<Void> afterStep() {
-        context.recorder().onReassigned(id(), group.takeRebalanceEvents());
+        context.recorder().onReassigned(ShareGroupType.NAME, id(), group.takeRebalanceEvents());
         long requiredSave = group.isUnsaved() ? lastBegunSave + 1 : lastBegunSave;
         var saved = deferredResponses.<Void>when(() -> lastAcceptedSave >= requiredSave, null);
         saveAndSchedule();

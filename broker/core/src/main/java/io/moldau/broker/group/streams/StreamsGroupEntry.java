@@ -154,7 +154,7 @@ final class StreamsGroupEntry extends HeartbeatGroupEntry implements ClassicRequ
         chargeOffsets(group.reportedOffsetCount());
         var events = group.takeRebalanceEvents();
         type.countRebalances(events.size());
-        context.recorder().onReassigned(id(), events);
+        context.recorder().onReassigned(StreamsGroup.TYPE, id(), events);
         saveAndSchedule();
     }
 

@@ -1,0 +1,86 @@
+package io.moldau.broker.app;
+
+import io.moldau.broker.api.Futures;
+import io.moldau.broker.jmx.JmxService;
+import io.moldau.broker.jmx.JmxUsers;
+import io.moldau.broker.jmx.MonitoredNode;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/// The MBeans and the metrics reporters. They are created when the first of their users appears.
+final class JmxSubsystem implements Subsystem, AutoCloseable {
+    private static final long ATTACH_CHECK_INTERVAL_S = 2;
+
+    private final MonitoredNode node;
+    private @Nullable JmxService service;
+    private boolean closed;
+
+    private JmxSubsystem(MonitoredNode node) {
+        this.node = node;
+    }
+
+    static JmxSubsystem open(
+            ClusterSubsystem cluster,
+            CoordinatorSubsystem coordinators,
+            ShareSubsystem share,
+            NetworkSubsystem network) {
+        var context = cluster.node();
+        var storage = cluster.storage();
+        var node =
+                new MonitoredNode(
+                        context.config(),
+                        context.clock(),
+                        context.quorum(),
+                        cluster.changes(),
+                        storage.replicaManager(),
+                        storage.directories(),
+                        storage.fetchSessions(),
+                        coordinators.groups(),
+                        share.requests().manager().stats(),
+                        share.requests().sessions(),
+                        network.server(),
+                        network.quotas());
+        var jmx = context.components().add(new JmxSubsystem(node));
+        if (JmxUsers.existAtStartup(context.config())) {
+            jmx.activate();
+        }
+        return jmx;
+    }
+
+    @Override
+    public synchronized void start() {
+        if (service == null) {
+            scheduleAttachCheck();
+        }
+    }
+
+    private void scheduleAttachCheck() {
+        CompletableFuture.delayedExecutor(
+                        ATTACH_CHECK_INTERVAL_S, TimeUnit.SECONDS, Futures.BACKGROUND_EXECUTOR)
+                .execute(this::checkAttached);
+    }
+
+    private synchronized void checkAttached() {
+        if (closed) {
+            return;
+        }
+        if (JmxUsers.haveAttached()) {
+            activate();
+        } else {
+            scheduleAttachCheck();
+        }
+    }
+
+    private synchronized void activate() {
+        service = JmxService.start(node);
+    }
+
+    @Override
+    public synchronized void close() {
+        closed = true;
+        if (service != null) {
+            service.close();
+        }
+    }
+}
