@@ -26,7 +26,11 @@ public final class PartitionChangeCounters implements ImageListener {
         boolean isController = after.controllerId() == nodeId;
         for (var change : after.topicChangesSince(before)) {
             if (isSameTopic(change.before(), change.after())) {
-                compare(change.before().partitions(), change.after().partitions(), isController, change.after().internal());
+                compare(
+                        change.before().partitions(),
+                        change.after().partitions(),
+                        isController,
+                        change.after().internal());
             }
         }
     }
@@ -36,7 +40,11 @@ public final class PartitionChangeCounters implements ImageListener {
     }
 
     /// @param isInternal if true, no election loses data, because the state is in the quorum
-    void compare(List<PartitionImage> before, List<PartitionImage> after, boolean isController, boolean isInternal) {
+    void compare(
+            List<PartitionImage> before,
+            List<PartitionImage> after,
+            boolean isController,
+            boolean isInternal) {
         for (int i = 0; i < before.size(); i++) {
             var previous = before.get(i);
             var current = after.get(i);
@@ -47,7 +55,8 @@ public final class PartitionChangeCounters implements ImageListener {
                     && current.leader() != previous.leader()
                     && current.leader() != PartitionImage.NO_LEADER) {
                 leaderChanges.increment();
-                if (!isInternal && !previous.isr().contains(current.leader())
+                if (!isInternal
+                        && !previous.isr().contains(current.leader())
                         && !previous.elr().contains(current.leader())) {
                     uncleanElections.increment();
                 }

@@ -1,6 +1,5 @@
 package io.moldau.broker.partition;
 
-import java.util.function.Supplier;
 import io.moldau.broker.shard.Shard;
 import io.moldau.log.PartitionLog;
 import io.moldau.metadata.CommittedOffsets;
@@ -12,6 +11,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
@@ -156,16 +156,18 @@ public final class GroupLagCalculator {
 
     private void addPositions(String group, List<GroupPosition> positions) {
         var cached = cache.getOrDefault(group, Map.of());
-        offsets.get().forEach(
-                group,
-                (topic, index, committed) -> {
-                    var name = new TopicPartition(topic, index);
-                    var partition = replicaManager.leaderPartitionOrNull(name);
-                    if (partition != null) {
-                        positions.add(
-                                new GroupPosition(group, partition, committed, cached.get(name)));
-                    }
-                });
+        offsets.get()
+                .forEach(
+                        group,
+                        (topic, index, committed) -> {
+                            var name = new TopicPartition(topic, index);
+                            var partition = replicaManager.leaderPartitionOrNull(name);
+                            if (partition != null) {
+                                positions.add(
+                                        new GroupPosition(
+                                                group, partition, committed, cached.get(name)));
+                            }
+                        });
     }
 
     private List<GroupPosition> startPositions() {

@@ -11,9 +11,14 @@ public interface AuditDestination {
     /// Checks that the path can be written. Does not wait for the reader of a pipe.
     static AuditDestination at(Path path) throws IOException {
         return switch (path.toString()) {
-            case "/dev/stdout", "/dev/fd/1", "/proc/self/fd/1" -> new AuditStandardStream(FileDescriptor.out);
-            case "/dev/stderr", "/dev/fd/2", "/proc/self/fd/2" -> new AuditStandardStream(FileDescriptor.err);
-            default -> Files.exists(path) && AuditPipe.isPipe(path) ? new AuditPipe(path) : AuditFile.at(path);
+            case "/dev/stdout", "/dev/fd/1", "/proc/self/fd/1" ->
+                    new AuditStandardStream(FileDescriptor.out);
+            case "/dev/stderr", "/dev/fd/2", "/proc/self/fd/2" ->
+                    new AuditStandardStream(FileDescriptor.err);
+            default ->
+                    Files.exists(path) && AuditPipe.isPipe(path)
+                            ? new AuditPipe(path)
+                            : AuditFile.at(path);
         };
     }
 

@@ -163,16 +163,22 @@ record EnvelopeEvents(Supplier<ClusterImage> image)
 
     private static Pending<EnvelopeResponseData> deleteLink(String name, boolean deletesTopics) {
         var deletion = link("DeleteLink", name, event -> event.with("deleteTopics", deletesTopics));
-        return new Pending<>(deletion.request(), response -> {
-            var events = new ArrayList<>(deletion.events().apply(response));
-            if (response.errorCode() == Errors.NONE.code()) {
-                var deleted = read(response, bytes -> LinkResponse.parseFrom(bytes).getSelectedMap());
-                for (var topic : deleted.keySet()) {
-                    events.add(AuditEvent.of("TOPIC", topic, Errors.NONE).with("link", name));
-                }
-            }
-            return events;
-        });
+        return new Pending<>(
+                deletion.request(),
+                response -> {
+                    var events = new ArrayList<>(deletion.events().apply(response));
+                    if (response.errorCode() == Errors.NONE.code()) {
+                        var deleted =
+                                read(
+                                        response,
+                                        bytes -> LinkResponse.parseFrom(bytes).getSelectedMap());
+                        for (var topic : deleted.keySet()) {
+                            events.add(
+                                    AuditEvent.of("TOPIC", topic, Errors.NONE).with("link", name));
+                        }
+                    }
+                    return events;
+                });
     }
 
     private AuditEvent topic(AuditEvent event, String id) {
@@ -231,7 +237,8 @@ record EnvelopeEvents(Supplier<ClusterImage> image)
                 request, response -> List.of(details.apply(eventOf(response, reader))));
     }
 
-    private static AuditEvent eventOf(EnvelopeResponseData response, ResultReader<AuditResult> reader) {
+    private static AuditEvent eventOf(
+            EnvelopeResponseData response, ResultReader<AuditResult> reader) {
         if (response.errorCode() != Errors.NONE.code()) {
             return AuditEvent.of("CLUSTER", null, response.errorCode());
         }

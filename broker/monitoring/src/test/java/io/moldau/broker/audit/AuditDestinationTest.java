@@ -46,9 +46,14 @@ class AuditDestinationTest {
     void otherOutputDoesNotOverwriteLinesInRedirectedStandardOutput() throws Exception {
         var output = directory.resolve("output");
 
-        var process = new ProcessBuilder(Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-cp", System.getProperty("java.class.path"), StandardOutputWriter.class.getName())
-                .redirectOutput(output.toFile()).start();
+        var process =
+                new ProcessBuilder(
+                                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                                "-cp",
+                                System.getProperty("java.class.path"),
+                                StandardOutputWriter.class.getName())
+                        .redirectOutput(output.toFile())
+                        .start();
 
         assertThat(process.waitFor()).isZero();
         assertThat(Files.readAllLines(output)).containsSequence("audit", "other");

@@ -82,8 +82,11 @@ class AuditFormatTest {
 
     @Test
     void infiniteQuotaIsNotShownAsARemoval() throws IOException {
-        var event = AuditEvent.of("QUOTA", null, Errors.NONE).withEntries("quotas", Map.of("rate", Double.POSITIVE_INFINITY));
+        var event =
+                AuditEvent.of("QUOTA", null, Errors.NONE)
+                        .withEntries("quotas", Map.of("rate", Double.POSITIVE_INFINITY));
 
-        assertThat(format("edu", event).getFirst().at("/details/quotas/rate").asText()).isEqualTo("Infinity");
+        assertThat(format("edu", event).getFirst().at("/details/quotas/rate").asText())
+                .isEqualTo("Infinity");
     }
 }

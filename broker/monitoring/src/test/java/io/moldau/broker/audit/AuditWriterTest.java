@@ -78,7 +78,8 @@ class AuditWriterTest {
     @Test
     void linesAreWrittenAgainAfterAFailedSync() {
         var isFull = new AtomicBoolean(true);
-        var writer = writer(lines -> {
+        var writer =
+                writer(lines -> {
                     var text = UTF_8.decode(lines);
                     if (isFull.getAndSet(false)) {
                         throw new IOException("full");

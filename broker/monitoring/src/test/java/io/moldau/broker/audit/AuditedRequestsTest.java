@@ -181,17 +181,24 @@ class AuditedRequestsTest {
         request.getDeleteBuilder().setDeleteTopics(true);
         var response = LinkResponse.newBuilder().putSelected("orders", 1).build().toByteArray();
 
-        send(new EnvelopeRequestData().setRequestData(ByteBuffer.wrap(request.build().toByteArray())),
-            CompletableFuture.completedFuture(new EnvelopeResponseData().setResponseData(ByteBuffer.wrap(response)))).join();
+        send(
+                        new EnvelopeRequestData()
+                                .setRequestData(ByteBuffer.wrap(request.build().toByteArray())),
+                        CompletableFuture.completedFuture(
+                                new EnvelopeResponseData()
+                                        .setResponseData(ByteBuffer.wrap(response))))
+                .join();
 
-        assertThat(written()).contains("SUCCESS,resource:LINK,name:old", "SUCCESS,resource:TOPIC,name:orders");
+        assertThat(written())
+                .contains("SUCCESS,resource:LINK,name:old", "SUCCESS,resource:TOPIC,name:orders");
     }
 
     @Test
     void repeatedFeatureHasOnlyTheLevelThatWasApplied() throws IOException {
         var request = new UpdateFeaturesRequestData();
         for (short level = 7; level <= 8; level++) {
-            request.featureUpdates().add(new FeatureUpdateKey().setFeature("f").setMaxVersionLevel(level));
+            request.featureUpdates()
+                    .add(new FeatureUpdateKey().setFeature("f").setMaxVersionLevel(level));
         }
 
         send(request, CompletableFuture.completedFuture(new UpdateFeaturesResponseData())).join();
@@ -203,10 +210,19 @@ class AuditedRequestsTest {
     void failureToDescribeARequestDoesNotFailIt() throws IOException {
         ApiMessage response = new UnregisterBrokerResponseData();
         var key = ApiKeys.UNREGISTER_BROKER;
-        var handler = new AuditingHandler<>(new FixedHandler(key, CompletableFuture.completedFuture(response)),
-                (_, _) -> { throw new IllegalStateException("expected by the test"); }, log);
+        var handler =
+                new AuditingHandler<>(
+                        new FixedHandler(key, CompletableFuture.completedFuture(response)),
+                        (_, _) -> {
+                            throw new IllegalStateException("expected by the test");
+                        },
+                        log);
 
-        assertThat(handler.handle(new TestConnection().context(key, 0), new UnregisterBrokerRequestData())).isCompletedWithValue(response);
+        assertThat(
+                        handler.handle(
+                                new TestConnection().context(key, 0),
+                                new UnregisterBrokerRequestData()))
+                .isCompletedWithValue(response);
         assertThat(written()).contains("result:UNKNOWN");
     }
 }
