@@ -183,6 +183,20 @@ remove_agents() {
     done
 }
 
+# Disables authentication and TLS as Kafka does, but not if other JVM options configure them.
+default_jmx_options() {
+    others="$KAFKA_OPTS $MOLDAU_JVM_OPTS $JAVA_TOOL_OPTIONS $JDK_JAVA_OPTIONS $_JAVA_OPTIONS"
+    case $others in
+        *-Dcom.sun.management.config.file=*) return ;;
+        *"$remote".authenticate=* | *"$remote".password.file=* | *"$remote".login.config=*) ;;
+        *) jmx=$remote.authenticate=false ;;
+    esac
+    case $others in
+        *"$remote".ssl=* | *"$remote".ssl.need.client.auth=true*) ;;
+        *) jmx="$jmx $remote.ssl=false" ;;
+    esac
+}
+
 # Sets jmx to the options of the JVM's JMX agent, from the variables of Kafka's scripts and container images.
 jmx_options() {
     port=''
@@ -192,7 +206,8 @@ jmx_options() {
     done
     [ -n "$port$KAFKA_JMX_OPTS" ] || return 0
     remote=-Dcom.sun.management.jmxremote
-    jmx=${KAFKA_JMX_OPTS:-$remote.authenticate=false $remote.ssl=false}
+    jmx=$KAFKA_JMX_OPTS
+    [ -n "$jmx" ] || default_jmx_options
     if [ -n "$port" ]; then
         if ! { [ "$port" -ge 0 ] && [ "$port" -le 65535 ]; } 2>/dev/null; then
             echo "moldau: JMX_PORT or KAFKA_JMX_PORT is $port, which is not a port number; correct or unset it." >&2

@@ -172,6 +172,33 @@ class LauncherTest {
     }
 
     @ParameterizedTest
+    @CsvSource({
+        "KAFKA_OPTS, jmxremote.host=127.0.0.1, false, false",
+        "KAFKA_OPTS, config.file=jmx.properties, true, true",
+        "KAFKA_OPTS, jmxremote.ssl.need.client.auth=true, false, true",
+        "MOLDAU_JVM_OPTS, jmxremote.password.file=users, true, false",
+        "MOLDAU_JVM_OPTS, jmxremote.login.config=Ldap, true, false",
+        "JAVA_TOOL_OPTIONS, jmxremote.authenticate=true, true, false",
+        "JDK_JAVA_OPTIONS, jmxremote.ssl=true, false, true"
+    })
+    void jmxDefaultsKeepTheProtectionOfOtherOptions(
+            String variable, String option, boolean authenticates, boolean encrypts)
+            throws Exception {
+        // given
+        fakeJava("jvm/jdk", "25.0.3");
+        environment.put("JMX_PORT", "9999");
+        environment.put(variable, "-Dcom.sun.management." + option);
+
+        // when
+        var options = run("start").lines();
+
+        // then
+        assertThat(options).contains(JMX + "port=9999");
+        assertThat(options.contains(JMX + "authenticate=false")).isNotEqualTo(authenticates);
+        assertThat(options.contains(JMX + "ssl=false")).isNotEqualTo(encrypts);
+    }
+
+    @ParameterizedTest
     @CsvSource({"topics, on", "dev, on", "--train, on", "start, off"})
     void onlyANodeStartsJmxAndAgents(String command, String jmx) throws Exception {
         // given

@@ -35,7 +35,7 @@ public final class RemoteJmx {
             return Optional.empty();
         }
         return Optional.of(
-                "The JMX port %s accepts unauthenticated connections from the network, which can read this node's secrets and run code in it; in KAFKA_JMX_OPTS, enable authentication or set -D%shost=127.0.0.1."
+                "The JMX port %s accepts unauthenticated connections from the network, which can read this node's secrets and run code in it; enable authentication in KAFKA_JMX_OPTS, or add -D%shost=127.0.0.1 -Djava.rmi.server.hostname=127.0.0.1 to KAFKA_OPTS."
                         .formatted(port, PREFIX));
     }
 
