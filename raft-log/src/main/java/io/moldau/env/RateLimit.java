@@ -24,11 +24,13 @@ public final class RateLimit {
     private final long throttleNanosMax;
     private final AtomicLong consumedUntilNanos;
     private final DoubleAdder recordedAmount = new DoubleAdder();
-    private final LongAdder recordings = new LongAdder();
+    private final LongAdder throttles = new LongAdder();
     private final LongAdder recordedThrottleMs = new LongAdder();
 
-    /// The number of calls of [#record], and the sums of their amounts and results.
-    public record Totals(long count, double amount, long throttleMs) {}
+    /// The totals of [#record] and [#tryRecord].
+    ///
+    /// @param throttles the calls that returned a throttle time
+    public record Totals(double amount, long throttles, long throttleMs) {}
 
     /// Creates a full bucket whose throttle time is at most one hour.
     ///
@@ -63,15 +65,21 @@ public final class RateLimit {
     ///
     /// @return the throttle time in milliseconds, or 0 if the usage is within the limit
     public long record(double amount, long nowNanos) {
-        long throttleMs = toThrottleMs(reserve(amount, nowNanos) - nowNanos);
-        recordings.increment();
         recordedAmount.add(amount);
-        recordedThrottleMs.add(throttleMs);
+        return recordThrottle(reserve(amount, nowNanos) - nowNanos);
+    }
+
+    private long recordThrottle(long nanos) {
+        long throttleMs = toThrottleMs(nanos);
+        if (throttleMs > 0) {
+            throttles.increment();
+            recordedThrottleMs.add(throttleMs);
+        }
         return throttleMs;
     }
 
     public Totals totals() {
-        return new Totals(recordings.sum(), recordedAmount.sum(), recordedThrottleMs.sum());
+        return new Totals(recordedAmount.sum(), throttles.sum(), recordedThrottleMs.sum());
     }
 
     /// Like [#record], but returns the time in nanoseconds from which the usage is within the
@@ -93,9 +101,10 @@ public final class RateLimit {
         while (true) {
             long before = consumedUntilNanos.get();
             if (before - nowNanos > 0) {
-                return toThrottleMs(before - nowNanos);
+                return recordThrottle(before - nowNanos);
             }
             if (consumedUntilNanos.compareAndSet(before, advance(before, amount, nowNanos))) {
+                recordedAmount.add(amount);
                 return 0;
             }
         }

@@ -446,11 +446,11 @@ public final class LogManager implements LogProvider, AutoCloseable {
         }
     }
 
-    /// Writes a checkpoint in the background if one is due after this flush.
     public DurationStats flushTimes() {
         return flushTimes.snapshot();
     }
 
+    /// Writes a checkpoint in the background if one is due after this flush.
     @Override
     public void onFlushed(TopicPartition name, long tookNanos) {
         flushTimes.add(tookNanos);

@@ -1,5 +1,6 @@
 package io.moldau.broker.jmx;
 
+import java.util.Objects;
 import java.util.function.DoubleSupplier;
 import java.util.function.Supplier;
 import org.apache.kafka.common.metrics.Gauge;
@@ -17,8 +18,9 @@ interface MetricGroup {
 
     void add(String name, MetricValueProvider<?> provider);
 
+    /// Reports an unknown value as NaN, as Kafka does. Reporters do not expect null.
     default void gauge(String name, Supplier<?> value) {
-        add(name, (Gauge<Object>) (_, _) -> value.get());
+        add(name, (Gauge<Object>) (_, _) -> Objects.<Object>requireNonNullElse(value.get(), Double.NaN));
     }
 
     default void measure(String name, DoubleSupplier value) {

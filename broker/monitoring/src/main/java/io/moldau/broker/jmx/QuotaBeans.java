@@ -1,6 +1,7 @@
 package io.moldau.broker.jmx;
 
 import io.moldau.broker.quota.ClientQuotas.TrackedQuota;
+import io.moldau.env.Clock;
 import io.moldau.metadata.QuotaKey;
 import java.util.Map;
 import java.util.Set;
@@ -37,7 +38,7 @@ final class QuotaBeans {
                 tracked,
                 (child, quota) -> {
                     if (MetricGroup.fitsInName(quota.user(), quota.clientId())) {
-                        quota(child, node, quota);
+                        quota(child, quota, node.clock(), node.quotas().windowMs());
                     }
                 });
     }
@@ -50,7 +51,7 @@ final class QuotaBeans {
                         .count();
     }
 
-    private static void quota(MetricScope scope, MonitoredNode node, TrackedQuota quota) {
+    static void quota(MetricScope scope, TrackedQuota quota, Clock clock, long windowMs) {
         var group =
                 scope.group(
                         TYPES.get(quota.key()),
@@ -59,16 +60,18 @@ final class QuotaBeans {
                         "client-id",
                         quota.clientId());
         var limit = quota.limit();
-        if (quota.key() == QuotaKey.CONTROLLER_MUTATION_RATE) {
-            group.measure("tokens", () -> limit.available(node.clock().monotonicNanos()));
-            return;
-        }
         boolean isTime = quota.key() == QuotaKey.REQUEST_PERCENTAGE;
-        group.measure(
-                isTime ? "request-time" : "byte-rate", scope.rate(() -> limit.totals().amount()));
+        var usage = scope.rate(() -> limit.totals().amount());
+        if (quota.key() == QuotaKey.CONTROLLER_MUTATION_RATE) {
+            group.measure("tokens", () -> limit.available(clock.monotonicNanos()));
+            group.measure("mutation-rate", usage);
+        } else {
+            group.measure(isTime ? "request-time" : "byte-rate", usage);
+        }
+        // As in Kafka, requests that were not throttled do not lower the average.
         var throttleMs =
-                scope.average(() -> limit.totals().throttleMs(), () -> limit.totals().count());
-        double throttleMsMax = isTime ? node.quotas().windowMs() : Double.MAX_VALUE;
+                scope.average(() -> limit.totals().throttleMs(), () -> limit.totals().throttles());
+        double throttleMsMax = isTime ? (double) windowMs : Double.MAX_VALUE;
         group.measure("throttle-time", () -> Math.min(throttleMs.getAsDouble(), throttleMsMax));
     }
 }

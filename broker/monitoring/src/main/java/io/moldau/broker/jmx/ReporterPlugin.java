@@ -126,7 +126,7 @@ public final class ReporterPlugin implements MetricsReporter {
         try {
             step.run();
             return true;
-        } catch (RuntimeException | LinkageError failure) {
+        } catch (Exception | Error failure) { // Scala and Kotlin code throws checked exceptions.
             LOGGER.atWarn().log(describe(className, failure));
             var failed = reporter;
             reporter = null;

@@ -3,8 +3,11 @@ package io.moldau.broker.jmx;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
+import io.moldau.broker.quota.ClientQuotas.TrackedQuota;
 import io.moldau.broker.traffic.DurationHistogram;
 import io.moldau.env.Clock;
+import io.moldau.env.RateLimit;
+import io.moldau.metadata.QuotaKey;
 import java.lang.management.ManagementFactory;
 import java.util.HashSet;
 import java.util.List;
@@ -118,6 +121,45 @@ class MetricScopeTest {
         assertThat(read("Min")).isZero();
         assertThat(read("Max")).isEqualTo(1_000);
         assertThat(read("Mean")).isCloseTo(300, within(1e-6));
+    }
+
+    @Test
+    void reportersReceiveAnUnknownValueAsNaN() {
+        scope.group("test").gauge("a", () -> null);
+
+        assertThat(reported("a")).isNaN();
+    }
+
+    @Test
+    void throttleTimeAveragesOnlyThrottledRequests() {
+        var limit = quota(QuotaKey.PRODUCER_BYTE_RATE);
+
+        limit.record(10, 0);
+        limit.record(20, 0);
+
+        assertThat(reported("throttle-time")).isCloseTo(2_000, within(1.0));
+    }
+
+    @Test
+    void reportsAcceptedMutationsAndTheThrottleTimeOfRejectedOnes() {
+        var limit = quota(QuotaKey.CONTROLLER_MUTATION_RATE);
+
+        limit.tryRecord(30, 0);
+        limit.tryRecord(100, 0);
+        tick(1);
+
+        assertThat(reported("mutation-rate")).isEqualTo(6);
+        assertThat(reported("throttle-time")).isCloseTo(2_000, within(1.0));
+    }
+
+    private RateLimit quota(QuotaKey key) {
+        var limit = new RateLimit(10, 1_000, 0);
+        QuotaBeans.quota(scope, new TrackedQuota(key, "alice", "", limit), clock, 1_000);
+        return limit;
+    }
+
+    private double reported(String name) {
+        return (double) metrics.metrics().values().stream().filter(metric -> metric.metricName().name().equals(name)).findFirst().orElseThrow().metricValue();
     }
 
     private void tick(int times) {
