@@ -20,7 +20,10 @@ interface MetricGroup {
 
     /// Reports an unknown value as NaN, as Kafka does. Reporters do not expect null.
     default void gauge(String name, Supplier<?> value) {
-        add(name, (Gauge<Object>) (_, _) -> Objects.<Object>requireNonNullElse(value.get(), Double.NaN));
+        add(
+                name,
+                (Gauge<Object>)
+                        (_, _) -> Objects.<Object>requireNonNullElse(value.get(), Double.NaN));
     }
 
     default void measure(String name, DoubleSupplier value) {

@@ -159,7 +159,12 @@ class MetricScopeTest {
     }
 
     private double reported(String name) {
-        return (double) metrics.metrics().values().stream().filter(metric -> metric.metricName().name().equals(name)).findFirst().orElseThrow().metricValue();
+        return (double)
+                metrics.metrics().values().stream()
+                        .filter(metric -> metric.metricName().name().equals(name))
+                        .findFirst()
+                        .orElseThrow()
+                        .metricValue();
     }
 
     private void tick(int times) {

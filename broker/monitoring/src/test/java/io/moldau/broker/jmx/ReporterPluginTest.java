@@ -35,7 +35,11 @@ class ReporterPluginTest {
 
     @Test
     void closesAReporterWhoseConfigurationThrowsAnError() throws Exception {
-        try (var plugin = new ReporterPlugin(WithoutProvider.class.getName(), Plugins.of(List.of()), new KafkaMetricsContext("test"))) {
+        try (var plugin =
+                new ReporterPlugin(
+                        WithoutProvider.class.getName(),
+                        Plugins.of(List.of()),
+                        new KafkaMetricsContext("test"))) {
             plugin.configure(Map.of());
             plugin.init(List.of());
 
