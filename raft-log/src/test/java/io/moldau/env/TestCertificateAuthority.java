@@ -40,11 +40,16 @@ public final class TestCertificateAuthority {
 
     /// Issues a PEM certificate that is valid for the given number of days.
     public Path pem(String name, int days) throws IOException, InterruptedException {
+        return pem(name, days, "IP:127.0.0.1");
+    }
+
+    private Path pem(String name, int days, String altName)
+            throws IOException, InterruptedException {
         run(
                 "req -newkey ec -pkeyopt ec_paramgen_curve:prime256v1 -nodes -keyout %s.key -out"
                                 .formatted(name)
                         + " %s.csr -subj /O=moldau/CN=%s".formatted(name, name));
-        Files.writeString(directory.resolve("names"), "subjectAltName=IP:127.0.0.1\n");
+        Files.writeString(directory.resolve("names"), "subjectAltName=" + altName);
         run(
                 "x509 -req -in %s.csr -CA ca.pem -CAkey ca.key -CAcreateserial -days %s"
                                 .formatted(name, days)
@@ -89,6 +94,11 @@ public final class TestCertificateAuthority {
     /// Issues a new key and a certificate that is valid for the given number of days.
     public String issue(int days) throws IOException, InterruptedException {
         return Files.readString(pem("node", days));
+    }
+
+    /// Like [#issue()], for a host name.
+    public String issueFor(String host) throws IOException, InterruptedException {
+        return Files.readString(pem("node", 60, "DNS:" + host));
     }
 
     /// Returns the certificate of the last call of [#issue].

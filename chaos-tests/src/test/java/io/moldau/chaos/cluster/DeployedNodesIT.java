@@ -88,9 +88,8 @@ class DeployedNodesIT {
                         .collect(Collectors.joining(","));
         for (int i = 0; i < NODES; i++) {
             var host = "kafka_" + i;
-            Files.writeString(
-                    directory.resolve("certificates/names"), "subjectAltName=DNS:" + host);
-            var keyStore = Files.writeString(directory.resolve(host + ".pem"), authority.issue());
+            var keyStore =
+                    Files.writeString(directory.resolve(host + ".pem"), authority.issueFor(host));
             int port = AcceptanceSupport.freePort();
             var listeners =
                     "PLAINTEXT://"
