@@ -78,6 +78,12 @@ groups:
         annotations:
           summary: "{{ $labels.instance }}: {{ $labels.directory }} has {{ $value | humanize1024 }}B free"
 
+      - alert: MoldauAuditLogFailing
+        expr: moldau_audit_log_failing > 0 or increase(moldau_audit_log_dropped_lines_total[10m]) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }}: the audit log cannot be written or has lost lines"
+
       - alert: MoldauCertificateEnds
         expr: moldau_certificate_days_left < 30
         labels: {severity: warning}

@@ -2,8 +2,10 @@ package io.moldau.broker.api;
 
 import io.moldau.broker.access.Resource;
 import io.moldau.metadata.Outcome;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.message.EnvelopeRequestData;
 
 /// Receives the logins, denials and changes that a wrapper of a [RequestHandler] cannot observe.
 /// Any thread may call it, including event loops.
@@ -19,9 +21,23 @@ public interface Auditor {
 
     /// A change has been submitted that has no Kafka request of its own.
     default void onChange(
-            Actor actor, String request, Resource resource, CompletableFuture<Outcome> outcome) {}
+            Actor actor,
+            String request,
+            Resource resource,
+            Map<String, ?> details,
+            CompletableFuture<Outcome> outcome) {}
 
     /// A request of the admin API other than GET has succeeded. Its changes were reported
     /// separately.
     default void onHttpRequestCompleted(Actor actor, String methodAndTarget) {}
+
+    /// Returns the name under which the request in an envelope is recorded.
+    default String nameOf(RequestContext context, EnvelopeRequestData envelope) {
+        return context.auditName();
+    }
+
+    /// Returns true while events cannot be written.
+    default boolean isFailing() {
+        return false;
+    }
 }

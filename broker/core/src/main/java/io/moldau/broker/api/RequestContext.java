@@ -9,12 +9,27 @@ import org.apache.kafka.common.security.auth.KafkaPrincipal;
 /// The header of a request and the connection on which it arrived.
 ///
 /// @param clientId the client id in the header; empty if the client sent none
+/// @param auditName the name under which the audit log records a denial
 public record RequestContext(
         ApiKeys apiKey,
         short apiVersion,
         int correlationId,
         String clientId,
-        ClientConnection connection) {
+        ClientConnection connection,
+        String auditName) {
+
+    public RequestContext(
+            ApiKeys apiKey,
+            short apiVersion,
+            int correlationId,
+            String clientId,
+            ClientConnection connection) {
+        this(apiKey, apiVersion, correlationId, clientId, connection, apiKey.name);
+    }
+
+    public RequestContext auditedAs(String name) {
+        return new RequestContext(apiKey, apiVersion, correlationId, clientId, connection, name);
+    }
 
     /// Returns the client's address in Kafka's notation, such as `/127.0.0.1`, which group tools
     /// display.

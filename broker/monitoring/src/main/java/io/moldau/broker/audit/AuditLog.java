@@ -17,6 +17,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.message.EnvelopeRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
 
 /// The audit log of one node: limits the rate of events, formats them and queues them for the file.
@@ -133,7 +134,7 @@ public final class AuditLog implements Auditor, AutoCloseable {
     public void onDenied(RequestContext request, AclOperation operation, Resource resource) {
         record(
                 Actor.of(request),
-                request.apiKey().name,
+                request.auditName(),
                 new AuditEvent(AuditResult.DENIED)
                         .resource(resource.type().name(), resource.name())
                         .field("operation", operation));
@@ -141,23 +142,37 @@ public final class AuditLog implements Auditor, AutoCloseable {
 
     @Override
     public void onChange(
-            Actor actor, String request, Resource resource, CompletableFuture<Outcome> outcome) {
+            Actor actor,
+            String request,
+            Resource resource,
+            Map<String, ?> details,
+            CompletableFuture<Outcome> outcome) {
         var _ =
                 outcome.whenComplete((result, failure) -> {
                     var error =
                             failure == null
                                     ? ItemResult.of(result).error()
                                     : RequestFailure.of(ApiKeys.ENVELOPE, failure).error();
-                    record(
-                            actor,
-                            request,
-                            AuditEvent.of(resource.type().name(), resource.name(), error));
+                    var event = AuditEvent.of(resource.type().name(), resource.name(), error);
+                    details.forEach(event::with);
+                    record(actor, request, event);
                 });
     }
 
     @Override
     public void onHttpRequestCompleted(Actor actor, String methodAndTarget) {
         nodeLog.onHttpRequestCompleted(actor, methodAndTarget);
+    }
+
+    @Override
+    public String nameOf(RequestContext context, EnvelopeRequestData envelope) {
+        var change = new EnvelopeEvents(image).begin(context, envelope);
+        return change == null ? context.auditName() : change.request();
+    }
+
+    @Override
+    public boolean isFailing() {
+        return writer.isFailing();
     }
 
     AuditWriter writer() {

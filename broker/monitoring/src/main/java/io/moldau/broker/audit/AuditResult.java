@@ -19,7 +19,6 @@ enum AuditResult {
                     UNKNOWN_SERVER_ERROR,
                     KAFKA_STORAGE_ERROR,
                     NOT_CONTROLLER,
-                    NOT_COORDINATOR,
                     COORDINATOR_NOT_AVAILABLE,
                     COORDINATOR_LOAD_IN_PROGRESS,
                     CONCURRENT_TRANSACTIONS,

@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.function.LongFunction;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
@@ -16,6 +17,7 @@ import org.slf4j.event.Level;
 final class AuditWriter {
     private static final Logger LOGGER = LoggerFactory.getLogger(AuditWriter.class);
     private static final int BATCH_BYTES = 256 << 10;
+    private static final long STALL_NANOS = Duration.ofSeconds(10).toNanos();
 
     private final RateLimitedLogger failures = new RateLimitedLogger(LOGGER, Level.ERROR);
     private final AuditDestination destination;
@@ -31,6 +33,10 @@ final class AuditWriter {
     private long droppedLines;
     private long unreportedDrops;
     private boolean isClosed;
+    private long waitingSinceNanos;
+
+    /// Not null during an outage. Each has its own, so that its first failure is always logged.
+    private volatile @Nullable RateLimitedLogger outage;
 
     /// @param tickMs the delay before a retry, and the longest idle time between calls of `onTick`
     AuditWriter(
@@ -74,7 +80,16 @@ final class AuditWriter {
         return droppedLines;
     }
 
+    /// Returns true if the last write failed or the current one hangs.
+    synchronized boolean isFailing() {
+        return outage != null
+                || (!queue.isEmpty() && System.nanoTime() - waitingSinceNanos >= STALL_NANOS);
+    }
+
     private synchronized void enqueue(byte[] line) {
+        if (queue.isEmpty()) {
+            waitingSinceNanos = System.nanoTime();
+        }
         queue.add(line);
         queuedBytes += line.length;
         notifyAll();
@@ -120,13 +135,20 @@ final class AuditWriter {
     private boolean append(ByteBuffer batch) {
         try {
             destination.append(batch);
+            if (isFailing()) {
+                outage = null;
+                LOGGER.info("the audit log is being written again");
+            }
             return true;
         } catch (IOException failure) {
             if (!batch.hasRemaining()) {
                 // The sync failed, which is how NFS reports a full disk. Any line may be lost.
                 batch.rewind();
             }
-            failures.event("write")
+            if (outage == null) {
+                outage = new RateLimitedLogger(LOGGER, Level.ERROR);
+            }
+            outage.event()
                     .addKeyValue("reason", failure)
                     .log(
                             "failed to write the audit log; retrying. Check the disk and the permissions of audit.log.file");
@@ -137,6 +159,7 @@ final class AuditWriter {
     }
 
     private synchronized void onWritten(int bytes) {
+        waitingSinceNanos = System.nanoTime();
         int remaining = bytes;
         while (!queue.isEmpty() && queue.element().length <= remaining) {
             int length = queue.remove().length;

@@ -23,6 +23,7 @@ import org.apache.kafka.common.message.ExpireDelegationTokenRequestData;
 import org.apache.kafka.common.message.ExpireDelegationTokenResponseData;
 import org.apache.kafka.common.message.RenewDelegationTokenRequestData;
 import org.apache.kafka.common.message.RenewDelegationTokenResponseData;
+import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.resource.PatternType;
 import org.apache.kafka.common.resource.ResourceType;
 import org.jspecify.annotations.Nullable;
@@ -74,12 +75,16 @@ record SecurityEvents(DelegationTokens tokens) {
                                 acl.permissionType()));
             }
             if (result.matchingAcls().isEmpty()) {
+                short errorCode =
+                        result.errorCode() == Errors.NONE.code()
+                                ? Errors.RESOURCE_NOT_FOUND.code()
+                                : result.errorCode();
                 var event =
                         pattern(
                                         filter.resourceTypeFilter(),
                                         filter.resourceNameFilter(),
                                         filter.patternTypeFilter(),
-                                        result.errorCode())
+                                        errorCode)
                                 .field("resource", "ACL_FILTER");
                 events.add(
                         entry(

@@ -62,7 +62,8 @@ final class ClientCounters implements ClientObserver {
     @Override
     public void onStarted(String listener, ApiKeys api, short version, int requestBytes) {
         var counters = of(api);
-        counter(counters.versions, version).increment();
+        // A raw token after SaslHandshake v0 has a negative pseudo-version.
+        counter(counters.versions, (short) Math.max(0, version)).increment();
         counters.inProgress.increment();
         counters.sizes.add(TimeUnit.MICROSECONDS.toNanos(requestBytes));
         var traffic = listeners.get(listener);

@@ -3,11 +3,15 @@ package io.moldau.broker.jmx;
 import io.moldau.broker.partition.Partition;
 import io.moldau.log.PartitionLog;
 import io.moldau.log.ProducerView;
+import io.moldau.metadata.ClusterImage;
+import io.moldau.metadata.PartitionId;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
@@ -27,14 +31,18 @@ record LogState(
         long oldestTransactionMs) {
 
     /// Reads the open logs with one query per shard. Omits those of a shard that does not respond.
-    static Map<Partition, LogState> read(Collection<Partition> partitions) {
+    ///
+    /// Loads the logs of the partitions in transactions, because their lag must be visible after a
+    /// restart, even if no client uses them.
+    static Map<Partition, LogState> read(Collection<Partition> partitions, ClusterImage image) {
+        var inTransactions = inTransactions(image);
         var reads = new ArrayList<CompletableFuture<Map<Partition, LogState>>>();
         for (var shard :
                 partitions.stream().collect(Collectors.groupingBy(Partition::shard)).entrySet()) {
             var read =
                     shard.getKey()
                             .query(
-                                    () -> readOnShard(shard.getValue()),
+                                    () -> readOnShard(shard.getValue(), inTransactions),
                                     Map.<Partition, LogState>of());
             reads.add(read.completeOnTimeout(Map.of(), Cached.READ_TIMEOUT_S, TimeUnit.SECONDS));
         }
@@ -43,9 +51,30 @@ record LogState(
         return states;
     }
 
-    private static Map<Partition, LogState> readOnShard(List<Partition> partitions) {
+    private static Set<PartitionId> inTransactions(ClusterImage image) {
+        var ids = new HashSet<PartitionId>();
+        for (var transaction : image.transactions().active()) {
+            var open = transaction.openOrExpected(transaction.changedAtMs());
+            if (open != null) {
+                ids.addAll(open.partitions());
+            }
+        }
+        image.transactions().decided().forEach(decided -> ids.addAll(decided.pendingMarkers()));
+        return ids;
+    }
+
+    private static Map<Partition, LogState> readOnShard(
+            List<Partition> partitions, Set<PartitionId> inTransactions) {
         var states = new HashMap<Partition, LogState>();
         for (var partition : partitions) {
+            var id = new PartitionId(partition.topicId(), partition.name().partition());
+            if (inTransactions.contains(id)
+                    && partition.replica().isLeader()
+                    && !partition.awaitsRecovery()) {
+                var _ =
+                        partition.query(
+                                opened -> opened.lastStableOffset(partition.highWatermark()), 0L);
+            }
             var log = partition.openLog();
             if (log != null) {
                 states.put(partition, of(partition, log));

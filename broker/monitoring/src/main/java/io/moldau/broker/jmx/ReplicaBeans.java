@@ -32,7 +32,7 @@ final class ReplicaBeans {
     ReplicaBeans(MonitoredNode node) {
         this.node = node;
         this.nodeId = node.id();
-        this.logs = new Cached<>(() -> LogState.read(node.replicas().all()));
+        this.logs = new Cached<>(() -> LogState.read(node.replicas().all(), node.quorum().image()));
     }
 
     void define(MetricScope scope) {

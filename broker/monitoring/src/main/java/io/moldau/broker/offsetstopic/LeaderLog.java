@@ -170,7 +170,14 @@ final class LeaderLog {
                             partition.append(batch.buffer(), LEADER_ONLY, result::complete);
                             return result;
                         });
-        if (await(pending) instanceof AppendResult.Rejected(var error, var message, _)) {
+        var outcome = await(pending);
+        if (outcome instanceof AppendResult.Appended appended) {
+            partition
+                    .traffic()
+                    .appended(
+                            appended.lastOffset() - appended.baseOffset() + 1,
+                            appended.sizeBytes());
+        } else if (outcome instanceof AppendResult.Rejected(var error, var message, _)) {
             throw error.exception(message);
         }
     }

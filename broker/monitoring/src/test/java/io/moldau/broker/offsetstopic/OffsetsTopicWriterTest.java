@@ -47,6 +47,18 @@ class OffsetsTopicWriterTest {
     }
 
     @Test
+    void countsItsRecordsAsTraffic() {
+        var traffic = fixture.replicas.replicaManager().traffic();
+
+        writer.onFetch(fixture.partition);
+
+        await().atMost(TIMEOUT)
+                .until(
+                        () -> traffic.snapshot().all(),
+                        all -> all.recordsIn() == 2 && all.bytesIn() > 0);
+    }
+
+    @Test
     void runsOnlyWhileThereAreReaders() {
         assertThat(hasThread()).isFalse();
         writer.onFetch(fixture.partition);

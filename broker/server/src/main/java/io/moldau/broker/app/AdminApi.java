@@ -218,7 +218,8 @@ final class AdminApi implements RouteSecurity {
                         reporter.report(
                                 security.certificates(),
                                 health.stall(),
-                                (double) FileDescriptors.used() / FileDescriptors.limit()));
+                                (double) FileDescriptors.used() / FileDescriptors.limit(),
+                                security.auditor().isFailing()));
         local.serve(NodeQueries.CLIENTS, _ -> reporter.clients(network.telemetry().summaries()));
         local.serve(NodeQueries.DENIALS, _ -> reporter.denials(security.authorization().denials()));
         var metrics = monitoring.newMetrics();

@@ -13,16 +13,19 @@ import io.moldau.broker.config.definition.AccessSettings;
 import io.moldau.broker.metrics.MetricSource;
 import io.moldau.broker.security.DelegationTokens;
 import java.io.IOException;
+import java.nio.file.FileSystemException;
+import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The audit log. Without `audit.log.file`, it has no thread and wraps no handler.
 ///
 /// It is opened before the node joins its cluster and closed after the quorum, so that an invalid
 /// file stops the start early, and the requests that a shutdown ends are recorded.
-final class AuditSubsystem implements Subsystem, AutoCloseable {
+public final class AuditSubsystem implements Subsystem, AutoCloseable {
     private final @Nullable AuditDestination file;
     private Auditor auditor = new NodeLogAuditor();
     private @Nullable AuditLog log;
@@ -34,12 +37,47 @@ final class AuditSubsystem implements Subsystem, AutoCloseable {
         try {
             file = path.isEmpty() ? null : AuditDestination.at(Path.of(path));
         } catch (IOException | InvalidPathException e) {
-            throw new StartupException(
-                    ExitReason.BAD_SETTING,
-                    "The audit log cannot be opened (%s). Set audit.log.file to a file in an existing directory that this user can write."
-                            .formatted(e),
-                    e);
+            throw cannotOpen(e);
         }
+    }
+
+    /// Checks the file without creating it.
+    ///
+    /// @throws StartupException if the node could not open it
+    public static void check(BrokerConfig config) {
+        var name = config.getString(AccessSettings.AUDIT_LOG_FILE);
+        try {
+            if (name.isEmpty()) {
+                return;
+            }
+            var path = Path.of(name).toAbsolutePath();
+            if (isCreatedAtStartup(path, config)) {
+                throw new FileSystemException(name, null, "Will be a directory of this node");
+            }
+            var parent = path.getParent();
+            if (parent == null || !isCreatedAtStartup(parent, config)) {
+                AuditDestination.check(path);
+            }
+        } catch (IOException | InvalidPathException e) {
+            throw cannotOpen(e);
+        }
+    }
+
+    private static boolean isCreatedAtStartup(Path directory, BrokerConfig config) {
+        return Files.notExists(directory)
+                && Stream.concat(config.logDirs().stream(), Stream.of(config.metadataDir()))
+                        .anyMatch(data ->
+                                data.toAbsolutePath()
+                                        .normalize()
+                                        .startsWith(directory.normalize()));
+    }
+
+    private static StartupException cannotOpen(Exception e) {
+        return new StartupException(
+                ExitReason.BAD_SETTING,
+                "The audit log cannot be opened (%s). Set audit.log.file to a file in an existing directory that this user can write."
+                        .formatted(e),
+                e);
     }
 
     /// Must be called before the node serves requests.

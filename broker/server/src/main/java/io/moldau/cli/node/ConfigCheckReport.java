@@ -1,6 +1,7 @@
 package io.moldau.cli.node;
 
 import io.moldau.broker.app.AccessSettingsValidator;
+import io.moldau.broker.app.AuditSubsystem;
 import io.moldau.broker.app.PortAccess;
 import io.moldau.broker.app.StartPlan;
 import io.moldau.broker.app.StartupException;
@@ -45,6 +46,7 @@ record ConfigCheckReport(
             var plan = StartPlan.of(config);
             cluster.addAll(plan.cluster().describe());
             ports.addAll(PortAccess.ofNode(plan));
+            AuditSubsystem.check(config);
         } catch (InvalidSettingException invalid) {
             failure = new CliException(ExitStatus.BAD_SETTING, invalid.getMessage());
         } catch (StartupException rejected) {

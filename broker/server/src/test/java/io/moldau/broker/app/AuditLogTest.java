@@ -4,9 +4,13 @@ import static io.moldau.broker.admin.resource.ApiNodes.PASSWORD;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import io.moldau.broker.admin.model.AccessModel;
+import io.moldau.broker.admin.model.ClusterModel.PauseBalancerRequest;
+import io.moldau.broker.admin.model.Empty;
 import io.moldau.broker.admin.model.SessionModel;
+import io.moldau.broker.admin.model.TrashModel.DeletedTopicRequest;
 import io.moldau.broker.admin.resource.ApiNodes;
 import io.moldau.broker.admin.resource.ApiTestClient;
 import io.moldau.broker.admin.resource.AuditLogReader;
@@ -24,6 +28,8 @@ import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -50,7 +56,12 @@ import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.TopicPartitionReplica;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.acl.AccessControlEntryFilter;
+import org.apache.kafka.common.acl.AclBindingFilter;
 import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.resource.PatternType;
+import org.apache.kafka.common.resource.ResourcePatternFilter;
+import org.apache.kafka.common.resource.ResourceType;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -125,6 +136,10 @@ class AuditLogTest {
 
     /// Runs a command as `ana`.
     private static void run(String line) {
+        runAs("ana", line, true);
+    }
+
+    private static void runAs(String user, String line, boolean succeeds) {
         var out = new ByteArrayOutputStream();
         var stream = CliFixture.printingTo(out);
         var args = new ArrayList<>(List.of(line.split(" ", -1)));
@@ -137,12 +152,12 @@ class AuditLogTest {
                         "-X",
                         "sasl.mechanism=SCRAM-SHA-512",
                         "-X",
-                        "sasl.jaas.config=" + scram("ana", PASSWORD)));
+                        "sasl.jaas.config=" + scram(user, PASSWORD)));
         int status =
                 Main.run(
                         new CliSession(InputStream.nullInputStream(), stream, stream, false),
                         args.toArray(String[]::new));
-        assertThat(status).as(out.toString(UTF_8)).isZero();
+        assertThat(status == 0).as(out.toString(UTF_8)).isEqualTo(succeeds);
     }
 
     /// Waits for a request, whether it succeeds or fails.
@@ -216,6 +231,51 @@ class AuditLogTest {
                         "KAFKA orders FAILED TOPIC_ALREADY_EXISTS",
                         "KAFKA denied DENIED CREATE",
                         "HTTP kafka-cluster DENIED ALTER");
+    }
+
+    @Test
+    void denialsHaveTheNameOfTheChange() throws Exception {
+        var guest = nodes.client(1).withPassword("guest", PASSWORD);
+        guest.send(ApiRoutes.PAUSE_BALANCER, new PauseBalancerRequest(true));
+        guest.send(ApiRoutes.PURGE_TOPIC, new DeletedTopicRequest("none", null));
+        runAs("guest", "balance resume", false);
+
+        assertThat(log.next("channel", "request", "result"))
+                .contains(
+                        "HTTP PauseBalancer DENIED",
+                        "HTTP PurgeTopic DENIED",
+                        "KAFKA ResumeBalancer DENIED");
+    }
+
+    @Test
+    void deletionOfAMissingAclIsNoSuccess() throws Exception {
+        var pattern = new ResourcePatternFilter(ResourceType.TOPIC, "none", PatternType.LITERAL);
+        admin.deleteAcls(List.of(new AclBindingFilter(pattern, AccessControlEntryFilter.ANY)))
+                .all()
+                .get();
+
+        assertThat(log.next("resource", "result", "error"))
+                .containsExactly("ACL_FILTER FAILED RESOURCE_NOT_FOUND");
+    }
+
+    @Test
+    void outageIsAProblemUntilTheFileCanBeWritten() throws Exception {
+        var saved = Files.move(file(), directory.resolve("saved"));
+        Files.createSymbolicLink(file(), directory);
+        try {
+            api.createTopic("during-outage", 1, 1, Map.of());
+            await().atMost(Duration.ofMinutes(1)).until(AuditLogTest::reportsOutage);
+        } finally {
+            Files.move(saved, file(), StandardCopyOption.ATOMIC_MOVE);
+        }
+
+        await().atMost(Duration.ofMinutes(1)).until(() -> !reportsOutage());
+        assertThat(log.next("name")).containsExactly("during-outage");
+    }
+
+    private static boolean reportsOutage() {
+        return api.call(ApiRoutes.OVERVIEW, new Empty()).problems().stream()
+                .anyMatch(problem -> problem.kind().equals("audit_log_failing"));
     }
 
     private static void set(ConfigResource.Type type, String name, String key, String value) {

@@ -13,6 +13,7 @@ import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -114,5 +115,16 @@ class ConfigCheckCommandTest {
         assertThat(json.get("error").asText()).contains("is a directory of Apache Kafka");
         assertThat(json.get("settings").findValuesAsText("setting")).contains("num.partitions");
         assertThat(json.at("/ports/0/reachableFrom").asText()).isEqualTo("the network");
+    }
+
+    @Test
+    void checksTheAuditLogWithoutCreatingIt() throws IOException {
+        for (var file : List.of(directory, data(), directory.resolve("missing/audit"))) {
+            assertThat(check("audit.log.file=" + file)).as("%s", file).isEqualTo(3);
+        }
+        for (var file : List.of(directory.resolve("audit"), data().resolve("audit"))) {
+            assertThat(check("audit.log.file=" + file)).as("%s", file).isZero();
+            assertThat(file).doesNotExist();
+        }
     }
 }

@@ -20,6 +20,7 @@ public enum ProblemKind {
     RESTORE_BLOCKED(Severity.WARNING, Health.DEGRADED, "blocked-restores"),
     DISK_FILLING(Severity.WARNING, Health.HEALTHY, "filling-disks"),
     CERTIFICATE_EXPIRING(Severity.WARNING, Health.HEALTHY, "certificates"),
+    AUDIT_LOG_FAILING(Severity.WARNING, Health.HEALTHY, "audit-log"),
     LINK_FAILING(Severity.WARNING, Health.HEALTHY, "links"),
     NODE_BUSY(Severity.WARNING, Health.HEALTHY, "busy-nodes"),
     NODE_NEAR_LIMIT(Severity.WARNING, Health.HEALTHY, "node-limits"),

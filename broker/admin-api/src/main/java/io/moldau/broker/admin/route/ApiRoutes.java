@@ -119,7 +119,7 @@ public final class ApiRoutes {
     public static final ApiRoute<PauseBalancerRequest, Empty> PAUSE_BALANCER =
             route("PUT /balancer", PauseBalancerRequest.class, Empty.class)
                     .summary("Pauses or resumes the balancer")
-                    .requires(onCluster(ALTER, ApiKeys.ENVELOPE));
+                    .requires(new Permission.ByHandler("ALTER on the cluster"));
     public static final ApiRoute<PageQuery, Page<LinkSummary>> LINKS =
             list("GET /links", PageQuery.class, LinkSummary.class)
                     .summary("Lists the cluster links")
@@ -159,7 +159,7 @@ public final class ApiRoutes {
     public static final ApiRoute<DeletedTopicRequest, Empty> PURGE_TOPIC =
             route("DELETE /trash/{topic}", DeletedTopicRequest.class, Empty.class)
                     .summary("Removes a topic from the trash and deletes its records")
-                    .requires(onTopic(DELETE, ApiKeys.DELETE_TOPICS));
+                    .requires(new Permission.ByHandler("DELETE on the topic"));
     public static final ApiRoute<TopicListRequest, Page<TopicPartitionState>> PARTITIONS =
             list(
                             "GET /topics/{topic}/partitions",

@@ -13,6 +13,7 @@ import io.moldau.metadata.Outcome;
 import io.moldau.metadata.PartitionImage;
 import io.moldau.metadata.TopicImage;
 import java.util.Collection;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
@@ -55,7 +56,13 @@ public final class ApiCall implements NameFilter {
     ///
     /// @param key the corresponding Kafka request
     public void authorize(AclOperation operation, Resource resource, ApiKeys key) {
-        if (!cluster.permissions(caller, key).authorize(operation, resource)) {
+        authorize(operation, resource, key, key.name);
+    }
+
+    /// Authorizes a change that has its own name in the audit log.
+    public void authorize(
+            AclOperation operation, Resource resource, ApiKeys key, String auditName) {
+        if (!cluster.permissions(caller, key, auditName).authorize(operation, resource)) {
             var target =
                     resource.equals(Resource.CLUSTER)
                             ? "the cluster"
@@ -87,7 +94,7 @@ public final class ApiCall implements NameFilter {
     public synchronized Set<String> permitted(
             AclOperation operation, ResourceType type, Collection<String> names) {
         if (listPermissions == null) {
-            listPermissions = cluster.permissions(caller, ApiKeys.METADATA);
+            listPermissions = cluster.permissions(caller, ApiKeys.METADATA, ApiKeys.METADATA.name);
         }
         return listPermissions.filter(operation, type, names);
     }
@@ -135,9 +142,10 @@ public final class ApiCall implements NameFilter {
     /// Submits a command for which Kafka has no request. The caller must have authorized it.
     ///
     /// @param request its name in the audit log
-    public void submit(String request, Resource resource, MetadataCommand command) {
+    public void submit(
+            String request, Resource resource, Map<String, ?> details, MetadataCommand command) {
         var outcome = cluster.submit(command);
-        cluster.auditor().onChange(caller.actor(), request, resource, outcome);
+        cluster.auditor().onChange(caller.actor(), request, resource, details, outcome);
         if (NodeClient.await(outcome) instanceof Outcome.Rejected(var error, var message)) {
             throw ApiException.of(error, message);
         }

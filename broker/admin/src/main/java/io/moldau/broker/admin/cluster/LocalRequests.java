@@ -60,11 +60,16 @@ public final class LocalRequests {
     }
 
     /// @param key the request under which a denial is recorded
-    ClientPermissions permissions(Caller caller, ApiKeys key) {
+    ClientPermissions permissions(Caller caller, ApiKeys key, String auditName) {
         try {
             return permissions.apply(
                     new RequestContext(
-                            key, key.latestVersion(false), 0, Caller.CLIENT_ID, connect(caller)));
+                            key,
+                            key.latestVersion(false),
+                            0,
+                            Caller.CLIENT_ID,
+                            connect(caller),
+                            auditName));
         } catch (AuthorizerNotReadyException _) {
             throw authorizerNotReady();
         }

@@ -96,8 +96,8 @@ public final class NodeClient {
         return store.submit(command).orTimeout(WRITE_TIMEOUT_MS, TimeUnit.MILLISECONDS);
     }
 
-    ClientPermissions permissions(Caller caller, ApiKeys key) {
-        return local.requests().permissions(caller, key);
+    ClientPermissions permissions(Caller caller, ApiKeys key, String auditName) {
+        return local.requests().permissions(caller, key, auditName);
     }
 
     CompletableFuture<ApiMessage> send(

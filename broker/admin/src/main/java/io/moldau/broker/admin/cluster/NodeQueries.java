@@ -61,7 +61,8 @@ public final class NodeQueries {
             @Nullable Long certificateDaysLeft,
             @Nullable String stall,
             @Nullable Double busy,
-            @Nullable Double limitUsage) {}
+            @Nullable Double limitUsage,
+            @Nullable String auditProblem) {}
 
     /// @param gzipBase64 the Prometheus text, which can exceed the size of a message
     public record MetricsReport(String gzipBase64) {

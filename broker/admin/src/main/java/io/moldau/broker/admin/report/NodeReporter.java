@@ -50,7 +50,10 @@ public final class NodeReporter {
 
     /// @param fileUsage the used fraction of the limit of open files
     public NodeReport report(
-            List<CertificateValidity> certificates, Optional<String> stall, double fileUsage) {
+            List<CertificateValidity> certificates,
+            Optional<String> stall,
+            double fileUsage,
+            boolean isAuditLogFailing) {
         var interval = sampler.sample();
         double connectionUsage =
                 (double) server.connectionCount() / Math.max(1, server.connectionsMax());
@@ -64,7 +67,10 @@ public final class NodeReporter {
                         .orElse(null),
                 stall.orElse(null),
                 interval.map(samples -> samples.rate(Counters::busyNanos) / 1e9).orElse(null),
-                Math.max(fileUsage, connectionUsage));
+                Math.max(fileUsage, connectionUsage),
+                isAuditLogFailing
+                        ? "cannot write its audit log: check the disk and the permissions of audit.log.file"
+                        : null);
     }
 
     private static Disk disk(DataDir directory) {

@@ -1,6 +1,7 @@
 package io.moldau.broker.admin.resource;
 
 import com.google.protobuf.InvalidProtocolBufferException;
+import io.moldau.broker.access.Resource;
 import io.moldau.broker.admin.cluster.ApiCall;
 import io.moldau.broker.admin.json.JsonType;
 import io.moldau.broker.admin.model.ClusterModel.BalancerSummary;
@@ -18,8 +19,10 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.message.EnvelopeRequestData;
 import org.apache.kafka.common.message.EnvelopeResponseData;
+import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
 /// The balancer. Its requests are those of `moldau balance`, in an Envelope.
@@ -35,6 +38,11 @@ final class BalancerResource {
     }
 
     private static void setPaused(ApiCall call, boolean paused) {
+        call.authorize(
+                AclOperation.ALTER,
+                Resource.CLUSTER,
+                ApiKeys.ENVELOPE,
+                paused ? "PauseBalancer" : "ResumeBalancer");
         var change = BalancerChange.newBuilder().setSetPaused(paused);
         send(call, BalancerRequest.newBuilder().setChange(change));
     }

@@ -92,6 +92,12 @@ public final class ProblemFinder {
                     report.disks().forEach(disk -> problems.checkDisk(id, disk));
                     problems.checkCertificate(id, report.certificateDaysLeft());
                     problems.checkLoad(id, report.busy(), report.limitUsage());
+                    if (report.auditProblem() != null) {
+                        problems.add(
+                                ProblemKind.AUDIT_LOG_FAILING,
+                                id,
+                                "Node %s %s.".formatted(id, report.auditProblem()));
+                    }
                 });
     }
 

@@ -19,6 +19,8 @@ import java.util.Comparator;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Supplier;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.resource.ResourceType;
 
@@ -73,6 +75,11 @@ final class TrashResource {
 
     /// The request was authorized for the name, so the id selects only among topics of that name.
     private static void purge(ApiCall call, DeletedTopicRequest request) {
+        call.authorize(
+                AclOperation.DELETE,
+                Resource.topic(request.topic()),
+                ApiKeys.DELETE_TOPICS,
+                "PurgeTopic");
         var topics =
                 call.image().trash().named(request.topic()).stream()
                         .filter(topic ->
@@ -93,6 +100,7 @@ final class TrashResource {
         call.submit(
                 "PurgeTopic",
                 Resource.topic(request.topic()),
+                Map.of("topicId", topics.getFirst().id()),
                 new PurgeTopic(topics.getFirst().id()));
     }
 }

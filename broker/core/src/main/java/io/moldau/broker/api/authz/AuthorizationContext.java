@@ -56,4 +56,9 @@ record AuthorizationContext<Q extends ApiMessage, S extends ApiMessage>(
                                 ? authorize(DESCRIBE, topic)
                                 : authorizeSilently(DESCRIBE, topic));
     }
+
+    /// Returns a context whose denials have another name than the API in the audit log.
+    AuthorizationContext<Q, S> auditedAs(String name) {
+        return new AuthorizationContext<>(client.auditedAs(name), handler, permissions, image);
+    }
 }

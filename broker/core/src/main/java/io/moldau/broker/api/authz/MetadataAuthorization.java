@@ -83,7 +83,7 @@ final class MetadataAuthorization {
                     boolean mayCreate =
                             request.allowAutoTopicCreation() && autoCreateTopics.getAsBoolean();
                     return (mayCreate
-                                    ? REQUESTED_TOPICS.and(AUTO_CREATED_TOPICS)
+                                    ? REQUESTED_TOPICS.and(MetadataAuthorization::authorizeCreation)
                                     : REQUESTED_TOPICS)
                             .apply(
                                     context,
@@ -109,5 +109,12 @@ final class MetadataAuthorization {
                                 response.setTopics(
                                         new MetadataResponseData.MetadataResponseTopicCollection()))
                 : next.apply(allowed);
+    }
+
+    private static CompletableFuture<MetadataResponseData> authorizeCreation(
+            AuthorizationContext<MetadataRequestData, MetadataResponseData> context,
+            MetadataRequestData request,
+            Function<MetadataRequestData, CompletableFuture<MetadataResponseData>> next) {
+        return AUTO_CREATED_TOPICS.apply(context.auditedAs("AutoCreateTopic"), request, next);
     }
 }

@@ -309,7 +309,9 @@ final class RequiredPermissions {
             var operation = EnvelopePayload.of(request).operation();
             AuthorizationCheck<EnvelopeRequestData, EnvelopeResponseData> check =
                     operation == null ? allowAll() : require(operation, cluster());
-            return check.apply(context, request, next);
+            var client = context.client();
+            var name = client.connection().auditor().nameOf(client, request);
+            return check.apply(context.auditedAs(name), request, next);
         };
     }
 

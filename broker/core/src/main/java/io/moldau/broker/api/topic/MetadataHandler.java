@@ -244,7 +244,12 @@ public final class MetadataHandler
         var created = topicCreator.autoCreate(name, quota);
         context.connection()
                 .auditor()
-                .onChange(Actor.of(context), "AutoCreateTopic", Resource.topic(name), created);
+                .onChange(
+                        Actor.of(context),
+                        "AutoCreateTopic",
+                        Resource.topic(name),
+                        Map.of(),
+                        created);
         return created.thenApply(outcome ->
                 outcome instanceof Outcome.Rejected(var error, _)
                                 && error != Errors.TOPIC_ALREADY_EXISTS
