@@ -19,6 +19,7 @@ enum AuditResult {
                     UNKNOWN_SERVER_ERROR,
                     KAFKA_STORAGE_ERROR,
                     NOT_CONTROLLER,
+                    NOT_COORDINATOR, // Also the response to a write that has timed out.
                     COORDINATOR_NOT_AVAILABLE,
                     COORDINATOR_LOAD_IN_PROGRESS,
                     CONCURRENT_TRANSACTIONS,
