@@ -246,6 +246,41 @@ class JmxIT {
 
     @Test
     @Tag(Tier.FULL)
+    void reportsAnOpenTransactionOfAnIdlePartitionAfterARestart() throws Exception {
+        // given
+        enableJmxPort();
+        var config =
+                Map.<String, Object>of(
+                        "bootstrap.servers",
+                        broker,
+                        "transactional.id",
+                        "open",
+                        "transaction.timeout.ms",
+                        600_000);
+        try (var _ = start()) {
+            var producer =
+                    new KafkaProducer<>(
+                            config, new ByteArraySerializer(), new ByteArraySerializer());
+            producer.initTransactions();
+            producer.beginTransaction();
+            producer.send(new ProducerRecord<>("orders", new byte[1])).get();
+            producer.close(Duration.ZERO); // Does not abort the transaction.
+        }
+
+        // when
+        try (var _ = start();
+                var jmx = connect()) {
+            // then
+            awaitValue(
+                    jmx,
+                    "kafka.cluster:type=Partition,name=LastStableOffsetLag,topic=orders,partition=0",
+                    "Value",
+                    lag -> lag == 1);
+        }
+    }
+
+    @Test
+    @Tag(Tier.FULL)
     void countsFailedLogins() throws Exception {
         // given
         enableJmxPort();
