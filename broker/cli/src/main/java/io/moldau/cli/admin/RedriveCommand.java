@@ -2,6 +2,7 @@ package io.moldau.cli.admin;
 
 import static io.moldau.cli.common.OffsetLookups.BY_NAME;
 
+import io.moldau.broker.share.DeadLetter;
 import io.moldau.cli.common.AdminCommand;
 import io.moldau.cli.common.ByteClients;
 import io.moldau.cli.common.CliException;
@@ -39,7 +40,7 @@ import picocli.CommandLine.Parameters;
             "Every group that reads those partitions receives the records again."
         })
 final class RedriveCommand extends AdminCommand {
-    private static final String TOPIC_CONFIG = "errors.deadletterqueue.topic.name";
+    private static final String TOPIC_CONFIG = DeadLetter.TOPIC_CONFIG;
     private static final Duration POLL_TIMEOUT = Duration.ofMillis(500);
     private static final Duration STALL_TIMEOUT = Duration.ofMinutes(1);
 
@@ -88,7 +89,7 @@ final class RedriveCommand extends AdminCommand {
                 client().properties(
                                 Map.of(
                                         "group.id",
-                                        "moldau-redrive-" + group,
+                                        DeadLetter.progressGroup(group),
                                         "enable.auto.commit",
                                         "false",
                                         "auto.offset.reset",
@@ -174,15 +175,7 @@ final class RedriveCommand extends AdminCommand {
             return null;
         }
         partitionCounts.records++;
-        return original == null
-                ? new ProducerRecord<>(
-                        partition.topic(), partition.partition(), record.key(), record.value())
-                : new ProducerRecord<>(
-                        partition.topic(),
-                        partition.partition(),
-                        original.key(),
-                        original.value(),
-                        original.headers());
+        return letter.toResend(original);
     }
 
     private void showProgress() {

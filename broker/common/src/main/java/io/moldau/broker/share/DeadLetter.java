@@ -1,18 +1,28 @@
-package io.moldau.cli.admin;
+package io.moldau.broker.share;
 
-import io.moldau.broker.share.DeadLetterHeaders;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Optional;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
+import org.jspecify.annotations.Nullable;
 
-/// A record of a dead-letter topic (KIP-1191).
-record DeadLetter(String group, Origin origin, ConsumerRecord<byte[], byte[]> copy) {
-    record Origin(TopicPartition partition, long offset) {}
+/// A record of a dead-letter topic (KIP-1191), and the rules by which the commands and the admin
+/// API send its record back.
+public record DeadLetter(String group, Origin origin, ConsumerRecord<byte[], byte[]> copy) {
+    /// The group setting that names the dead-letter topic.
+    public static final String TOPIC_CONFIG = "errors.deadletterqueue.topic.name";
+
+    public record Origin(TopicPartition partition, long offset) {}
+
+    /// Returns the group whose offsets mark the dead letters of `group` that were sent back.
+    public static String progressGroup(String group) {
+        return "moldau-redrive-" + group;
+    }
 
     /// Returns empty for a record that lacks the headers of a dead letter.
-    static Optional<DeadLetter> parse(ConsumerRecord<byte[], byte[]> record) {
+    public static Optional<DeadLetter> parse(ConsumerRecord<byte[], byte[]> record) {
         try {
             var partition =
                     new TopicPartition(
@@ -34,15 +44,29 @@ record DeadLetter(String group, Origin origin, ConsumerRecord<byte[], byte[]> co
                 : new String(header.value(), StandardCharsets.UTF_8);
     }
 
-    boolean hasContent() {
+    public boolean hasContent() {
         return copy.key() != null || copy.value() != null;
     }
 
     /// Returns false if the copy shows that the record at the origin is another one, as it is after
     /// the topic was recreated.
-    boolean matches(ConsumerRecord<byte[], byte[]> record) {
+    public boolean matches(ConsumerRecord<byte[], byte[]> record) {
         return !hasContent()
                 || (Arrays.equals(copy.key(), record.key())
                         && Arrays.equals(copy.value(), record.value()));
+    }
+
+    /// Returns the record that goes back to the origin's partition.
+    ///
+    /// @param original null to send the copy, which has no headers
+    public ProducerRecord<byte[], byte[]> toResend(
+            @Nullable ConsumerRecord<byte[], byte[]> original) {
+        var source = original == null ? copy : original;
+        return new ProducerRecord<>(
+                origin.partition().topic(),
+                origin.partition().partition(),
+                source.key(),
+                source.value(),
+                original == null ? null : original.headers());
     }
 }
