@@ -189,13 +189,15 @@ public final class Main implements Callable<Integer>, CliSessionProvider {
                                 .addSubcommand(args[0], command(args[0]))
                         : withAllCommands(session);
         commandLine.setCaseInsensitiveEnumValuesAllowed(true);
-        commandLine.setDefaultValueProvider(new ProfileDefaults());
+        var profiles = new ProfileDefaults(System.getenv());
+        commandLine.setDefaultValueProvider(profiles);
         commandLine.setOut(new PrintWriter(session.rawOut(), true, StandardCharsets.UTF_8));
         commandLine.setExecutionStrategy(parsed -> {
             // Only help, which picocli styles itself, is printed unfiltered.
             var command = parsed.asCommandLineList().getLast();
             if (command.getSubcommands().isEmpty() && !command.isUsageHelpRequested()) {
                 command.setOut(new PrintWriter(session.out(), true, StandardCharsets.UTF_8));
+                profiles.notice(command.getCommandSpec()).ifPresent(session.err()::println);
             }
             return new CommandLine.RunLast().execute(parsed);
         });

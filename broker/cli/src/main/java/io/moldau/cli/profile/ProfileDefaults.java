@@ -2,39 +2,93 @@ package io.moldau.cli.profile;
 
 import io.moldau.cli.common.CliException;
 import io.moldau.cli.common.ClientOptions;
+import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.IDefaultValueProvider;
 import picocli.CommandLine.Model.ArgSpec;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.ParameterException;
 
-/// Supplies the connection options that are not on the command line from the selected profile. They
-/// take precedence over the environment.
+/// Supplies the connection options that are not on the command line from a profile.
+///
+/// A profile that `--profile` or `MOLDAU_PROFILE` selects takes precedence over the environment.
+/// The environment takes precedence over the default profile, which does not apply at all if an
+/// address is given: its credentials must not be sent to another cluster.
 public final class ProfileDefaults implements IDefaultValueProvider {
+    static final String PROFILE_VARIABLE = "MOLDAU_PROFILE";
+    static final String BOOTSTRAP_VARIABLE = "MOLDAU_BOOTSTRAP";
+
+    private final Map<String, String> environment;
+
+    public ProfileDefaults(Map<String, String> environment) {
+        this.environment = environment;
+    }
+
     @Override
     public @Nullable String defaultValue(ArgSpec argument) {
         if (!(argument instanceof OptionSpec option)) {
             return null;
         }
         var key = option.longestName().replaceFirst("^-+", "");
-        var selection = option.command().findOption(ClientOptions.PROFILE);
-        if (selection == null || !ProfileStore.KEYS.contains(key)) {
-            return null;
-        }
-        String name =
-                selection.getValue() == null
-                        ? System.getenv("MOLDAU_PROFILE")
-                        : selection.getValue();
-        if (name == null || (name.isEmpty() && selection.getValue() == null)) {
+        var command = option.command();
+        if (!ProfileStore.KEYS.contains(key)) {
             return null;
         }
         try {
-            var value = ProfileStore.ofUser().read(name).get(key);
-            // picocli would expand ${NAME} in a default value.
-            return value == null ? null : value.replace("${", "$${");
+            return selectedProfile(command)
+                    .or(() -> defaultProfile(command).filter(_ -> !isOverridden(command, key)))
+                    .map(name -> ProfileStore.ofUser().read(name).get(key))
+                    // picocli would expand ${NAME} in a default value.
+                    .map(value -> value.replace("${", "$${"))
+                    .orElse(null);
         } catch (CliException invalid) {
-            throw new ParameterException(
-                    option.command().commandLine(), invalid.getMessage(), invalid);
+            throw new ParameterException(command.commandLine(), invalid.getMessage(), invalid);
         }
+    }
+
+    /// Returns a line that names the cluster if the parsed command takes it from the default
+    /// profile, because neither the command line nor the environment shows it then.
+    public Optional<String> notice(CommandSpec command) {
+        return defaultProfile(command)
+                .map(name ->
+                        "Using the default profile %s (%s)."
+                                .formatted(
+                                        name,
+                                        command.findOption(ProfileStore.BOOTSTRAP).getValue()));
+    }
+
+    private Optional<String> selectedProfile(CommandSpec command) {
+        var option = command.findOption(ClientOptions.PROFILE);
+        if (option == null) {
+            return Optional.empty();
+        }
+        return Optional.<String>ofNullable(option.getValue())
+                .or(() ->
+                        Optional.ofNullable(environment.get(PROFILE_VARIABLE))
+                                .filter(name -> !name.isEmpty()));
+    }
+
+    private Optional<String> defaultProfile(CommandSpec command) {
+        boolean applies =
+                command.findOption(ClientOptions.PROFILE) != null
+                        && selectedProfile(command).isEmpty()
+                        && !isOverridden(command, ProfileStore.BOOTSTRAP);
+        return applies ? ProfileStore.ofUser().defaultName() : Optional.empty();
+    }
+
+    private boolean isOverridden(CommandSpec command, String key) {
+        return !command.findOption(key).originalStringValues().isEmpty()
+                || switch (key) {
+                    case ProfileStore.BOOTSTRAP -> environment.containsKey(BOOTSTRAP_VARIABLE);
+                    case ProfileStore.USER -> environment.containsKey("MOLDAU_USER");
+                    case ProfileStore.TRUST -> environment.containsKey("MOLDAU_TRUST");
+                    case ProfileStore.PASSWORD_FILE ->
+                            environment.containsKey("MOLDAU_USER_PASSWORD_FILE")
+                                    || environment.containsKey("MOLDAU_USER_PASSWORD")
+                                    || isOverridden(command, ProfileStore.USER);
+                    default -> false;
+                };
     }
 }

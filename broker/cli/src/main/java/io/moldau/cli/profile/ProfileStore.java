@@ -3,12 +3,14 @@ package io.moldau.cli.profile;
 import io.moldau.cli.common.CliException;
 import io.moldau.env.TextFile;
 import java.io.IOException;
+import java.io.Writer;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Properties;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
@@ -26,6 +28,9 @@ record ProfileStore(Path directory) {
     private static final List<String> FILE_KEYS = List.of(PASSWORD_FILE, TRUST, COMMAND_CONFIG);
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9_][A-Za-z0-9._-]{0,99}");
     private static final String SUFFIX = ".properties";
+
+    /// The file that holds the name of the default profile.
+    private static final String DEFAULT_FILE = "default";
 
     /// Returns the store of the current user. The system property `moldau.config.home` takes
     /// precedence over `XDG_CONFIG_HOME`.
@@ -96,13 +101,52 @@ record ProfileStore(Path directory) {
 
     /// Creates or replaces a profile atomically. Only its owner can read the file.
     void write(String name, Map<String, String> options) {
-        var file = fileOf(name);
         var properties = new Properties();
         properties.putAll(options);
+        replace(
+                fileOf(name),
+                writer ->
+                        properties.store(
+                                writer, "Connection options for moldau --profile " + name));
+    }
+
+    /// Returns the name that `profiles use` has stored. That profile may have been removed since.
+    Optional<String> defaultName() {
+        var file = directory.resolve(DEFAULT_FILE);
+        // Commands must work in a process that cannot enter its home directory.
+        if (!Files.exists(file)) {
+            return Optional.empty();
+        }
+        try (var lines = TextFile.lines(file)) {
+            return Optional.ofNullable(lines.readLine()).map(String::strip);
+        } catch (IOException e) {
+            throw CliException.usage(
+                    "Cannot read the default profile's name: %s.".formatted(e.getMessage()));
+        }
+    }
+
+    void setDefault(String name) {
+        replace(directory.resolve(DEFAULT_FILE), writer -> writer.write(name + "\n"));
+    }
+
+    void unsetDefault() {
+        var file = directory.resolve(DEFAULT_FILE);
+        try {
+            Files.deleteIfExists(file);
+        } catch (IOException e) {
+            throw CliException.failure("Cannot delete %s: %s.".formatted(file, e));
+        }
+    }
+
+    private interface Content {
+        void writeTo(Writer writer) throws IOException;
+    }
+
+    private void replace(Path file, Content content) {
         try {
             var temporary = Files.createTempFile(Files.createDirectories(directory), ".", ".tmp");
             try (var writer = Files.newBufferedWriter(temporary)) {
-                properties.store(writer, "Connection options for moldau --profile " + name);
+                content.writeTo(writer);
             }
             Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE);
         } catch (IOException e) {
@@ -121,6 +165,11 @@ record ProfileStore(Path directory) {
     }
 
     private CliException notFound(String name) {
+        if (defaultName().equals(Optional.of(name))) {
+            return CliException.usage(
+                    "The default profile %s no longer exists; select another with moldau profiles use NAME, or none with moldau profiles use --none."
+                            .formatted(name));
+        }
         var names = names();
         return CliException.usage(
                 names.isEmpty()

@@ -9,7 +9,10 @@ import io.moldau.cli.text.Table;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -22,9 +25,13 @@ import picocli.CommandLine.Parameters;
         subcommands = {
             ProfilesCommand.ListProfiles.class,
             ProfilesCommand.SetProfile.class,
+            ProfilesCommand.UseProfile.class,
             ProfilesCommand.DeleteProfile.class
         })
 public final class ProfilesCommand extends CommandGroup {
+    private static final String NO_DEFAULT =
+            "There is no default profile now; commands without an address connect to localhost:9092.";
+
     @Command(name = "list", description = "List the profiles.")
     static final class ListProfiles extends FormattedCommand {
         @Override
@@ -37,9 +44,13 @@ public final class ProfilesCommand extends CommandGroup {
                             "user",
                             "userPasswordFile",
                             "trust",
-                            "commandConfig");
+                            "commandConfig",
+                            "default");
+            var defaultName = store.defaultName();
             int status = ExitStatus.OK;
-            for (var name : store.names()) {
+            var names = new TreeSet<>(store.names());
+            defaultName.ifPresent(names::add); // Reports a default profile that was removed.
+            for (var name : names) {
                 try {
                     var options = store.read(name);
                     table.row(
@@ -48,7 +59,8 @@ public final class ProfilesCommand extends CommandGroup {
                             options.get(ProfileStore.USER),
                             options.get(ProfileStore.PASSWORD_FILE),
                             options.get(ProfileStore.TRUST),
-                            options.get(ProfileStore.COMMAND_CONFIG));
+                            options.get(ProfileStore.COMMAND_CONFIG),
+                            defaultName.equals(Optional.of(name)));
                 } catch (CliException invalid) {
                     printNotice("moldau: " + invalid.getMessage());
                     status = ExitStatus.FAILURE;
@@ -133,6 +145,46 @@ public final class ProfilesCommand extends CommandGroup {
         }
     }
 
+    @Command(
+            name = "use",
+            description = {
+                "Select the default profile, for commands that are given neither an address nor a profile.",
+                "Each such command names the cluster on standard error."
+            })
+    static final class UseProfile extends MoldauCommand {
+        @Parameters(paramLabel = "NAME", arity = "0..1", description = "profile name")
+        private @Nullable String name;
+
+        @Option(names = "--none", description = "use no default profile")
+        private boolean none;
+
+        @Override
+        protected int run() {
+            if (none == (name != null)) {
+                throw CliException.usage(
+                        "Specify either a profile or --none; moldau profiles list shows the default profile.");
+            }
+            var store = ProfileStore.ofUser();
+            if (none) {
+                store.unsetDefault();
+                session().out().println(NO_DEFAULT);
+                return ExitStatus.OK;
+            }
+            var address = store.read(name).get(ProfileStore.BOOTSTRAP);
+            store.setDefault(name);
+            session().out().println("The default profile is now %s (%s).".formatted(name, address));
+            for (var variable :
+                    List.of(ProfileDefaults.PROFILE_VARIABLE, ProfileDefaults.BOOTSTRAP_VARIABLE)) {
+                if (!System.getenv().getOrDefault(variable, "").isEmpty()) {
+                    printNotice(
+                            "It does not apply while %s is set, as it is here."
+                                    .formatted(variable));
+                }
+            }
+            return ExitStatus.OK;
+        }
+    }
+
     @Command(name = "delete", description = "Delete a profile. The files that it names are kept.")
     static final class DeleteProfile extends MoldauCommand {
         @Parameters(paramLabel = "NAME", description = "profile name")
@@ -140,8 +192,13 @@ public final class ProfilesCommand extends CommandGroup {
 
         @Override
         protected int run() {
-            ProfileStore.ofUser().delete(name);
+            var store = ProfileStore.ofUser();
+            store.delete(name);
             session().out().println("Deleted " + name + ".");
+            if (store.defaultName().equals(Optional.of(name))) {
+                store.unsetDefault();
+                session().out().println(NO_DEFAULT);
+            }
             return ExitStatus.OK;
         }
     }

@@ -4,22 +4,26 @@ import static io.moldau.cli.CliFixture.printingTo;
 import static java.nio.charset.StandardCharsets.UTF_16;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.moldau.cli.CliFixture;
 import io.moldau.cli.Main;
 import io.moldau.cli.common.CliSession;
+import io.moldau.cli.common.ClientOptions;
 import io.moldau.cli.common.ExitStatus;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import picocli.CommandLine;
 
 class ProfilesCommandTest {
     @TempDir Path directory;
@@ -129,5 +133,75 @@ class ProfilesCommandTest {
         run("profiles", "delete", "prod");
 
         assertThat(run("profiles", "list").output()).contains("There are no profiles");
+    }
+
+    @Test
+    void aCommandNamesTheClusterThatItTakesFromTheDefaultProfile() {
+        run("profiles", "set", "prod", "-b", "127.0.0.1:1");
+        run("profiles", "use", "prod");
+
+        assertThat(run("topics", "delete", "orders").output())
+                .startsWith("Using the default profile prod (127.0.0.1:1).")
+                .contains("Cannot connect to a broker at 127.0.0.1:1 ");
+        assertThat(run("topics", "delete", "orders", "-b", "127.0.0.1:2").output())
+                .doesNotContain("profile");
+        assertThat(run("profiles", "list", "--format", "json").output())
+                .contains("\"default\":true");
+    }
+
+    /// The result is the address, the user and whether there is a password file.
+    @ParameterizedTest
+    @CsvSource({
+        "-Xa=b, OTHER=x, prod:1 alice true",
+        "-bother:1, OTHER=x, other:1 null false",
+        "--profile=test, OTHER=x, test:1 null false",
+        "--user=bob, OTHER=x, prod:1 bob false",
+        "-Xa=b, MOLDAU_PROFILE=test, test:1 null false",
+        "-Xa=b, MOLDAU_BOOTSTRAP=localhost:9092, localhost:9092 null false",
+        "-Xa=b, MOLDAU_USER_PASSWORD=x, prod:1 alice false"
+    })
+    void optionsAndTheEnvironmentOverrideTheDefaultProfile(
+            String option, String variable, String expected) throws IOException {
+        save("prod", "bootstrap-server=prod:1\nuser=alice\nuser-password-file=a".getBytes(UTF_8));
+        save("test", "bootstrap-server=test:1".getBytes(UTF_8));
+        run("profiles", "use", "prod");
+        var pair = variable.split("=", 2);
+        var command = new CommandLine(new ClientOptions());
+        command.setDefaultValueProvider(new ProfileDefaults(Map.of(pair[0], pair[1])));
+
+        command.parseArgs(option);
+
+        var spec = command.getCommandSpec();
+        assertThat(
+                        "%s %s %s"
+                                .formatted(
+                                        spec.findOption("-b").getValue(),
+                                        spec.findOption("--user").getValue(),
+                                        spec.findOption("--user-password-file").getValue() != null))
+                .isEqualTo(expected);
+    }
+
+    @Test
+    void aRemovedDefaultProfileNeverFallsBackToTheDefaultCluster() throws IOException {
+        run("profiles", "set", "prod", "-b", "127.0.0.1:1");
+        run("profiles", "use", "prod");
+
+        Files.delete(ProfileStore.ofUser().fileOf("prod"));
+
+        var command = new CommandLine(new ClientOptions());
+        command.setDefaultValueProvider(new ProfileDefaults(Map.of()));
+        assertThatThrownBy(command::parseArgs).hasMessageContaining("prod no longer exists");
+        assertThat(run("profiles", "list").status()).isEqualTo(ExitStatus.FAILURE);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"use, --none", "delete, prod"})
+    void unsetsTheDefaultProfile(String command, String argument) {
+        run("profiles", "set", "prod", "-b", "127.0.0.1:1");
+        run("profiles", "use", "prod");
+
+        assertThat(run("profiles", command, argument).output()).contains("no default profile");
+
+        assertThat(ProfileStore.ofUser().defaultName()).isEmpty();
     }
 }
