@@ -28,6 +28,8 @@ final class ClientSettings {
         settings.put("enable.idempotence", "true");
         settings.put("delivery.timeout.ms", Integer.toString(DELIVERY_TIMEOUT_MS));
         settings.put("max.block.ms", "5000");
+        // Kafka's default, which applications have; the commands' producers have a higher one.
+        settings.put("max.request.size", "1048576");
         return settings;
     }
 

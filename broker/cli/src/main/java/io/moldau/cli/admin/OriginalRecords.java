@@ -2,10 +2,8 @@ package io.moldau.cli.admin;
 
 import io.moldau.broker.share.DeadLetter;
 import io.moldau.cli.common.ByteClients;
-import io.moldau.cli.common.CliException;
 import io.moldau.cli.common.ClientOptions;
 import io.moldau.cli.common.Lookups;
-import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -21,8 +19,6 @@ import org.jspecify.annotations.Nullable;
 /// Reads the records that dead letters refer to. A dead letter has at most the key and value of its
 /// record, and never its headers.
 final class OriginalRecords implements AutoCloseable {
-    private static final Duration POLL_TIMEOUT = Duration.ofMillis(500);
-    private static final Duration READ_TIMEOUT = Duration.ofMinutes(1);
 
     private final Admin admin;
     private final KafkaConsumer<byte[], byte[]> consumer;
@@ -79,15 +75,10 @@ final class OriginalRecords implements AutoCloseable {
         }
         consumer.assign(List.of(partition));
         consumer.seek(partition, offset);
-        long startNanos = System.nanoTime();
+        var reader = new PartitionReader(consumer, partition, endOffsets.get(partition));
         try {
             while (consumer.position(partition) <= offset) {
-                if (System.nanoTime() - startNanos > READ_TIMEOUT.toNanos()) {
-                    throw CliException.failure(
-                            "Offset %s of %s has been unreadable for a minute; run the command again."
-                                    .formatted(offset, partition));
-                }
-                consumer.poll(POLL_TIMEOUT)
+                reader.poll()
                         .forEach(record ->
                                 recent.put(
                                         new DeadLetter.Origin(partition, record.offset()), record));

@@ -9,23 +9,20 @@ import io.moldau.cli.common.CliException;
 import io.moldau.cli.common.Lookups;
 import io.moldau.cli.common.OffsetLookups;
 import io.moldau.cli.text.Table;
-import java.time.Duration;
-import java.util.ArrayList;
+import io.moldau.cli.text.Words;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.concurrent.Future;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
-import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
-import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
 import org.jspecify.annotations.Nullable;
@@ -41,8 +38,6 @@ import picocli.CommandLine.Parameters;
         })
 final class RedriveCommand extends AdminCommand {
     private static final String TOPIC_CONFIG = DeadLetter.TOPIC_CONFIG;
-    private static final Duration POLL_TIMEOUT = Duration.ofMillis(500);
-    private static final Duration STALL_TIMEOUT = Duration.ofMinutes(1);
 
     @Parameters(paramLabel = "GROUP", description = "share group id")
     private String group;
@@ -69,6 +64,9 @@ final class RedriveCommand extends AdminCommand {
 
     private final Map<TopicPartition, Counts> counts = new TreeMap<>(BY_NAME);
 
+    /// The records that an interrupted run has sent.
+    private long alreadySent;
+
     /// A dead letter is written again if its partition's leader fails at the wrong time.
     private final Set<DeadLetter.Origin> seen = new HashSet<>();
 
@@ -88,20 +86,28 @@ final class RedriveCommand extends AdminCommand {
         var properties =
                 client().properties(
                                 Map.of(
-                                        "group.id",
-                                        DeadLetter.progressGroup(group),
-                                        "enable.auto.commit",
-                                        "false",
-                                        "auto.offset.reset",
-                                        "earliest"));
+                                        "group.id", DeadLetter.progressGroup(group),
+                                        "auto.offset.reset", "earliest",
+                                        "fetch.max.wait.ms", "10"));
+        // An automatic commit would skip dead letters whose records were not sent.
+        properties.put("enable.auto.commit", "false");
         try (var letters = ByteClients.consumer(properties);
                 var originals = new OriginalRecords(admin, client());
-                var producer = ByteClients.producer(client().properties(Map.of()))) {
-            letters.assign(partitions);
-            if (all) {
-                letters.seekToBeginning(partitions);
+                var sender = new RedriveSender(admin, client(), letters)) {
+            // Stop at the current end offsets, so that a record that fails again is not sent in a
+            // loop.
+            var ends = letters.endOffsets(partitions);
+            var starts = startOffsets(letters, partitions);
+            for (var partition : partitions) {
+                letters.assign(List.of(partition));
+                redrive(
+                        partition,
+                        starts.get(partition),
+                        ends.get(partition),
+                        letters,
+                        originals,
+                        sender);
             }
-            redrive(letters, originals, producer);
         }
         report(deadLetterTopic);
     }
@@ -117,41 +123,66 @@ final class RedriveCommand extends AdminCommand {
         return name.strip();
     }
 
-    /// Stops at the current end offsets, so that a record that fails again is not sent in a loop.
+    private Map<TopicPartition, OffsetAndMetadata> startOffsets(
+            KafkaConsumer<byte[], byte[]> letters, Set<TopicPartition> partitions) {
+        var starts = new HashMap<TopicPartition, OffsetAndMetadata>();
+        letters.beginningOffsets(partitions)
+                .forEach((partition, offset) ->
+                        starts.put(partition, new OffsetAndMetadata(offset)));
+        if (!all) {
+            var committed = letters.committed(partitions);
+            starts.replaceAll((partition, first) ->
+                    Objects.requireNonNullElse(committed.get(partition), first));
+        } else if (execute) {
+            letters.commitSync(starts); // A run without --all can then continue this one.
+        }
+        return starts;
+    }
+
     private void redrive(
+            TopicPartition partition,
+            OffsetAndMetadata start,
+            long end,
             KafkaConsumer<byte[], byte[]> letters,
             OriginalRecords originals,
-            KafkaProducer<byte[], byte[]> producer)
+            RedriveSender sender)
             throws Exception {
-        var ends = letters.endOffsets(letters.assignment());
-        long lastProgressNanos = System.nanoTime();
-        while (ends.entrySet().stream()
-                .anyMatch(end -> letters.position(end.getKey()) < end.getValue())) {
-            var sent = new ArrayList<Future<RecordMetadata>>();
-            var progress = new HashMap<TopicPartition, OffsetAndMetadata>();
-            for (var record : letters.poll(POLL_TIMEOUT)) {
-                var partition = new TopicPartition(record.topic(), record.partition());
-                if (record.offset() < ends.get(partition)) {
-                    progress.put(partition, new OffsetAndMetadata(record.offset() + 1));
-                    var resent = recordFor(record, originals);
-                    if (resent != null && execute) {
-                        sent.add(producer.send(resent));
-                    }
+        if (start.offset() >= end) {
+            return;
+        }
+        letters.seek(partition, start.offset());
+        var batch =
+                new RedriveBatch(
+                        partition,
+                        start.offset(),
+                        RedriveAttempt.parse(start.metadata()).orElse(null));
+        var reader = new PartitionReader(letters, partition, end);
+        while (reader.hasMore()) {
+            for (var letter : reader.poll()) {
+                var record = recordFor(letter, originals);
+                if (record == null) {
+                    continue;
                 }
-            }
-            for (var result : sent) {
-                result.get();
-            }
-            if (!progress.isEmpty()) {
-                lastProgressNanos = System.nanoTime();
-                if (execute) {
-                    letters.commitSync(progress);
+                if (!batch.accepts(letter.offset(), record)) {
+                    finish(batch, letter.offset(), sender);
+                    batch = new RedriveBatch(partition, letter.offset(), null);
                 }
-                showProgress();
-            } else if (System.nanoTime() - lastProgressNanos > STALL_TIMEOUT.toNanos()) {
-                throw CliException.failure(
-                        "The dead-letter topic has been unreadable for a minute; run the command again.");
+                batch.add(record);
             }
+            showProgress();
+        }
+        finish(batch, end, sender);
+    }
+
+    private void finish(RedriveBatch batch, long nextOffset, RedriveSender sender)
+            throws Exception {
+        var remainder = sender.findRemainder(batch);
+        alreadySent += batch.records().size() - remainder.records().size();
+        remainder
+                .records()
+                .forEach(record -> counts.get(RedriveBatch.destination(record)).records++);
+        if (execute) {
+            sender.send(batch, remainder, nextOffset);
         }
     }
 
@@ -174,7 +205,6 @@ final class RedriveCommand extends AdminCommand {
             partitionCounts.unavailable++;
             return null;
         }
-        partitionCounts.records++;
         return letter.toResend(original);
     }
 
@@ -190,6 +220,11 @@ final class RedriveCommand extends AdminCommand {
                 table.row(
                         partition.topic(), partition.partition(), each.records, each.unavailable));
         print(table, "%s has no new dead letters of group %s.".formatted(deadLetterTopic, group));
+        if (alreadySent > 0) {
+            printNotice(
+                    "Skipped %s that an interrupted run has sent."
+                            .formatted(Words.count(alreadySent, "record")));
+        }
         if (counts.values().stream().anyMatch(each -> each.unavailable > 0)) {
             printNotice(
                     "Unavailable records are skipped: the group has no offsets for their topic, or their partition no longer has them and their dead letters have no copy.");

@@ -5,18 +5,43 @@ import java.util.Properties;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.KafkaShareConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerConfig;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
+import org.jspecify.annotations.Nullable;
 
 /// Creates Kafka clients whose keys and values are byte arrays.
 public final class ByteClients {
+    /// The defaults of the broker's `socket.request.max.bytes` and `max.decompressed.batch.bytes`,
+    /// which bound a record whatever its topic allows.
+    private static final int RECORD_BYTES_MAX = 100 << 20;
+
     private ByteClients() {}
 
+    /// Returns a producer that leaves the size of a record to the broker, unless `settings` limit
+    /// it. Kafka's defaults reject more than 1 MiB before compression.
     public static KafkaProducer<byte[], byte[]> producer(Map<?, ?> settings) {
+        var properties = properties(settings);
+        properties.putIfAbsent(ProducerConfig.MAX_REQUEST_SIZE_CONFIG, RECORD_BYTES_MAX);
+        var requestBytes =
+                (Integer)
+                        ConfigDef.parseType(
+                                ProducerConfig.MAX_REQUEST_SIZE_CONFIG,
+                                properties.get(ProducerConfig.MAX_REQUEST_SIZE_CONFIG),
+                                ConfigDef.Type.INT);
+        // A record must also fit in the buffer, which is allocated only as it fills.
+        if (requestBytes > LargeRecordProducer.QUEUED_BYTES_MAX
+                && !properties.containsKey(ProducerConfig.BUFFER_MEMORY_CONFIG)) {
+            properties.put(ProducerConfig.BUFFER_MEMORY_CONFIG, requestBytes.longValue());
+            return new LargeRecordProducer(properties);
+        }
         return new KafkaProducer<>(
-                properties(settings), new ByteArraySerializer(), new ByteArraySerializer());
+                properties, new ByteArraySerializer(), new ByteArraySerializer());
     }
 
+    /// A consumer needs no higher limit: a fetch returns its first batch in full (KIP-74).
     public static KafkaConsumer<byte[], byte[]> consumer(Map<?, ?> settings) {
         return new KafkaConsumer<>(
                 properties(settings), new ByteArrayDeserializer(), new ByteArrayDeserializer());
@@ -25,6 +50,19 @@ public final class ByteClients {
     public static KafkaShareConsumer<byte[], byte[]> shareConsumer(Map<?, ?> settings) {
         return new KafkaShareConsumer<>(
                 properties(settings), new ByteArrayDeserializer(), new ByteArrayDeserializer());
+    }
+
+    /// Returns the number of bytes in the key, the value and the headers.
+    public static long sizeOf(ProducerRecord<byte[], byte[]> record) {
+        long size = length(record.key()) + length(record.value());
+        for (var header : record.headers()) {
+            size += header.key().length() + length(header.value());
+        }
+        return size;
+    }
+
+    private static long length(byte @Nullable [] bytes) {
+        return bytes == null ? 0 : bytes.length;
     }
 
     private static Properties properties(Map<?, ?> settings) {

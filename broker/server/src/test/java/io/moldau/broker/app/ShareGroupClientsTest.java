@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.moldau.cli.CommandResult;
 import io.moldau.cli.MonitoredNodeFixture;
 import io.moldau.env.Clock;
 import io.moldau.testing.Tier;
@@ -51,6 +52,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Tests share groups with real clients, in combination with transactions, ACLs, quotas, deleted
 /// records and the command line.
@@ -248,6 +251,89 @@ class ShareGroupClientsTest {
                                     StandardCharsets.UTF_8))
                     .containsExactly("bad", "flaky");
         }
+    }
+
+    /// Creates a topic that accepts 3 MB, lets its group reject these values, and waits for their
+    /// dead letters.
+    private static void rejectAll(String name, String compression, String... values)
+            throws Exception {
+        node.run(
+                "topics",
+                "create",
+                "dlq." + name,
+                "-c",
+                "errors.deadletterqueue.group.enable=true");
+        create(name, "errors.deadletterqueue.topic.name=dlq." + name);
+        node.run("topics", "alter", name, "-c", "max.message.bytes=3000000");
+        try (var producer =
+                producer(Map.of("max.request.size", 8 << 20, "compression.type", compression))) {
+            for (var value : values) {
+                producer.send(new ProducerRecord<>(name, value)).get();
+            }
+        }
+        try (var member = member(name)) {
+            receive(member, values.length, _ -> AcknowledgeType.REJECT);
+            awaitPosition(name, values.length, 0);
+        }
+    }
+
+    private static List<String> sizesFrom(String topic, int offset) {
+        return node.run(
+                        "consume",
+                        topic,
+                        "-e",
+                        "-o",
+                        Integer.toString(offset),
+                        "-f",
+                        "%S\\n",
+                        "-X",
+                        "fetch.max.wait.ms=10")
+                .lines()
+                .toList();
+    }
+
+    @Test
+    void redriveSendsRecordsAboveTheProducersDefaultLimit() throws Exception {
+        // The topic accepts the last one only if it is compressed.
+        rejectAll("large", "gzip", "a", "x".repeat(2_000_000), "x".repeat(4_000_000));
+
+        node.run("groups", "redrive", "large", "--execute");
+
+        assertThat(sizesFrom("large", 3)).containsExactly("1", "2000000", "4000000");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"CreateTime", "LogAppendTime"})
+    void redriveContinuesAfterAFailureWithoutSendingRecordsAgain(String timestamps)
+            throws Exception {
+        var name = "failed-" + timestamps;
+        rejectAll(name, "none", "a", "a", "x".repeat(5_000), "ccc");
+        node.run("topics", "alter", name, "-c", "message.timestamp.type=" + timestamps);
+        var line = "groups redrive %s --execute -b %s".formatted(name, node.broker());
+        for (int i = 0; i < 2; i++) {
+            var failed = CommandResult.of(line + " -X max.request.size=1000");
+            assertThat(failed.text()).contains("Cannot send a record to " + name);
+            assertThat(failed.status()).isEqualTo(1);
+        }
+
+        assertThat(CommandResult.of(line).assertSuccess()).contains("Skipped 3 records");
+
+        assertThat(sizesFrom(name, 4)).containsExactly("1", "1", "3", "5000");
+    }
+
+    @Test
+    void redriveDoesNotTakeAnEqualRecordOfAnotherProducerForItsOwn() throws Exception {
+        var value = "x".repeat(5_000);
+        rejectAll("equal", "none", value);
+        var line = "groups redrive equal --execute -b " + node.broker();
+        assertThat(CommandResult.of(line + " -X max.request.size=1000").status()).isEqualTo(1);
+        try (var producer = producer(Map.of())) {
+            producer.send(new ProducerRecord<>("equal", value)).get();
+        }
+
+        CommandResult.of(line).assertSuccess();
+
+        assertThat(sizesFrom("equal", 1)).containsExactly("5000", "5000");
     }
 
     @Test
