@@ -1,6 +1,7 @@
 package io.moldau.chaos.fuzz;
 
 import io.moldau.broker.logging.Logging;
+import io.moldau.cli.common.DurationConverter;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.UncheckedIOException;
@@ -35,7 +36,8 @@ public final class FuzzCommand implements Callable<Integer> {
             names = "--minutes",
             paramLabel = "M",
             defaultValue = "1",
-            description = "Duration in minutes (default: 1).")
+            description = "Duration in minutes (default: 1).",
+            converter = DurationConverter.Minutes.class)
     private double minutes;
 
     @Option(

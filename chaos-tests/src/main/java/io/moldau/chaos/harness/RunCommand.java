@@ -4,6 +4,7 @@ import io.moldau.chaos.fault.FaultKind;
 import io.moldau.chaos.report.ReportText;
 import io.moldau.chaos.run.ExternalCluster.Action;
 import io.moldau.chaos.workload.WorkloadKind;
+import io.moldau.cli.common.DurationConverter;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.Writer;
@@ -61,7 +62,8 @@ public final class RunCommand implements Callable<Integer> {
             names = "--minutes",
             defaultValue = "10",
             paramLabel = "M",
-            description = "Minutes of fault injection (default: ${DEFAULT-VALUE}).")
+            description = "Minutes of fault injection (default: ${DEFAULT-VALUE}).",
+            converter = DurationConverter.Minutes.class)
     private double minutes;
 
     @Option(

@@ -4,6 +4,7 @@ import io.moldau.chaos.sim.world.MutationHooks;
 import io.moldau.chaos.sim.world.Scenario;
 import io.moldau.chaos.sim.world.SimFault;
 import io.moldau.chaos.sim.world.SimRandom;
+import io.moldau.cli.common.DurationConverter;
 import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.EnumSet;
@@ -44,7 +45,11 @@ public final class SimCommand implements Callable<Integer> {
     @Option(names = "--seeds", description = "Number of seeds to run.", paramLabel = "N")
     private Long count;
 
-    @Option(names = "--minutes", description = "Time limit in minutes.", paramLabel = "M")
+    @Option(
+            names = "--minutes",
+            description = "Time limit in minutes.",
+            paramLabel = "M",
+            converter = DurationConverter.Minutes.class)
     private Double minutes;
 
     @Option(

@@ -2,6 +2,7 @@ package io.moldau.cli.admin;
 
 import io.moldau.broker.admin.model.ClusterModel.Client;
 import io.moldau.cli.common.CliException;
+import io.moldau.cli.common.DurationConverter;
 import io.moldau.cli.endpoint.DiagnosticsCommand;
 import io.moldau.cli.text.Table;
 import io.moldau.log.explain.UnitFormat;
@@ -29,7 +30,8 @@ public final class ClientsCommand extends DiagnosticsCommand {
             names = "--seconds",
             paramLabel = "N",
             defaultValue = "1",
-            description = "time between the samples (default: ${DEFAULT-VALUE})")
+            description = "time between the samples (default: ${DEFAULT-VALUE})",
+            converter = DurationConverter.Seconds.class)
     private double seconds;
 
     private final Map<Object, Client> before = new HashMap<>();

@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.OptionalLong;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import org.apache.kafka.common.TopicPartition;
 
 /// The offset history of a group. The Kafka protocol does not expose it, so it is read from the
@@ -47,11 +48,11 @@ record GroupOffsetHistory(SortedMap<Long, SortedMap<TopicPartition, Long>> entri
 
     /// Returns the timestamp in a value of `reset-offsets --to`, or empty if the value does not
     /// select a history entry.
-    static OptionalLong timestampOf(String resetTarget) {
+    static OptionalLong timestampOf(String resetTarget, Consumer<String> notices) {
         for (var prefix : List.of(TARGET_PREFIX, LEGACY_TARGET_PREFIX)) {
             if (resetTarget.startsWith(prefix)) {
                 return OptionalLong.of(
-                        OffsetArguments.timestamp(resetTarget.substring(prefix.length())));
+                        OffsetArguments.timestamp(resetTarget.substring(prefix.length()), notices));
             }
         }
         return OptionalLong.empty();

@@ -2,6 +2,7 @@ package io.moldau.cli.admin;
 
 import static io.moldau.cli.common.OffsetLookups.BY_NAME;
 
+import io.moldau.broker.admin.model.OffsetTarget;
 import io.moldau.cli.common.AdminCommand;
 import io.moldau.cli.common.CliErrors;
 import io.moldau.cli.common.CliException;
@@ -238,7 +239,7 @@ public final class GroupsCommand extends CommandGroup {
                 description = {
                     "earliest, latest, an offset,",
                     "+N or -N relative to the committed offset,",
-                    "@TIME, such as @2026-01-31T12:00:00Z or @1767225600000,",
+                    "@TIME, such as @-1h, @2026-01-31T12:00:00Z or @1767225600,",
                     "history@TIME for the group's offsets at that time; see groups history"
                 })
         private String resetTarget;
@@ -275,21 +276,39 @@ public final class GroupsCommand extends CommandGroup {
                     topics.isEmpty()
                             ? Set.<TopicPartition>of()
                             : OffsetLookups.selectExistingPartitions(admin, topics);
-            var historyMs = GroupOffsetHistory.timestampOf(resetTarget);
+            var historyMs = GroupOffsetHistory.timestampOf(resetTarget, this::printNotice);
             if (historyMs.isPresent()) {
                 var entry =
                         GroupOffsetHistory.of(diagnostics(admin), group)
                                 .at(historyMs.getAsLong(), selected);
                 return OffsetLookups.clampToLog(admin, entry);
             }
-            var target = OffsetArguments.parse(resetTarget);
+            var target = OffsetArguments.parse(resetTarget, this::printNotice);
             var partitions = topics.isEmpty() ? committed.keySet() : selected;
             if (partitions.isEmpty()) {
                 throw CliException.failure(
                         "Group %s has no committed offsets; specify a topic with --topic."
                                 .formatted(group));
             }
-            return OffsetLookups.resolve(admin, partitions, target, committed);
+            var resolved = OffsetLookups.resolve(admin, partitions, target, committed);
+            explainSubstitutions(target, resolved, committed.keySet());
+            return resolved;
+        }
+
+        private void explainSubstitutions(
+                OffsetTarget target,
+                Map<TopicPartition, Long> resolved,
+                Set<TopicPartition> committed) {
+            if (target instanceof OffsetTarget.At(var offset)
+                    && resolved.values().stream().anyMatch(each -> each != offset)) {
+                printNotice(
+                        "Where a partition has no offset %s, its nearest offset is used. For a time, use @TIME."
+                                .formatted(offset));
+            }
+            if (target instanceof OffsetTarget.Shift && !committed.containsAll(resolved.keySet())) {
+                printNotice(
+                        "Where the group has no offset, the shift starts at the end of the partition.");
+            }
         }
 
         private void commit(Admin admin, Map<TopicPartition, Long> targets, boolean isShareGroup)

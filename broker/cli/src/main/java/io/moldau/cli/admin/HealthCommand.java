@@ -5,6 +5,7 @@ import io.moldau.broker.admin.model.ClusterModel.Problem;
 import io.moldau.broker.admin.model.ProblemKind;
 import io.moldau.broker.admin.model.ProblemKind.Health;
 import io.moldau.cli.common.AdminCommand;
+import io.moldau.cli.common.DurationConverter;
 import io.moldau.cli.common.ExitStatus;
 import io.moldau.cli.text.Table;
 import java.time.Duration;
@@ -31,14 +32,16 @@ final class HealthCommand extends AdminCommand {
             names = "--wait",
             paramLabel = "SECONDS",
             description =
-                    "wait up to this long until the cluster is healthy, as between the steps of a rolling restart")
-    private int waitSeconds;
+                    "wait up to this long until the cluster is healthy, as between the steps of a rolling restart",
+            converter = DurationConverter.Seconds.class)
+    private double waitSeconds;
 
     private Health health = Health.HEALTHY;
 
     @Override
     protected void run(Admin admin) throws Exception {
-        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(waitSeconds);
+        long deadline =
+                System.nanoTime() + TimeUnit.MILLISECONDS.toNanos((long) (waitSeconds * 1000));
         var reader = new ProblemReader(admin, client().properties(Map.of()));
         var reported = "";
         while (true) {

@@ -4,10 +4,12 @@ import io.moldau.broker.admin.model.OffsetTarget;
 import io.moldau.cli.common.CliException;
 import io.moldau.cli.common.CliSession;
 import io.moldau.cli.common.Lookups;
-import io.moldau.cli.common.OffsetArguments;
 import io.moldau.cli.common.OffsetLookups;
+import io.moldau.cli.common.TimeArgument;
 import io.moldau.cli.text.PaddedColumns;
 import io.moldau.cli.text.TextOutput;
+import java.time.Clock;
+import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -89,18 +91,27 @@ final class KafkaGroupOffsets {
         } else if (args.has("--shift-by") || args.has("--to-current")) {
             return new OffsetTarget.Shift(args.number("--shift-by").orElse(0L));
         } else if (args.has("--by-duration")) {
-            var duration = Duration.parse(args.required("--by-duration"));
-            return new OffsetTarget.Since(Instant.now().minus(duration).toEpochMilli());
+            return new OffsetTarget.Since(timestampBefore(args.required("--by-duration")));
         } else if (args.has("--to-datetime")) {
             // As in Kafka, a time without a zone is UTC.
             var time = args.required("--to-datetime");
             return new OffsetTarget.Since(
-                    OffsetArguments.timestamp(
-                            time.matches(".*T[\\d:]+:\\d\\d:[\\d.]+") ? time + "Z" : time));
+                    TimeArgument.parse(time, Clock.systemUTC()).timestampMs());
         }
         throw CliException.usage(
                 "--reset-offsets needs one of --to-earliest, --to-latest, --to-current,"
                         + " --to-offset, --to-datetime, --by-duration and --shift-by.");
+    }
+
+    /// The result is not negative, because -1 and -2 select the end and the start of a log.
+    private static long timestampBefore(String duration) {
+        try {
+            return Math.max(0, Instant.now().minus(Duration.parse(duration)).toEpochMilli());
+        } catch (DateTimeException | ArithmeticException _) {
+            throw CliException.usage(
+                    "--by-duration must be an ISO 8601 duration, such as PT90M or P7D, but is '%s'."
+                            .formatted(duration));
+        }
     }
 
     private GroupState state(String group) throws Exception {

@@ -219,13 +219,19 @@ public final class KafkaToolArgs {
                 case "--to-earliest" -> translated.addAll(List.of("--to", "earliest"));
                 case "--to-latest" -> translated.addAll(List.of("--to", "latest"));
                 case "--to-offset" -> translated.addAll(List.of("--to", flag.value()));
-                case "--to-datetime" -> translated.addAll(List.of("--to", "@" + flag.value()));
+                case "--to-datetime" ->
+                        translated.addAll(List.of("--to", "@" + withZone(flag.value())));
                 case "--shift-by" -> translated.addAll(List.of("--to", shift(flag.value())));
                 case "--execute" -> translated.add(flag.name());
                 default -> addShared(translated, flag);
             }
         }
         return translated;
+    }
+
+    /// Kafka's tool reads a time without a zone as UTC, and Moldau's commands as local time.
+    private static String withZone(String time) {
+        return time.matches(".*T[\\d:.]+") ? time + "Z" : time;
     }
 
     private static String shift(String delta) {

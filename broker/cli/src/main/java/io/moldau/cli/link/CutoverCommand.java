@@ -3,6 +3,7 @@ package io.moldau.cli.link;
 import static io.moldau.cli.text.Words.count;
 
 import io.moldau.cli.common.CliException;
+import io.moldau.cli.common.DurationConverter;
 import io.moldau.cli.common.ProgressLine;
 import io.moldau.proto.link.CutoverResult;
 import io.moldau.proto.link.LinkResponse;
@@ -33,7 +34,8 @@ abstract class CutoverCommand extends NamedLinkCommand {
             names = "--timeout",
             paramLabel = "SECONDS",
             defaultValue = "60",
-            description = "roll the cutover back after this time (default: ${DEFAULT-VALUE})")
+            description = "roll the cutover back after this time (default: ${DEFAULT-VALUE})",
+            converter = DurationConverter.Seconds.class)
     private double timeoutSeconds;
 
     @Mixin private AcceptOption accept;
@@ -126,7 +128,8 @@ abstract class CutoverCommand extends NamedLinkCommand {
                 paramLabel = "SECONDS",
                 defaultValue = "1",
                 description =
-                        "time without a write after which the source counts as stopped (default: ${DEFAULT-VALUE})")
+                        "time without a write after which the source counts as stopped (default: ${DEFAULT-VALUE})",
+                converter = DurationConverter.Seconds.class)
         private double idleSeconds;
 
         @Option(

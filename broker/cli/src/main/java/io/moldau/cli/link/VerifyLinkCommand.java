@@ -10,6 +10,7 @@ import io.moldau.broker.link.compare.Findings;
 import io.moldau.broker.link.compare.Verdict;
 import io.moldau.cli.common.AdminCommand;
 import io.moldau.cli.common.CliException;
+import io.moldau.cli.common.DurationConverter;
 import io.moldau.cli.common.ExitStatus;
 import io.moldau.cli.common.ProgressLine;
 import io.moldau.cli.text.Table;
@@ -71,7 +72,8 @@ final class VerifyLinkCommand extends AdminCommand {
             paramLabel = "SECONDS",
             defaultValue = "10",
             description =
-                    "time for a running link to copy the latest changes, at most 60 (default: ${DEFAULT-VALUE})")
+                    "time for a running link to copy the latest changes, at most 60 (default: ${DEFAULT-VALUE})",
+            converter = DurationConverter.Seconds.class)
     private double waitSeconds;
 
     @Option(

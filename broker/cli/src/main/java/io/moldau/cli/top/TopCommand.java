@@ -2,6 +2,7 @@ package io.moldau.cli.top;
 
 import io.moldau.cli.admin.ProblemReader;
 import io.moldau.cli.common.CliException;
+import io.moldau.cli.common.DurationConverter;
 import io.moldau.cli.endpoint.DiagnosticsCommand;
 import java.time.Duration;
 import java.util.Map;
@@ -30,7 +31,8 @@ public final class TopCommand extends DiagnosticsCommand {
             names = "--seconds",
             paramLabel = "N",
             defaultValue = "2",
-            description = "refresh interval (default: ${DEFAULT-VALUE})")
+            description = "refresh interval (default: ${DEFAULT-VALUE})",
+            converter = DurationConverter.Seconds.class)
     private double seconds;
 
     @Option(names = "--once", description = "print the output once and exit")
