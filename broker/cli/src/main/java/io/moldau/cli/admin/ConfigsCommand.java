@@ -139,7 +139,7 @@ public final class ConfigsCommand extends CommandGroup {
             name = "set",
             description = {
                 "Change settings dynamically, without a restart.",
-                "moldau configs set topic orders retention.ms=60000",
+                "moldau configs set topic orders retention.ms=7d retention.bytes=10GiB",
                 "moldau configs set brokers log.retention.ms=86400000"
             })
     static final class SetConfigs extends ResourceCommand {
@@ -170,7 +170,7 @@ public final class ConfigsCommand extends CommandGroup {
                         "Specify at least one setting, such as retention.ms=60000.");
             }
             resource();
-            alter(admin, AlterConfigOps.of(settings, List.of()));
+            alter(admin, AlterConfigOps.of(withPlainNumbers(settings), List.of()));
         }
     }
 

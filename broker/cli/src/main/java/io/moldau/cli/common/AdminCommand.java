@@ -1,5 +1,6 @@
 package io.moldau.cli.common;
 
+import io.moldau.broker.config.SettingUnits;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ExecutionException;
@@ -32,6 +33,17 @@ public abstract class AdminCommand extends FormattedCommand {
     /// Returns the connection options, for commands that create a second client.
     protected final ClientOptions client() {
         return client;
+    }
+
+    /// Returns the settings with plain numbers for values such as `7d`, and prints each conversion.
+    protected final Map<String, String> withPlainNumbers(Map<String, String> settings) {
+        var plain = SettingUnits.toPlain(settings);
+        settings.forEach((name, value) -> {
+            if (!value.equals(plain.get(name))) {
+                printNotice("%s=%s is %s.".formatted(name, value, plain.get(name)));
+            }
+        });
+        return plain;
     }
 
     /// Waits for each deletion and reports it, in the order of `names`.

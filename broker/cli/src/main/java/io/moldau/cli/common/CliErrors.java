@@ -1,5 +1,6 @@
 package io.moldau.cli.common;
 
+import io.moldau.broker.config.InvalidSettingException;
 import java.io.UncheckedIOException;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
@@ -20,6 +21,8 @@ public final class CliErrors {
     public static CliException toCliException(Throwable failure) {
         return switch (unwrap(failure)) {
             case CliException cliException -> cliException;
+            case InvalidSettingException invalid ->
+                    new CliException(ExitStatus.BAD_SETTING, invalid.getMessage());
             case InterruptException _, InterruptedException _ ->
                     CliException.failure("Interrupted.");
             case TimeoutException timeout ->

@@ -1,5 +1,6 @@
 package io.moldau.cli.dev;
 
+import io.moldau.broker.config.SettingUnits;
 import io.moldau.broker.text.Json;
 import io.moldau.cli.common.CliException;
 import io.moldau.cli.common.ExitStatus;
@@ -137,7 +138,9 @@ public final class DevCommand extends MoldauCommand {
                         .map(id -> hasFixedPorts ? clientPort(id) : 0)
                         .boxed()
                         .toList();
-        var cluster = new ClusterSpec(ports, overrides, Map.of(), ephemeral, faults);
+        var cluster =
+                new ClusterSpec(
+                        ports, SettingUnits.toPlain(overrides), Map.of(), ephemeral, faults);
         var runner = new TestClusterRunner(session(), cluster, format == Format.JSON);
         return ephemeral ? runner.runEphemeral() : runner.runIn(dataDirectory());
     }

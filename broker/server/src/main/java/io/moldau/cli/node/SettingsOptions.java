@@ -1,6 +1,7 @@
 package io.moldau.cli.node;
 
 import io.moldau.broker.config.SettingSources;
+import io.moldau.broker.config.SettingUnits;
 import io.moldau.cli.common.CliException;
 import io.moldau.cli.common.ExitStatus;
 import io.moldau.env.TextFile;
@@ -61,7 +62,7 @@ final class SettingsOptions {
     }
 
     SettingSources sources(Map<String, String> environment) {
-        var commandLine = new LinkedHashMap<>(overrides);
+        var commandLine = new LinkedHashMap<>(SettingUnits.toPlain(overrides));
         if (data != null) {
             commandLine.put("log.dirs", absolute(data));
         }

@@ -9,14 +9,18 @@ import io.moldau.broker.admin.model.TopicModel.TopicConfig;
 import io.moldau.broker.admin.model.TopicModel.TopicListRequest;
 import io.moldau.broker.admin.route.ApiException;
 import io.moldau.broker.admin.route.ApiRoutes;
+import io.moldau.broker.config.InvalidSettingException;
+import io.moldau.broker.config.SettingUnits;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.message.DescribeConfigsRequestData;
 import org.apache.kafka.common.message.DescribeConfigsResponseData;
 import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData;
 import org.apache.kafka.common.message.IncrementalAlterConfigsResponseData;
+import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.DescribeConfigsResponse;
 import org.jspecify.annotations.Nullable;
 
@@ -79,7 +83,7 @@ final class TopicConfigResource {
                 new IncrementalAlterConfigsRequestData.AlterConfigsResource()
                         .setResourceType(ConfigResource.Type.TOPIC.id())
                         .setResourceName(request.topic());
-        request.set()
+        withPlainNumbers(request.set())
                 .forEach((name, value) ->
                         resource.configs().add(change(AlterConfigOp.OpType.SET, name, value)));
         request.reset()
@@ -92,6 +96,15 @@ final class TopicConfigResource {
                         .responses()
                         .getFirst();
         ApiException.check(result.errorCode(), result.errorMessage());
+    }
+
+    /// Replaces values such as `7d` and `10GiB`.
+    static Map<String, String> withPlainNumbers(Map<String, String> configs) {
+        try {
+            return SettingUnits.toPlain(configs);
+        } catch (InvalidSettingException invalid) {
+            throw ApiException.of(Errors.INVALID_CONFIG, invalid.getMessage());
+        }
     }
 
     private static IncrementalAlterConfigsRequestData.AlterableConfig change(

@@ -278,7 +278,7 @@ record TopicResource(ReportCache<TopicsReport> reports, Supplier<BrokerConfig> s
                         .setName(request.name())
                         .setNumPartitions(partitions)
                         .setReplicationFactor((short) replicas);
-        request.configs()
+        TopicConfigResource.withPlainNumbers(request.configs())
                 .forEach((name, value) ->
                         topic.configs()
                                 .add(new CreatableTopicConfig().setName(name).setValue(value)));

@@ -3,6 +3,7 @@ package io.moldau.broker.admin.resource;
 import static io.moldau.broker.admin.resource.ApiTestClient.FIRST_PAGE;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.moldau.broker.admin.json.JsonReader;
 import io.moldau.broker.admin.json.JsonType;
@@ -10,6 +11,7 @@ import io.moldau.broker.admin.model.ApiError;
 import io.moldau.broker.admin.model.GroupModel.GroupRequest;
 import io.moldau.broker.admin.model.GroupModel.ResetOffsetsRequest;
 import io.moldau.broker.admin.model.GroupModel.ResetTarget;
+import io.moldau.broker.admin.model.PageQuery;
 import io.moldau.broker.admin.model.RecordModel.ExportFormat;
 import io.moldau.broker.admin.model.RecordModel.ExportRequest;
 import io.moldau.broker.admin.model.RecordModel.NewData;
@@ -24,6 +26,8 @@ import io.moldau.broker.admin.model.RecordModel.RecordQuery;
 import io.moldau.broker.admin.model.RecordModel.ResendRequest;
 import io.moldau.broker.admin.model.RecordModel.StopReason;
 import io.moldau.broker.admin.model.RecordModel.TopicRecord;
+import io.moldau.broker.admin.model.TopicModel.AlterTopicConfigsRequest;
+import io.moldau.broker.admin.model.TopicModel.TopicListRequest;
 import io.moldau.broker.admin.model.TopicModel.TopicRequest;
 import io.moldau.broker.admin.route.ApiRoutes;
 import io.moldau.broker.text.ControlCharacters;
@@ -450,5 +454,24 @@ class ApiRecordsTest {
                                 .send(ApiRoutes.USERS, FIRST_PAGE)
                                 .code())
                 .isEqualTo(ApiError.LOCAL_ONLY);
+    }
+
+    @Test
+    void storesTopicSettingsWithUnitsAsPlainNumbers() throws Exception {
+        api.createTopic("units", 1, 1, Map.of("retention.ms", "7d"));
+        var change =
+                new AlterTopicConfigsRequest(
+                        "units", Map.of("retention.bytes", "10GiB"), List.of());
+
+        api.call(ApiRoutes.ALTER_TOPIC_CONFIGS, change);
+
+        var request =
+                new TopicListRequest("units", new PageQuery("retention", null, false, null, null));
+        assertThat(api.call(ApiRoutes.TOPIC_CONFIGS, request).items())
+                .extracting(config -> config.name() + "=" + config.value())
+                .contains("retention.ms=604800000", "retention.bytes=10737418240");
+        assertThatThrownBy(
+                        () -> api.createTopic("ambiguous", 1, 1, Map.of("retention.bytes", "10GB")))
+                .hasMessageContaining("1000 or of 1024");
     }
 }
