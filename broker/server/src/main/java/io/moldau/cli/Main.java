@@ -70,6 +70,7 @@ import picocli.CommandLine.ParameterException;
         })
 public final class Main implements Callable<Integer>, CliSessionProvider {
     private static final Optional<String> NO_ADVICE = Optional.empty();
+    private static final ProfileDefaults PROFILES = new ProfileDefaults(System.getenv());
     private static final List<String> COMMANDS =
             List.of(
                     "start",
@@ -156,7 +157,9 @@ public final class Main implements Callable<Integer>, CliSessionProvider {
             case "strays" -> new StraysCommand();
             case "generate" -> new GenerateCommand();
             case "profiles" -> new ProfilesCommand();
-            case "completion" -> new CompletionCommand(Main::withAllCommands);
+            case "completion" ->
+                    new CompletionCommand(
+                            (session, args) -> parser(session, args.toArray(String[]::new)));
             case "licenses" -> new LicensesCommand();
             default -> throw new IllegalArgumentException("unknown command " + name);
         };
@@ -182,22 +185,27 @@ public final class Main implements Callable<Integer>, CliSessionProvider {
         return commandLine;
     }
 
-    private static int execute(CliSession session, String... args) {
+    private static CommandLine parser(CliSession session, String... args) {
         var commandLine =
                 isCommand(args)
                         ? new CommandLine(new Main(session))
                                 .addSubcommand(args[0], command(args[0]))
                         : withAllCommands(session);
+        // Otherwise a time or a name that starts with @ would be replaced by a file of that name.
+        commandLine.setExpandAtFiles(false);
         commandLine.setCaseInsensitiveEnumValuesAllowed(true);
-        var profiles = new ProfileDefaults(System.getenv());
-        commandLine.setDefaultValueProvider(profiles);
+        return commandLine.setDefaultValueProvider(PROFILES);
+    }
+
+    private static int execute(CliSession session, String... args) {
+        var commandLine = parser(session, args);
         commandLine.setOut(new PrintWriter(session.rawOut(), true, StandardCharsets.UTF_8));
         commandLine.setExecutionStrategy(parsed -> {
             // Only help, which picocli styles itself, is printed unfiltered.
             var command = parsed.asCommandLineList().getLast();
             if (command.getSubcommands().isEmpty() && !command.isUsageHelpRequested()) {
                 command.setOut(new PrintWriter(session.out(), true, StandardCharsets.UTF_8));
-                profiles.notice(command.getCommandSpec()).ifPresent(session.err()::println);
+                PROFILES.notice(command.getCommandSpec()).ifPresent(session.err()::println);
             }
             return new CommandLine.RunLast().execute(parsed);
         });

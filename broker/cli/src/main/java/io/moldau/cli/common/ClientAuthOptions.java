@@ -10,6 +10,7 @@ import picocli.CommandLine.Option;
 /// client.
 final class ClientAuthOptions {
     private static final String PASSWORD_FILE = "--user-password-file";
+    private static final String PASSWORD_VARIABLE = "MOLDAU_USER_PASSWORD";
 
     @Option(
             names = "--user",
@@ -39,6 +40,10 @@ final class ClientAuthOptions {
     /// Kept, so that a command with several clients prompts only once.
     private String password;
 
+    boolean promptsForPassword(Map<String, String> environment) {
+        return user != null && passwordFile == null && !environment.containsKey(PASSWORD_VARIABLE);
+    }
+
     /// Returns the client settings, which are empty if none of the options is set.
     Map<String, String> settings(Map<String, String> environment) {
         var settings = new HashMap<String, String>();
@@ -53,7 +58,7 @@ final class ClientAuthOptions {
         if (user != null) {
             if (password == null) {
                 password =
-                        new PasswordSource(passwordFile, "MOLDAU_USER_PASSWORD", PASSWORD_FILE)
+                        new PasswordSource(passwordFile, PASSWORD_VARIABLE, PASSWORD_FILE)
                                 .readExisting(user, environment);
             }
             settings.put("security.protocol", trustFile == null ? "SASL_PLAINTEXT" : "SASL_SSL");

@@ -61,6 +61,11 @@ public final class ClientOptions {
         return bootstrap;
     }
 
+    /// Whether creating a client would ask the user for a password.
+    public boolean promptsForPassword() {
+        return authentication.promptsForPassword(System.getenv());
+    }
+
     /// Checks the connection and creates an admin client.
     public Admin admin() {
         var properties = properties(Map.of());

@@ -10,7 +10,9 @@ import picocli.CommandLine.Model.OptionSpec;
 /// The words that can follow one command.
 ///
 /// @param path the command's name with those of its parents, such as `moldau topics list`
-record CommandCompletions(String path, List<Word> subcommands, List<Flag> options) {
+/// @param takesNames whether a positional argument can be a topic or a group
+record CommandCompletions(
+        String path, List<Word> subcommands, List<Flag> options, boolean takesNames) {
     record Word(String text, String description) {}
 
     /// What follows an option.
@@ -18,7 +20,8 @@ record CommandCompletions(String path, List<Word> subcommands, List<Flag> option
         NONE,
         TEXT,
         FILE,
-        CHOICE
+        CHOICE,
+        NAME
     }
 
     record Flag(List<String> names, String description, Value value, List<String> choices) {}
@@ -44,7 +47,8 @@ record CommandCompletions(String path, List<Word> subcommands, List<Flag> option
                         command.options().stream()
                                 .filter(option -> !option.hidden())
                                 .map(CommandCompletions::flag)
-                                .toList()));
+                                .toList(),
+                        NameKind.isPositionalOf(command)));
         visible.forEach(child -> all.addAll(ofTree(child)));
         return all;
     }
@@ -54,6 +58,8 @@ record CommandCompletions(String path, List<Word> subcommands, List<Flag> option
         Value value;
         if (option.arity().min() == 0) {
             value = Value.NONE;
+        } else if (NameKind.of(option).isPresent()) {
+            value = Value.NAME;
         } else if (!choices.isEmpty()) {
             value = Value.CHOICE;
         } else {

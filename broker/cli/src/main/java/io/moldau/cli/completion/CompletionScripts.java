@@ -9,10 +9,18 @@ import java.util.List;
 import java.util.function.Function;
 
 /// Renders the completion script for each shell. A script finds the current command among the words
-/// before the cursor, and never starts a process.
+/// before the cursor. It starts a process only for the names of topics and groups, and never
+/// evaluates them.
 record CompletionScripts(List<CommandCompletions> commands) {
     String bash() {
         return """
+        _moldau_names() {
+            local name before=${COMP_LINE:0:COMP_POINT}
+            while IFS= read -r name; do COMPREPLY+=("$name"); done < <(
+                printf '%%s\\0%%s\\0%%s' "${before%%"$2"}" "$2" "${COMP_LINE:COMP_POINT}" |
+                    MOLDAU_NO_BUILD=1 "${1/#\\~/$HOME}" completion bash --names 2>/dev/null)
+            ((${#COMPREPLY[@]}))
+        }
         _moldau() {
             local command=moldau word words current=${COMP_WORDS[COMP_CWORD]}
             for word in "${COMP_WORDS[@]:1:COMP_CWORD-1}"; do
@@ -36,10 +44,14 @@ record CompletionScripts(List<CommandCompletions> commands) {
                                     case CHOICE ->
                                             "words=" + quote(String.join(" ", option.choices()));
                                     case FILE -> "compopt -o default 2>/dev/null; return";
+                                    case NAME -> "_moldau_names \"$@\"; return 0";
                                     case TEXT, NONE -> "return";
                                 }),
                         commandCases(command ->
-                                "words="
+                                (command.takesNames()
+                                                ? "[[ $current != -* ]] && _moldau_names \"$@\" && return; "
+                                                : "")
+                                        + "words="
                                         + quote(
                                                 command.words().stream()
                                                         .map(Word::text)
@@ -49,6 +61,12 @@ record CompletionScripts(List<CommandCompletions> commands) {
     String zsh() {
         return """
         #compdef moldau
+        _moldau_names() {
+            local -a names
+            names=(${(f)"$(printf '%%s \\0\\0 %%s' "${(j: :)words[1,CURRENT-1]}" "${(j: :)words[CURRENT+1,-1]}" |
+                MOLDAU_NO_BUILD=1 "${${(Q)words[1]}/#\\~/$HOME}" completion zsh --names 2>/dev/null)"})
+            compadd -a names
+        }
         _moldau() {
             local command=moldau word
             local -a candidates
@@ -73,12 +91,20 @@ record CompletionScripts(List<CommandCompletions> commands) {
                                             "candidates=(%s)"
                                                     .formatted(String.join(" ", option.choices()));
                                     case FILE -> "_files; return";
+                                    case NAME -> "_moldau_names; return";
                                     case TEXT, NONE -> "return 1";
                                 }),
                         commandCases(command ->
-                                command.words().stream()
-                                        .map(word -> quote(word.text() + ":" + word.description()))
-                                        .collect(joining(" ", "candidates=(", ")"))));
+                                (command.takesNames()
+                                                ? "[[ $words[CURRENT] != -* ]] && _moldau_names && return; "
+                                                : "")
+                                        + command.words().stream()
+                                                .map(word ->
+                                                        quote(
+                                                                word.text()
+                                                                        + ":"
+                                                                        + word.description()))
+                                                .collect(joining(" ", "candidates=(", ")"))));
     }
 
     String fish() {
@@ -92,11 +118,24 @@ record CompletionScripts(List<CommandCompletions> commands) {
                             end
                             test "$current" = "$argv"
                         end
+                        function __moldau_names
+                            set -l current (commandline -ct)
+                            set -l program (string replace -r '^~' $HOME -- (commandline -opc)[1])
+                            not string match -q -- '-*' "$current"; and type -q $program; or return
+                            set -l before (commandline -cp | string collect)
+                            set -l after (commandline -p | string collect)
+                            set after (string sub -s (math (string length -- "$before") + 1) -- "$after")
+                            printf '%%s\\0\\0%%s' "$before" "$after" |
+                                MOLDAU_NO_BUILD=1 $program completion fish --names 2>/dev/null
+                        end
                         complete -c moldau -f
                         """
                                 .formatted(paths(" ")));
         for (var command : commands) {
             var prefix = "complete -c moldau -n " + quote("__moldau_is " + command.path());
+            if (command.takesNames()) {
+                script.append(prefix).append(" -a '(__moldau_names)'\n");
+            }
             for (var word : command.subcommands()) {
                 script.append(
                         "%s -a %s -d %s\n"
@@ -127,6 +166,7 @@ record CompletionScripts(List<CommandCompletions> commands) {
                 + switch (option.value()) {
                     case NONE -> "";
                     case TEXT -> " -x";
+                    case NAME -> " -x -a '(__moldau_names)'";
                     case FILE -> " -r -F";
                     case CHOICE -> " -x -a " + quote(String.join(" ", option.choices()));
                 };

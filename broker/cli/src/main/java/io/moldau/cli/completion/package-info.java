@@ -1,4 +1,5 @@
-/// Shell completion scripts, generated from the commands and their options.
+/// Shell completion scripts, generated from the commands and their options, and the lookup of topic
+/// and group names that they call.
 @NullMarked
 package io.moldau.cli.completion;
 

@@ -31,7 +31,9 @@ class CompletionCommandTest {
                 read -ra COMP_WORDS <<< "$LINE"
                 [[ $LINE == *' ' ]] && COMP_WORDS+=('')
                 COMP_CWORD=$((${#COMP_WORDS[@]} - 1))
-                _moldau
+                COMP_LINE=$LINE COMP_POINT=${#LINE}
+                moldau() { cat > request; cat names; }
+                _moldau moldau "${COMP_WORDS[COMP_CWORD]}"
                 printf '%s\\n' "${COMPREPLY[@]}"
                 """);
     }
@@ -46,6 +48,8 @@ class CompletionCommandTest {
                 autoload -U compinit && compinit -D -u
                 source ./script
                 _describe() { print -l -- ${(M)${${(P)2}%%:*}:#${words[CURRENT]}*} }
+                compadd() { print -rl -- ${(P)2} }
+                moldau() { cat > request; cat names }
                 words=("${(@s: :)LINE}")
                 CURRENT=$#words
                 $_comps[moldau]
@@ -58,7 +62,7 @@ class CompletionCommandTest {
     void completesInFish() throws Exception {
         assertCompletes(
                 "fish",
-                "function moldau; end; eval (cat script | string collect); complete -C $LINE | cut -f1");
+                "function moldau; cat > request; cat names; end; eval (cat script | string collect); complete -C $LINE | cut -f1");
     }
 
     private void assertCompletes(String shell, String driver) throws Exception {
@@ -83,6 +87,14 @@ class CompletionCommandTest {
         assertThat(complete(shell, driver, "moldau topics list --format "))
                 .containsExactlyInAnyOrder("table", "json");
         assertThat(complete(shell, driver, "moldau topics list --user ")).isEmpty();
+        assertThat(directory.resolve("request")).doesNotExist();
+
+        Files.writeString(directory.resolve("names"), "$(touch executed) *\n");
+        for (var line : List.of("moldau groups describe -b a:1 ", "moldau consume orders -G ")) {
+            assertThat(complete(shell, driver, line)).containsExactly("$(touch executed) *");
+            assertThat(directory.resolve("request")).content().startsWith(line + "\0\0");
+        }
+        assertThat(directory.resolve("executed")).doesNotExist();
     }
 
     private List<String> complete(String shell, String driver, String line) throws Exception {
