@@ -42,13 +42,15 @@ import picocli.CommandLine.Parameters;
 
 @Command(
         name = "topics",
-        description = "List, create, describe, explain, alter, delete and restore topics.",
+        description = "List, create, describe, explain, alter, trim, delete and restore topics.",
         subcommands = {
             TopicsCommand.ListTopics.class,
             TopicsCommand.CreateTopics.class,
             TopicsCommand.DescribeTopics.class,
             ExplainTopicCommand.class,
             TopicsCommand.AlterTopic.class,
+            TrimCommand.Trim.class,
+            TrimCommand.Empty.class,
             TopicsCommand.DeleteTopics.class,
             TrashCommands.ListTrash.class,
             UndeleteTopicCommand.class,
@@ -121,7 +123,7 @@ public final class TopicsCommand extends CommandGroup {
         @Option(
                 names = {"-c", "--config"},
                 paramLabel = "KEY=VALUE",
-                description = "topic setting; repeatable")
+                description = "topic setting, such as retention.ms=7d; repeatable")
         private final Map<String, String> configs = new LinkedHashMap<>();
 
         @Option(names = "--if-not-exists", description = "skip topics that already exist")
@@ -136,8 +138,9 @@ public final class TopicsCommand extends CommandGroup {
         protected void run(Admin admin) throws Exception {
             var count = Optional.ofNullable(partitions);
             var factor = Optional.ofNullable(replicationFactor);
+            var settings = withPlainNumbers(configs);
             var topics =
-                    names.stream().map(name -> new NewTopic(name, count, factor).configs(configs));
+                    names.stream().map(name -> new NewTopic(name, count, factor).configs(settings));
             var results =
                     admin.createTopics(
                             topics.toList(), new CreateTopicsOptions().validateOnly(dryRun));
@@ -278,7 +281,7 @@ public final class TopicsCommand extends CommandGroup {
         @Option(
                 names = {"-c", "--config"},
                 paramLabel = "KEY=VALUE",
-                description = "topic setting to set; repeatable")
+                description = "topic setting to set, such as retention.bytes=10GiB; repeatable")
         private final Map<String, String> configs = new LinkedHashMap<>();
 
         @Option(
@@ -305,13 +308,13 @@ public final class TopicsCommand extends CommandGroup {
                 throw CliException.usage(
                         "Specify a change: --partitions N, --replication-factor N, --config KEY=VALUE or --delete-config KEY.");
             }
+            var changes = AlterConfigOps.of(withPlainNumbers(configs), deletions);
             try {
                 if (partitions != null) {
                     admin.createPartitions(Map.of(name, NewPartitions.increaseTo(partitions)))
                             .all()
                             .get();
                 }
-                var changes = AlterConfigOps.of(configs, deletions);
                 if (!changes.isEmpty()) {
                     var resource = new ConfigResource(ConfigResource.Type.TOPIC, name);
                     Map<ConfigResource, Collection<AlterConfigOp>> all = Map.of(resource, changes);

@@ -2,6 +2,7 @@ package io.moldau.cli.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.moldau.cli.CommandResult;
 import io.moldau.cli.MonitoredNodeFixture;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -17,7 +18,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Consumer lag as reported by `/metrics` and by `moldau groups describe`.
+/// Consumer lag as reported by `/metrics` and by `moldau groups describe`, and the commands that
+/// change it: resets of offsets, trims and retention settings.
 class GroupLagTest {
     private static final long HOUR_MS = 3_600_000;
 
@@ -149,5 +151,91 @@ class GroupLagTest {
 
         // then
         assertThat(metric("kafka_consumergroup_lag", "deleted")).isEqualTo(3);
+    }
+
+    private static CommandResult run(String line) {
+        return CommandResult.of(line + " -b " + node.broker());
+    }
+
+    /// Creates a topic whose partition 0 has ten records that are three hours old, and ten new
+    /// ones.
+    private static void createWithOldRecords(String topic) {
+        node.run("topics", "create", topic, "-p", "2");
+        node.produce(topic, 3 * HOUR_MS, false);
+        node.produce(topic, 0, false);
+    }
+
+    @Test
+    void resetsToATimeInSecondsOrBeforeNow() throws Exception {
+        createWithOldRecords("reset");
+        node.commit("of-reset", "reset", 20);
+
+        for (var time : List.of("@-1h", "@" + (System.currentTimeMillis() - HOUR_MS) / 1000)) {
+            assertThat(
+                            run("groups reset-offsets of-reset --format json --to " + time)
+                                    .assertSuccess())
+                    .contains(time + " is 2", "\"newOffset\":10");
+        }
+    }
+
+    @Test
+    void previewsATrimWithTheGroupsThatHaveNotReadTheRecords() throws Exception {
+        createWithOldRecords("preview");
+        node.commit("behind", "preview", 4);
+        node.commit("ahead", "preview", 12);
+
+        var preview = run("topics trim preview --before @-1h --format json").assertSuccess();
+
+        assertThat(preview)
+                .contains(
+                        "\"newStartOffset\":10,\"endOffset\":20,\"records\":10,\"deleted\":false,\"unread\":[{\"group\":\"behind\",\"records\":6}]");
+        assertThat(run("topics empty preview --format json").assertSuccess())
+                .contains("\"records\":20");
+    }
+
+    @Test
+    void trimsAndEmptiesATopic() {
+        createWithOldRecords("trimmed");
+
+        run("topics trim trimmed --before 15 -p 0 --execute").assertSuccess();
+
+        assertThat(run("topics empty trimmed --execute --format json").assertSuccess())
+                .contains(
+                        "\"startOffset\":15,\"newStartOffset\":20,\"endOffset\":20,\"records\":5,\"deleted\":true");
+        assertThat(run("topics empty trimmed --execute").assertSuccess())
+                .contains("no records to delete");
+    }
+
+    @Test
+    void rejectsATrimThatCouldDeleteOtherRecordsThanIntended() {
+        createWithOldRecords("kept");
+        node.run("topics", "create", "table", "-c", "cleanup.policy=compact");
+
+        Map.of(
+                        "trim kept --before 5", "has its own offsets",
+                        "trim kept -p 0 --before 1798000000", "ends at offset 20",
+                        "trim kept -p 0 --before -5", "takes an offset or @TIME",
+                        "trim kept --before @2999-01-01", "is in the future",
+                        "empty kept -p 2", "has no partition 2",
+                        "empty table", "cleanup.policy=compact")
+                .forEach((line, reason) -> {
+                    var result = run("topics " + line + " --execute");
+                    assertThat(result.text()).contains(reason);
+                    assertThat(result.status()).isNotZero();
+                });
+        assertThat(run("topics empty kept --format json").text()).contains("\"records\":20");
+    }
+
+    @Test
+    void sendsSettingsWithUnitsAsPlainNumbers() {
+        node.run("topics", "create", "units", "-c", "retention.ms=7d");
+        node.run("topics", "alter", "units", "-c", "retention.bytes=10GiB");
+        node.run("configs", "set", "topic", "units", "segment.ms=90m");
+
+        assertThat(node.run("topics", "describe", "units"))
+                .contains(
+                        "retention.ms=604800000",
+                        "retention.bytes=10737418240",
+                        "segment.ms=5400000");
     }
 }
