@@ -1,6 +1,5 @@
 package io.moldau.broker.admin.resource;
 
-import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -13,12 +12,9 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.apache.kafka.common.acl.AclOperation;
-import org.apache.kafka.common.acl.AclPermissionType;
-import org.apache.kafka.common.resource.PatternType;
-import org.apache.kafka.common.resource.ResourceType;
 
 /// Reads the lines that have been added to an audit log since the previous call.
 public final class AuditLogReader {
@@ -39,18 +35,11 @@ public final class AuditLogReader {
     public List<JsonNode> next() throws IOException {
         for (var admin : admins) {
             var marker = "marker-" + markers++ + "-end";
-            var response =
-                    admin.send(
-                            ApiRoutes.DELETE_ACL,
-                            new AccessModel.AclEntry(
-                                    "User:none",
-                                    "*",
-                                    AclOperation.READ,
-                                    AclPermissionType.ALLOW,
-                                    ResourceType.TOPIC,
-                                    marker,
-                                    PatternType.LITERAL));
-            assertThat(response.status()).as(response.body()).isIn(200, 404);
+            // A change that succeeds without an effect, because the lines of failures are limited.
+            admin.call(
+                    ApiRoutes.ALTER_QUOTA,
+                    new AccessModel.AlterQuotaRequest(
+                            marker, null, null, Map.of(), List.of("producer_byte_rate")));
             await().atMost(Duration.ofSeconds(60))
                     .pollInterval(Duration.ofMillis(2))
                     .until(() -> Files.readString(file).contains(marker));
