@@ -25,6 +25,18 @@ declare namespace Api {
       request: { node: number; };
       response: never;
     };
+    "GET /cluster/traffic": {
+      request: {  };
+      response: RecentTraffic;
+    };
+    "GET /cluster/configs": {
+      request: { node?: number | null; changed?: boolean; search?: string | null; sort?: string | null; descending?: boolean; skip?: number | null; limit?: number | null; };
+      response: BrokerSettingPage;
+    };
+    "PATCH /cluster/configs": {
+      request: { node?: number | null; set?: Record<string, string>; reset?: Array<string>; };
+      response: Empty;
+    };
     "GET /moves": {
       request: { search?: string | null; sort?: string | null; descending?: boolean; skip?: number | null; limit?: number | null; };
       response: MovePage;
@@ -40,6 +52,10 @@ declare namespace Api {
     "GET /links": {
       request: { search?: string | null; sort?: string | null; descending?: boolean; skip?: number | null; limit?: number | null; };
       response: LinkSummaryPage;
+    };
+    "GET /links/topics": {
+      request: { link?: string | null; search?: string | null; sort?: string | null; descending?: boolean; skip?: number | null; limit?: number | null; };
+      response: LinkTopicPage;
     };
     "GET /clients": {
       request: { search?: string | null; sort?: string | null; descending?: boolean; skip?: number | null; limit?: number | null; };
@@ -60,6 +76,10 @@ declare namespace Api {
     "DELETE /topics/{topic}": {
       request: { topic: string; };
       response: Empty;
+    };
+    "POST /topics/{topic}/trim": {
+      request: { topic: string; before: "offset" | "time" | "end"; offset?: string | null; timestampMs?: number | null; partition?: number | null; execute?: boolean; };
+      response: Trim;
     };
     "GET /trash": {
       request: { search?: string | null; sort?: string | null; descending?: boolean; skip?: number | null; limit?: number | null; };
@@ -113,8 +133,12 @@ declare namespace Api {
       request: { topic: string; partition?: number | null; key?: { text?: string | null; base64?: string | null; } | null; value?: { text?: string | null; base64?: string | null; } | null; headers?: Array<{ key: string; value?: { text?: string | null; base64?: string | null; } | null; }>; };
       response: Produced;
     };
+    "GET /topics/{topic}/resend": {
+      request: { topic: string; partition: number; offset: string; };
+      response: ResendPlan;
+    };
     "POST /topics/{topic}/resend": {
-      request: { topic: string; partition: number; offset: string; toTopic?: string | null; toPartition?: number | null; };
+      request: { topic: string; partition: number; offset: string; toTopic?: string | null; toPartition?: number | null; verbatim?: boolean; };
       response: Produced;
     };
     "GET /groups": {
@@ -145,6 +169,14 @@ declare namespace Api {
       request: { group: string; to: "earliest" | "latest" | "offset" | "shift" | "time" | "history"; offset?: string | null; timestampMs?: number | null; topic?: string | null; partitions?: Array<number>; execute?: boolean; };
       response: OffsetReset;
     };
+    "GET /groups/{group}/dead-letters": {
+      request: { group: string; all?: boolean; cursor?: string | null; };
+      response: DeadLetterList;
+    };
+    "POST /groups/{group}/redrive": {
+      request: { group: string; cursor?: string | null; };
+      response: RedriveStep;
+    };
     "GET /transactions": {
       request: { search?: string | null; sort?: string | null; descending?: boolean; skip?: number | null; limit?: number | null; };
       response: TransactionPage;
@@ -158,7 +190,7 @@ declare namespace Api {
       response: UserSummaryPage;
     };
     "PUT /users/{user}": {
-      request: { user: string; password: string; };
+      request: { user: string; password: string; keepMechanisms?: boolean; };
       response: Empty;
     };
     "DELETE /users/{user}": {
@@ -234,6 +266,22 @@ declare namespace Api {
     partition: number;
     cause: string;
   }
+  interface BrokerSetting {
+    name: string;
+    value: string | null;
+    source: string | null;
+    defaultValue: string | null;
+    type: string;
+    readOnly: boolean;
+    sensitive: boolean;
+    documentation: string | null;
+    synonyms: Array<ConfigSynonym>;
+  }
+  interface BrokerSettingPage {
+    items: Array<BrokerSetting>;
+    total: number;
+    unavailableNodes: Array<UnavailableNode>;
+  }
   interface Client {
     node: number;
     connection: string;
@@ -257,6 +305,26 @@ declare namespace Api {
     name: string;
     value: string | null;
     source: string;
+  }
+  interface DeadLetterEntry {
+    partition: number;
+    offset: string;
+    timestampMs: number;
+    group: string;
+    originTopic: string;
+    originPartition: number;
+    originOffset: string;
+    deliveryCount: number | null;
+    cause: string;
+    hasCopy: boolean;
+    redriven: boolean;
+  }
+  interface DeadLetterList {
+    topic: string | null;
+    exists: boolean;
+    pendingOffsets: string;
+    letters: Array<DeadLetterEntry>;
+    cursor: string | null;
   }
   interface DeletedTopic {
     name: string;
@@ -365,9 +433,26 @@ declare namespace Api {
     lagRecords: string;
     problem: string | null;
     comparison: LinkComparison | null;
+    lagSeconds: number | null;
+    notices: Array<string>;
   }
   interface LinkSummaryPage {
     items: Array<LinkSummary>;
+    total: number;
+    unavailableNodes: Array<UnavailableNode>;
+  }
+  interface LinkTopic {
+    link: string;
+    topic: string;
+    state: string;
+    partitions: number;
+    lagRecords: string | null;
+    lagSeconds: number | null;
+    lostRecords: string;
+    problem: string | null;
+  }
+  interface LinkTopicPage {
+    items: Array<LinkTopic>;
     total: number;
     unavailableNodes: Array<UnavailableNode>;
   }
@@ -436,6 +521,12 @@ declare namespace Api {
     partition: number;
     offset: string;
   }
+  interface PartitionTrim {
+    partition: number;
+    startOffset: string;
+    newStartOffset: string;
+    endOffset: string;
+  }
   interface Problem {
     severity: "critical" | "warning";
     kind: string;
@@ -484,6 +575,12 @@ declare namespace Api {
     total: number;
     unavailableNodes: Array<UnavailableNode>;
   }
+  interface RecentTraffic {
+    endMs: number;
+    intervalMs: number;
+    samples: Array<TrafficSample>;
+    unavailableNodes: Array<UnavailableNode>;
+  }
   interface RecordData {
     text: string | null;
     base64: string | null;
@@ -503,6 +600,17 @@ declare namespace Api {
     scannedRecords: number;
     scannedBytes: number;
     notices: Array<string>;
+  }
+  interface RedriveStep {
+    sent: number;
+    unavailable: number;
+    remainingOffsets: string;
+    cursor: string | null;
+  }
+  interface ResendPlan {
+    deadLetter: DeadLetterEntry | null;
+    source: "original" | "copy" | "unavailable";
+    problem: string | null;
   }
   interface Session {
     loginRequired: boolean;
@@ -627,6 +735,15 @@ declare namespace Api {
     fetchP50Ms: number | null;
     fetchP99Ms: number | null;
   }
+  interface TrafficSample {
+    atMs: number;
+    recordsInPerSecond: number;
+    bytesInPerSecond: number;
+    bytesOutPerSecond: number;
+    produceP50Ms: number | null;
+    produceP99Ms: number | null;
+    missingNodes: Array<number>;
+  }
   interface Transaction {
     transactionalId: string;
     producerId: string;
@@ -643,6 +760,10 @@ declare namespace Api {
   }
   interface TrashRetention {
     retentionMs: number;
+  }
+  interface Trim {
+    executed: boolean;
+    partitions: Array<PartitionTrim>;
   }
   interface UnavailableNode {
     node: number;

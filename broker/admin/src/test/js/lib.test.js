@@ -6,6 +6,7 @@ import { urlOf } from "../../main/resources/io/moldau/broker/admin/console/lib/a
 import { bytes, count, duration, localTime } from "../../main/resources/io/moldau/broker/admin/console/lib/format.js";
 import { hexDump, isJson, jsonTokens } from "../../main/resources/io/moldau/broker/admin/console/lib/payload.js";
 import { moldau, quote } from "../../main/resources/io/moldau/broker/admin/console/lib/shell.js";
+import { parseTime } from "../../main/resources/io/moldau/broker/admin/console/lib/time.js";
 
 test("offsets above 2^53 keep their digits", () => {
   assert.equal(count("9223372036854775807"), "9,223,372,036,854,775,807");
@@ -44,6 +45,25 @@ test("the shell reads a quoted word as the original text", () => {
 
 test("an operand is not mistaken for an option", () => {
   assert.equal(moldau("groups delete", ["--all"], { "-p": 0, "-x": null }), "moldau groups delete -p 0 -- --all");
+});
+
+test("the value of an option is not mistaken for an option", () => {
+  assert.equal(
+    moldau("acls allow", [], { "--group": "--cluster", "-o": -5 }),
+    "moldau acls allow --group=--cluster -o -5",
+  );
+});
+
+test("a typed time is one instant or is rejected", () => {
+  process.env.TZ = "Europe/Prague";
+  assert.equal(parseTime("2026-07-01T12:00", "local").ms, Date.parse("2026-07-01T10:00:00Z"));
+  assert.equal(parseTime("2026-10-25T03:30", "local").ms, Date.parse("2026-10-25T02:30:00Z"));
+  assert.equal(parseTime("2026-10-25T02:30", "utc").ms, Date.parse("2026-10-25T02:30:00Z"));
+  assert.match(String(parseTime("2026-10-25T02:30", "local").problem), /twice/);
+  assert.match(String(parseTime("2026-03-29T02:30", "local").problem), /skip/);
+  for (const value of ["", "1798000000", "0026-01-01T00:00"]) {
+    assert.equal(parseTime(value, "local").ms, null);
+  }
 });
 
 test("a name that is not a safe path segment is sent in the query", () => {

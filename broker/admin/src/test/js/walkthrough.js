@@ -74,9 +74,11 @@ step("login", async () => {
 step("overview", async () => {
   await open("overview");
   await shows("The cluster is healthy.");
-  await page.waitForFunction(
-    () => (document.querySelector(".chart .line")?.getAttribute("d")?.split("L").length ?? 0) > 12,
-  );
+  await page.waitForFunction(() => document.querySelector(".chart .line")?.getAttribute("d")?.includes("L"));
+  await page.reload();
+  await page.locator(".chart").first().waitFor();
+  assert.match(String(await page.locator(".chart .line").first().getAttribute("d")), /L/, "the history is lost");
+  await press("5 minutes");
   await inspect("overview");
   await press("Pause");
   await submit("Pause", "moldau balance pause");
@@ -202,6 +204,49 @@ step("a deleted topic is restored, then purged", async () => {
   await shows("The trash is empty");
 });
 
+step("records are deleted after a preview", async () => {
+  await open("topics/payments");
+  await press("Delete records");
+  await fill({ Time: "2020-01-02T09:00", Name: "payments" });
+  await shows("moldau topics trim payments --before @2020-01-02T00:00:00.000Z --execute");
+  await fill({ "Time zone": "utc" });
+  await shows("--before @2020-01-02T09:00:00.000Z");
+  await fill({ Records: "offset", Offset: "7" });
+  await shows("Each partition has its own offsets");
+  await fill({ Partition: "0" });
+  await shows("Preview of 1 partition");
+  await inspect("trim");
+  await submit("Delete", "moldau topics trim payments --before 7 --partition 0 --execute");
+  await page.getByRole("cell", { name: "7", exact: true }).waitFor();
+  await press("Delete records");
+  await fill({ Records: "end", Name: "payments" });
+  await submit("Delete", "moldau topics empty payments --execute");
+  await shows(/^Deleted [\d,]+ offsets of payments/);
+});
+
+step("broker settings are changed for the cluster and for a node", async () => {
+  await open("settings");
+  await page.getByLabel("Search settings").fill("log.retention.bytes");
+  await press("Edit log.retention.bytes");
+  await fill({ Value: "10737418240" });
+  await inspect("edit-broker-setting");
+  await submit("Save", "moldau configs set brokers log.retention.bytes=10737418240");
+  await follow("Node 2");
+  await page.getByLabel("Only those that are set").check();
+  await row("log.retention.bytes").filter({ hasText: "Cluster" }).waitFor();
+  await row("cluster.secret").filter({ hasText: "Hidden" }).waitFor();
+  assert.ok(!(await page.content()).includes(setting("CONSOLE_PASSWORD")));
+  await inspect("broker-settings");
+  await press("Edit log.retention.bytes");
+  await fill({ Value: "21474836480" });
+  await submit("Save", "moldau configs set broker 2 log.retention.bytes=21474836480");
+  await row("log.retention.bytes").filter({ hasText: "20 GiB" }).waitFor();
+  await press("Edit log.retention.bytes");
+  await dialog.getByLabel("Remove the override").check();
+  await submit("Save", "moldau configs delete broker 2 log.retention.bytes");
+  await row("log.retention.bytes").filter({ hasText: "10 GiB" }).waitFor();
+});
+
 step("records are read from each position and searched", async () => {
   await open("topics/orders/records");
   await listsRecords(50);
@@ -294,9 +339,34 @@ step("groups of each type are described", async () => {
   await inspect("rebalances");
 });
 
+step("dead letters are listed, resent and redriven", async () => {
+  await open("groups/mailer");
+  await follow("Dead letters");
+  await shows("The group has no dead-letter topic");
+  await open("groups/printer/dead-letters");
+  await shows("Up to 3 new");
+  await inspect("dead-letters");
+  await press("Resend", row("Offset rejected by client."));
+  await shows("of its record at offset 0 of invoices");
+  await inspect("resend-dead-letter");
+  await submit("Resend", "moldau consume invoices -p 0 -o 0");
+  await shows("Produced to invoices, partition 0, at offset 3");
+  await press("Redrive");
+  await inspect("redrive");
+  await submit("Redrive", "moldau groups redrive printer --execute");
+  await shows("Sent 3 records.");
+  await shows("No dead letters");
+  await page.getByLabel("Also those that a redrive has handled").check();
+  await row("Handled").waitFor();
+});
+
 step("offsets are reset after a preview, and reset back", async () => {
   await open("groups/analytics");
   await press("Reset offsets");
+  await fill({ "Reset to": "offset", Offset: "-5" });
+  await shows("without a sign");
+  await fill({ Offset: "5", Topic: "orders", Partitions: "0-3" });
+  await shows("as a list");
   await fill({ "Reset to": "offset", Offset: "5", Topic: "orders", Partitions: "0" });
   await shows("Preview of 1 partition");
   await inspect("reset");
@@ -390,17 +460,24 @@ step("clients are listed and a transaction is aborted", async () => {
   await shows("No open transactions");
 });
 
-step("a link shows its latest comparison", async () => {
-  await open("links/old");
+step("a link shows its topics and its latest comparison", async () => {
+  await follow("Links");
+  await shows("No cluster links");
+  await open("links/old/comparison");
   await shows("There is no such link");
   console.log("create a link");
   await shows("The clusters have not been compared");
   console.log("verify the link");
   await row("only this cluster has an authorizer").filter({ hasText: "Different" }).waitFor();
   await row("end-offsets").filter({ hasText: "Equal" }).waitFor();
-  await open("overview");
-  await follow("old");
   await shows("moldau link verify old");
+  await inspect("link-comparison");
+  await follow("Links");
+  await row("old").waitFor();
+  await inspect("links");
+  await follow("old");
+  await row("legacy").filter({ hasText: "Copying" }).waitFor();
+  await shows("moldau link promote old");
   await inspect("link");
 });
 
@@ -417,6 +494,7 @@ step("a killed node is reported, and the other nodes keep serving", async () => 
   console.log("start a move");
   await shows("1 running move");
   await row("archive").waitFor();
+  await shows("lack the traffic of node");
   await inspect("overview-degraded");
   await open("topics/orders");
   await shows("3 out of sync");

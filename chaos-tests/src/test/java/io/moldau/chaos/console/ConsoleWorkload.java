@@ -8,11 +8,13 @@ import static org.awaitility.Awaitility.await;
 
 import io.moldau.chaos.run.TopicFixtures;
 import io.moldau.cli.Main;
+import io.moldau.cli.common.AlterConfigOps;
 import io.moldau.cli.common.CliSession;
 import java.io.InputStream;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -23,6 +25,7 @@ import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewPartitionReassignment;
 import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.consumer.AcknowledgeType;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.KafkaShareConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
@@ -33,6 +36,7 @@ import org.apache.kafka.common.acl.AccessControlEntry;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.acl.AclPermissionType;
+import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.TopicAuthorizationException;
 import org.apache.kafka.common.resource.PatternType;
 import org.apache.kafka.common.resource.ResourcePattern;
@@ -83,6 +87,7 @@ final class ConsoleWorkload implements AutoCloseable {
         produce(producer, 600);
         produceSamples(producer);
         consumeAndLeave();
+        rejectInvoices(admin, producer);
         // A group may commit any offset, and a double cannot represent this one.
         get(
                 admin.alterConsumerGroupOffsets(
@@ -163,6 +168,10 @@ final class ConsoleWorkload implements AutoCloseable {
                 new NewTopic("customers", 3, replicas)
                         .configs(Map.of("cleanup.policy", "compact")));
         topics.add(new NewTopic("samples", 1, replicas));
+        topics.add(new NewTopic("invoices", 1, replicas));
+        topics.add(
+                new NewTopic("dlq.invoices", 1, replicas)
+                        .configs(Map.of("errors.deadletterqueue.group.enable", "true")));
         IntStream.range(10, 60)
                 .forEach(i -> topics.add(new NewTopic("tenant-" + i + ".events", 1, replicas)));
         get(admin.createTopics(topics).all());
@@ -245,6 +254,47 @@ final class ConsoleWorkload implements AutoCloseable {
                                 && analytics.position(new TopicPartition("orders", 0)) > 20;
                     });
             analytics.commitSync();
+        }
+    }
+
+    /// Leaves the share group `printer` with three dead letters.
+    private void rejectInvoices(Admin admin, KafkaProducer<byte[], byte[]> producer) {
+        var settings =
+                Map.of(
+                        "share.auto.offset.reset",
+                        "earliest",
+                        "errors.deadletterqueue.topic.name",
+                        "dlq.invoices");
+        var group = new ConfigResource(ConfigResource.Type.GROUP, "printer");
+        get(
+                admin.incrementalAlterConfigs(Map.of(group, AlterConfigOps.of(settings, List.of())))
+                        .all());
+        for (int i = 0; i < 3; i++) {
+            var _ = producer.send(record("invoices", "invoice-" + i, "unprintable"));
+        }
+        try (var printer =
+                new KafkaShareConsumer<>(
+                        settings(
+                                "admin",
+                                Map.of(
+                                        "group.id",
+                                        "printer",
+                                        "share.acknowledgement.mode",
+                                        "explicit")),
+                        new ByteArrayDeserializer(),
+                        new ByteArrayDeserializer())) {
+            printer.subscribe(List.of("invoices"));
+            var rejected = new HashSet<Long>();
+            await().atMost(TIMEOUT)
+                    .pollInSameThread()
+                    .until(() -> {
+                        for (var record : printer.poll(Duration.ofMillis(100))) {
+                            printer.acknowledge(record, AcknowledgeType.REJECT);
+                            rejected.add(record.offset());
+                        }
+                        return rejected.size() == 3;
+                    });
+            printer.commitSync();
         }
     }
 

@@ -37,6 +37,17 @@ public record DeadLetter(String group, Origin origin, ConsumerRecord<byte[], byt
         }
     }
 
+    /// Returns the reason that the broker gave.
+    public String cause() {
+        return header(copy, DeadLetterHeaders.MESSAGE);
+    }
+
+    /// Returns null if the header is missing or malformed.
+    public @Nullable Integer deliveryCount() {
+        var count = header(copy, DeadLetterHeaders.DELIVERY_COUNT);
+        return count.matches("[0-9]{1,9}") ? Integer.valueOf(count) : null;
+    }
+
     private static String header(ConsumerRecord<byte[], byte[]> record, String name) {
         var header = record.headers().lastHeader(name);
         return header == null || header.value() == null

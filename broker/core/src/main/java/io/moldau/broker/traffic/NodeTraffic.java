@@ -27,6 +27,15 @@ public final class NodeTraffic {
         }
     }
 
+    /// Returns the node's totals, including deleted topics.
+    public synchronized TrafficStats totals() {
+        var all = deletedTopics;
+        for (var topic : byTopic.values()) {
+            all = all.plus(topic.snapshot());
+        }
+        return all;
+    }
+
     public synchronized Snapshot snapshot() {
         var all = deletedTopics;
         var topics = new TreeMap<String, TrafficStats>();

@@ -4,6 +4,7 @@ import java.util.EnumMap;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 import org.apache.kafka.common.protocol.ApiKeys;
+import org.jspecify.annotations.Nullable;
 
 /// Request latency histograms by API and by processing phase. Thread-safe.
 public final class RequestTimes {
@@ -57,6 +58,12 @@ public final class RequestTimes {
         }
         var created = new ApiHistograms();
         return byApi.compareAndSet(api.id, null, created) ? created : byApi.get(api.id);
+    }
+
+    /// Returns the total latencies of one API; null before its first request.
+    public @Nullable DurationStats total(ApiKeys api) {
+        var times = byApi.get(api.id);
+        return times == null ? null : times.total.snapshot();
     }
 
     /// Returns the latencies of every API that has received a request.

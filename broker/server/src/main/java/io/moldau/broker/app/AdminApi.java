@@ -28,12 +28,14 @@ import io.moldau.broker.config.AdminSecurity;
 import io.moldau.broker.config.definition.ClusterSettings;
 import io.moldau.broker.config.definition.LogSettings;
 import io.moldau.broker.partition.GroupLagCalculator;
+import io.moldau.broker.traffic.TrafficHistory;
 import java.util.ArrayList;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
 /// The admin API of this node, and its service for the APIs of other nodes. The parts are created
-/// by the first request, so that an unused API costs neither startup time nor memory.
+/// by the first request, so that an unused API costs neither startup time nor memory. Only the
+/// traffic history is recorded from the start, so that the first request has the last hour.
 final class AdminApi implements RouteSecurity {
     private final NodeContext node;
     private final ClusterMembership membership;
@@ -44,6 +46,7 @@ final class AdminApi implements RouteSecurity {
     private final RequestRouter router;
     private final Monitoring monitoring;
     private final LocalHealth health;
+    private final TrafficHistory history;
     private @Nullable LocalNode localNode;
     private @Nullable HttpApi dispatcher;
     private @Nullable Authenticator authenticator;
@@ -73,6 +76,12 @@ final class AdminApi implements RouteSecurity {
         this.network = network;
         this.router = router;
         this.monitoring = monitoring;
+        this.history =
+                new TrafficHistory(
+                        coordinators.replicaManager().traffic(),
+                        network.server().requestTimes(),
+                        node.clock());
+        coordinators.shard().repeat(history::delayMs, history::sample);
     }
 
     /// Serves the calls of other nodes.
@@ -191,7 +200,7 @@ final class AdminApi implements RouteSecurity {
     private synchronized LocalNode localNode() {
         if (localNode == null) {
             // No disk can block a coordinator thread.
-            var loop = coordinators.eventLoop();
+            var loop = coordinators.shard().eventLoop();
             var created =
                     new LocalNode(
                             node.nodeId(),
@@ -220,6 +229,7 @@ final class AdminApi implements RouteSecurity {
                                 health.stall(),
                                 (double) FileDescriptors.used() / FileDescriptors.limit(),
                                 security.auditor().isFailing()));
+        local.serve(NodeQueries.TRAFFIC, _ -> NodeReporter.recentTraffic(history));
         local.serve(NodeQueries.CLIENTS, _ -> reporter.clients(network.telemetry().summaries()));
         local.serve(NodeQueries.DENIALS, _ -> reporter.denials(security.authorization().denials()));
         var metrics = monitoring.newMetrics();

@@ -21,10 +21,10 @@ import io.moldau.broker.metrics.MetricSource;
 import io.moldau.broker.metrics.StreamsGroupMetrics;
 import io.moldau.broker.partition.GroupLagCalculator;
 import io.moldau.broker.partition.ReplicaManager;
+import io.moldau.broker.shard.Shard;
 import io.moldau.broker.shard.Shards;
 import io.moldau.broker.txn.TransactionCoordinator;
 import io.moldau.broker.txn.TransactionLimits;
-import io.netty.channel.EventLoop;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -33,13 +33,13 @@ import org.apache.kafka.common.internals.Topic;
 
 /// The group coordinator and the transaction coordinator, which share the coordinator threads.
 ///
-/// @param eventLoop one of those threads
+/// @param shard one of those threads
 record CoordinatorSubsystem(
         NodeContext node,
         ReplicaManager replicaManager,
         GroupCoordinator groups,
         TransactionCoordinator transactions,
-        EventLoop eventLoop)
+        Shard shard)
         implements Subsystem {
 
     /// Creates the coordinators. They are inactive until [#start()].
@@ -60,7 +60,7 @@ record CoordinatorSubsystem(
         long tokenCheckMs = node.config().getLong(TokenSettings.EXPIRY_CHECK_INTERVAL_MS);
         shards.all().getFirst().repeat(() -> tokenCheckMs, tokens::removeExpired);
         return new CoordinatorSubsystem(
-                node, replicaManager, groups, transactions, shards.all().getFirst().eventLoop());
+                node, replicaManager, groups, transactions, shards.all().getFirst());
     }
 
     private static GroupCoordinator openGroups(NodeContext node, Shards shards) {

@@ -49,8 +49,8 @@ record RouteSample(String route, String method, String target, String body) {
                         case STRING ->
                                 name.equals("principal") ? "User:guest" : prefix + "-" + name;
                         case BOOLEAN -> false;
-                        case INT -> 1;
-                        case LONG, EXACT_LONG -> 1L;
+                        case INT -> name.equals("partition") ? 0 : 1;
+                        case LONG, EXACT_LONG -> name.equals("offset") ? 0L : 1L;
                         case DOUBLE -> 1.0;
                     };
             case JsonType.Enumeration(var constants) ->

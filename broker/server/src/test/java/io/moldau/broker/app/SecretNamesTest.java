@@ -14,6 +14,7 @@ import io.moldau.broker.admin.resource.ApiNodes;
 import io.moldau.broker.admin.resource.ApiTestClient;
 import io.moldau.broker.admin.route.ApiRoutes;
 import io.moldau.broker.link.client.ClusterClient;
+import io.moldau.broker.share.DeadLetter;
 import io.moldau.cli.Main;
 import io.moldau.cli.common.CliSession;
 import io.moldau.proto.admin.PageRequest;
@@ -33,9 +34,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.AlterConfigOp;
-import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.consumer.AcknowledgeType;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.KafkaShareConsumer;
@@ -44,7 +42,6 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.acl.AclPermissionType;
-import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.message.EnvelopeRequestData;
 import org.apache.kafka.common.message.EnvelopeResponseData;
 import org.apache.kafka.common.resource.PatternType;
@@ -163,20 +160,13 @@ class SecretNamesTest {
 
     private static void rejectRecordsWithoutDeadLetterTopic() throws Exception {
         var group = "known-share-group";
-        try (var admin = Admin.create(nodes.kafka(Map.of()))) {
-            var changes =
-                    Stream.of(
-                                    new ConfigEntry("share.auto.offset.reset", "earliest"),
-                                    new ConfigEntry(
-                                            "errors.deadletterqueue.topic.name",
-                                            "dlq.secret-letters"))
-                            .map(entry -> new AlterConfigOp(entry, AlterConfigOp.OpType.SET))
-                            .toList();
-            admin.incrementalAlterConfigs(
-                            Map.of(new ConfigResource(ConfigResource.Type.GROUP, group), changes))
-                    .all()
-                    .get();
-        }
+        nodes.configureGroup(
+                group,
+                Map.of(
+                        "share.auto.offset.reset",
+                        "earliest",
+                        DeadLetter.TOPIC_CONFIG,
+                        "dlq.secret-letters"));
         try (var consumer =
                 new KafkaShareConsumer<String, String>(
                         nodes.kafka(
@@ -348,6 +338,7 @@ class SecretNamesTest {
                                 "/api/v1/groups",
                                 "/api/v1/groups/{group}/offsets",
                                 "/api/v1/groups/{group}/rebalances",
+                                "/api/v1/groups/{group}/dead-letters",
                                 "/api/v1/transactions",
                                 "/api/v1/users"))
                 .allSatisfy(path ->

@@ -20,7 +20,14 @@ public final class AccessModel {
     public record UserRequest(String user) {}
 
     /// Creates a user or changes the password, for both SCRAM mechanisms.
-    public record SetPasswordRequest(String user, String password) {
+    ///
+    /// @param keepMechanisms whether an existing user gets the password only for the mechanisms
+    ///   that the user has, instead of for both
+    public record SetPasswordRequest(String user, String password, boolean keepMechanisms) {
+        public SetPasswordRequest(String user, String password) {
+            this(user, password, false);
+        }
+
         @Override
         public String toString() {
             return "SetPasswordRequest[user=" + user + "]";

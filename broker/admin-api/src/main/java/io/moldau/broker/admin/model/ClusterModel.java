@@ -84,6 +84,30 @@ public final class ClusterModel {
             @Nullable Double fetchP50Ms,
             @Nullable Double fetchP99Ms) {}
 
+    /// The traffic of the last hour. A node keeps its part in memory, and loses it when it stops.
+    ///
+    /// @param endMs the time of the newest sample that can exist
+    /// @param intervalMs the time that a sample covers, and the distance between two
+    /// @param samples oldest first; there is none for an interval that no node has measured
+    public record RecentTraffic(
+            long endMs,
+            long intervalMs,
+            List<TrafficSample> samples,
+            List<UnavailableNode> unavailableNodes) {}
+
+    /// The sums of the nodes' rates, and the latencies of the slowest node.
+    ///
+    /// @param atMs the end of the interval
+    /// @param missingNodes the current brokers that the sample does not include
+    public record TrafficSample(
+            long atMs,
+            double recordsInPerSecond,
+            double bytesInPerSecond,
+            double bytesOutPerSecond,
+            @Nullable Double produceP50Ms,
+            @Nullable Double produceP99Ms,
+            List<Integer> missingNodes) {}
+
     public record NodeRequest(int node) {}
 
     /// A partition that is being reassigned.
@@ -132,7 +156,11 @@ public final class ClusterModel {
     /// A cluster link.
     ///
     /// @param source the bootstrap servers of the source
+    /// @param lagRecords of the partitions that have reported
+    /// @param problem the first problem of the link or of one of its topics
     /// @param comparison the report of the latest verification or cutover
+    /// @param lagSeconds null until all partitions have reported
+    /// @param notices what was left out or lost, and the progress of a cutover
     public record LinkSummary(
             String name,
             String source,
@@ -141,7 +169,26 @@ public final class ClusterModel {
             int failedTopics,
             @Exact long lagRecords,
             @Nullable String problem,
-            @Nullable LinkComparison comparison) {}
+            @Nullable LinkComparison comparison,
+            @Nullable Long lagSeconds,
+            List<String> notices) {}
+
+    /// @param link null for all links
+    public record LinkTopicsRequest(@Nullable String link, PageQuery page) {}
+
+    /// @param state `copying`, `failed`, `promoted`, `reversing`, `reverse_failed`, `returned` or
+    ///   `deleted`
+    /// @param lagRecords null until all partitions have reported; likewise `lagSeconds`
+    /// @param lostRecords those that were deleted before they were copied
+    public record LinkTopic(
+            String link,
+            String topic,
+            String state,
+            int partitions,
+            @Exact @Nullable Long lagRecords,
+            @Nullable Long lagSeconds,
+            @Exact long lostRecords,
+            @Nullable String problem) {}
 
     /// @param topics the number of topics that were selected
     public record LinkComparison(long timeMs, int topics, List<LinkCheck> checks) {}

@@ -126,17 +126,29 @@ public final class RecordModel {
             @Nullable NewData value,
             List<NewHeader> headers) {}
 
-    /// Produces the key, value and headers of a stored record again.
+    /// Produces the key, value and headers of a stored record again. A share group's dead letter
+    /// stands for the record that it refers to.
     ///
-    /// @param toTopic the same topic by default
-    /// @param toPartition by default the same partition of the same topic, and otherwise the one
+    /// @param toTopic the record's topic by default
+    /// @param toPartition by default the record's partition in its own topic, and otherwise the one
     ///   that a Java producer selects for the key
+    /// @param verbatim whether to send a dead letter itself instead of its record
     public record ResendRequest(
             String topic,
             int partition,
             @Exact long offset,
             @Nullable String toTopic,
-            @Nullable Integer toPartition) {}
+            @Nullable Integer toPartition,
+            boolean verbatim) {
+        public ResendRequest(
+                String topic,
+                int partition,
+                long offset,
+                @Nullable String toTopic,
+                @Nullable Integer toPartition) {
+            this(topic, partition, offset, toTopic, toPartition, false);
+        }
+    }
 
     public record Produced(String topic, int partition, @Exact long offset) {}
 }

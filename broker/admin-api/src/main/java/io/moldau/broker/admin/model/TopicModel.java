@@ -75,6 +75,35 @@ public final class TopicModel {
     /// @param count the new total number of partitions
     public record CreatePartitionsRequest(String topic, int count) {}
 
+    /// `TIME` is the first record at or after a time, and `END` is the high watermark.
+    public enum TrimTarget {
+        OFFSET,
+        TIME,
+        END
+    }
+
+    /// Deletes the records before a position.
+    ///
+    /// @param offset required for `OFFSET`
+    /// @param timestampMs required for `TIME`
+    /// @param partition null for all partitions
+    /// @param execute false to preview the result
+    public record TrimRequest(
+            String topic,
+            TrimTarget before,
+            @Exact @Nullable Long offset,
+            @Nullable Long timestampMs,
+            @Nullable Integer partition,
+            boolean execute) {}
+
+    public record Trim(boolean executed, List<PartitionTrim> partitions) {}
+
+    public record PartitionTrim(
+            int partition,
+            @Exact long startOffset,
+            @Exact long newStartOffset,
+            @Exact long endOffset) {}
+
     /// An idempotent or transactional producer's state in one partition.
     ///
     /// @param transactionStartOffset the first offset of its open transaction

@@ -21,15 +21,27 @@ import io.moldau.broker.admin.model.AccessModel.Quota;
 import io.moldau.broker.admin.model.AccessModel.SetPasswordRequest;
 import io.moldau.broker.admin.model.AccessModel.UserRequest;
 import io.moldau.broker.admin.model.AccessModel.UserSummary;
+import io.moldau.broker.admin.model.BrokerConfigModel.AlterBrokerSettingsRequest;
+import io.moldau.broker.admin.model.BrokerConfigModel.BrokerSetting;
+import io.moldau.broker.admin.model.BrokerConfigModel.BrokerSettingsRequest;
 import io.moldau.broker.admin.model.ClusterModel.BalancerSummary;
 import io.moldau.broker.admin.model.ClusterModel.Client;
 import io.moldau.broker.admin.model.ClusterModel.LinkSummary;
+import io.moldau.broker.admin.model.ClusterModel.LinkTopic;
+import io.moldau.broker.admin.model.ClusterModel.LinkTopicsRequest;
 import io.moldau.broker.admin.model.ClusterModel.Move;
 import io.moldau.broker.admin.model.ClusterModel.NodeRequest;
 import io.moldau.broker.admin.model.ClusterModel.Overview;
 import io.moldau.broker.admin.model.ClusterModel.PauseBalancerRequest;
+import io.moldau.broker.admin.model.ClusterModel.RecentTraffic;
 import io.moldau.broker.admin.model.ClusterModel.Transaction;
 import io.moldau.broker.admin.model.ClusterModel.TransactionRequest;
+import io.moldau.broker.admin.model.DeadLetterModel.DeadLetterList;
+import io.moldau.broker.admin.model.DeadLetterModel.DeadLettersRequest;
+import io.moldau.broker.admin.model.DeadLetterModel.RedriveRequest;
+import io.moldau.broker.admin.model.DeadLetterModel.RedriveStep;
+import io.moldau.broker.admin.model.DeadLetterModel.ResendPlan;
+import io.moldau.broker.admin.model.DeadLetterModel.ResendPlanRequest;
 import io.moldau.broker.admin.model.Empty;
 import io.moldau.broker.admin.model.GroupModel.GroupDetail;
 import io.moldau.broker.admin.model.GroupModel.GroupListRequest;
@@ -63,6 +75,8 @@ import io.moldau.broker.admin.model.TopicModel.TopicRequest;
 import io.moldau.broker.admin.model.TopicModel.TopicSegment;
 import io.moldau.broker.admin.model.TopicModel.TopicSummary;
 import io.moldau.broker.admin.model.TopicModel.TopicsRequest;
+import io.moldau.broker.admin.model.TopicModel.Trim;
+import io.moldau.broker.admin.model.TopicModel.TrimRequest;
 import io.moldau.broker.admin.model.TrashModel.DeletedTopic;
 import io.moldau.broker.admin.model.TrashModel.DeletedTopicRequest;
 import io.moldau.broker.admin.model.TrashModel.TrashRetention;
@@ -108,6 +122,21 @@ public final class ApiRoutes {
             route("GET /nodes/{node}/metrics", NodeRequest.class, Download.class)
                     .summary("Returns a node's metrics in the Prometheus format")
                     .requires(DESCRIBE_CLUSTER);
+    public static final ApiRoute<Empty, RecentTraffic> TRAFFIC =
+            route("GET /cluster/traffic", Empty.class, RecentTraffic.class)
+                    .summary("Returns the traffic of the last hour")
+                    .requires(DESCRIBE_CLUSTER);
+
+    public static final ApiRoute<BrokerSettingsRequest, Page<BrokerSetting>> BROKER_CONFIGS =
+            list("GET /cluster/configs", BrokerSettingsRequest.class, BrokerSetting.class)
+                    .summary("Lists the settings of a node, or the cluster-wide ones")
+                    .requires(onCluster(DESCRIBE_CONFIGS, ApiKeys.DESCRIBE_CONFIGS));
+
+    public static final ApiRoute<AlterBrokerSettingsRequest, Empty> ALTER_BROKER_CONFIGS =
+            route("PATCH /cluster/configs", AlterBrokerSettingsRequest.class, Empty.class)
+                    .summary("Changes dynamic settings of a node, or cluster-wide")
+                    .requires(onCluster(ALTER_CONFIGS, ApiKeys.INCREMENTAL_ALTER_CONFIGS));
+
     public static final ApiRoute<PageQuery, Page<Move>> MOVES =
             list("GET /moves", PageQuery.class, Move.class)
                     .summary("Lists the partitions that are being reassigned")
@@ -124,6 +153,11 @@ public final class ApiRoutes {
             list("GET /links", PageQuery.class, LinkSummary.class)
                     .summary("Lists the cluster links")
                     .requires(DESCRIBE_CLUSTER);
+    public static final ApiRoute<LinkTopicsRequest, Page<LinkTopic>> LINK_TOPICS =
+            list("GET /links/topics", LinkTopicsRequest.class, LinkTopic.class)
+                    .summary("Lists the topics of the links with their state and lag")
+                    .requires(DESCRIBE_CLUSTER);
+
     public static final ApiRoute<PageQuery, Page<Client>> CLIENTS =
             list("GET /clients", PageQuery.class, Client.class)
                     .summary("Lists the client connections")
@@ -144,6 +178,11 @@ public final class ApiRoutes {
             route("DELETE /topics/{topic}", TopicRequest.class, Empty.class)
                     .summary("Deletes a topic")
                     .requires(new Permission.ByHandler("DELETE on the topic"));
+    public static final ApiRoute<TrimRequest, Trim> TRIM_TOPIC =
+            route("POST /topics/{topic}/trim", TrimRequest.class, Trim.class)
+                    .summary("Previews or executes the deletion of the records before a position")
+                    .requires(onTopic(DELETE, ApiKeys.DELETE_RECORDS));
+
     public static final ApiRoute<PageQuery, Page<DeletedTopic>> TRASH =
             list("GET /trash", PageQuery.class, DeletedTopic.class)
                     .summary("Lists the deleted topics that can be restored, newest first")
@@ -199,9 +238,16 @@ public final class ApiRoutes {
             route("POST /topics/{topic}/records", ProduceRecordRequest.class, Produced.class)
                     .summary("Produces a record")
                     .requires(onTopic(WRITE, ApiKeys.PRODUCE));
+    public static final ApiRoute<ResendPlanRequest, ResendPlan> RESEND_PLAN =
+            route("GET /topics/{topic}/resend", ResendPlanRequest.class, ResendPlan.class)
+                    .summary(
+                            "Returns what a resend produces; for a dead letter, needs READ on its origin")
+                    .requires(onTopic(READ, ApiKeys.FETCH));
+
     public static final ApiRoute<ResendRequest, Produced> RESEND =
             route("POST /topics/{topic}/resend", ResendRequest.class, Produced.class)
-                    .summary("Produces a stored record again; needs WRITE on the target")
+                    .summary(
+                            "Produces a stored record, or that of a dead letter, again; needs WRITE on the target")
                     .requires(onTopic(READ, ApiKeys.FETCH));
     public static final ApiRoute<GroupsRequest, Page<GroupSummary>> GROUPS =
             list("GET /groups", GroupsRequest.class, GroupSummary.class)
@@ -231,6 +277,20 @@ public final class ApiRoutes {
             route("POST /groups/{group}/offset-reset", ResetOffsetsRequest.class, OffsetReset.class)
                     .summary("Previews or executes a reset; executing needs READ on the topics")
                     .requires(onGroup(READ, ApiKeys.OFFSET_COMMIT));
+    public static final ApiRoute<DeadLettersRequest, DeadLetterList> DEAD_LETTERS =
+            route(
+                            "GET /groups/{group}/dead-letters",
+                            DeadLettersRequest.class,
+                            DeadLetterList.class)
+                    .summary("Lists a share group's dead letters; needs READ on their topic")
+                    .requires(onGroup(DESCRIBE_CONFIGS, ApiKeys.DESCRIBE_CONFIGS));
+
+    public static final ApiRoute<RedriveRequest, RedriveStep> REDRIVE =
+            route("POST /groups/{group}/redrive", RedriveRequest.class, RedriveStep.class)
+                    .summary(
+                            "Sends the records of the next dead letters back; needs READ and WRITE on the topics")
+                    .requires(onGroup(DESCRIBE_CONFIGS, ApiKeys.DESCRIBE_CONFIGS));
+
     public static final ApiRoute<PageQuery, Page<Transaction>> TRANSACTIONS =
             list("GET /transactions", PageQuery.class, Transaction.class)
                     .summary("Lists the open transactions, oldest first")

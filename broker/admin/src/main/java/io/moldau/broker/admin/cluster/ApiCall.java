@@ -13,10 +13,13 @@ import io.moldau.metadata.Outcome;
 import io.moldau.metadata.PartitionImage;
 import io.moldau.metadata.TopicImage;
 import java.util.Collection;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
@@ -106,6 +109,12 @@ public final class ApiCall implements NameFilter {
                     Errors.UNKNOWN_TOPIC_OR_PARTITION, "There is no topic %s.".formatted(name));
         }
         return topic;
+    }
+
+    public List<TopicPartition> partitions(String topic) {
+        return IntStream.range(0, topic(topic).partitions().size())
+                .mapToObj(index -> new TopicPartition(topic, index))
+                .toList();
     }
 
     /// Returns the current leader of a partition.

@@ -6,6 +6,7 @@ import io.moldau.broker.admin.model.AccessModel.Denial;
 import io.moldau.broker.admin.model.ClusterModel.Client;
 import io.moldau.broker.admin.model.ClusterModel.Disk;
 import io.moldau.broker.admin.model.ClusterModel.Traffic;
+import io.moldau.broker.admin.model.ClusterModel.TrafficSample;
 import io.moldau.broker.admin.model.Empty;
 import io.moldau.broker.admin.model.GroupModel.GroupOffset;
 import io.moldau.broker.admin.model.GroupModel.GroupRequest;
@@ -27,6 +28,8 @@ import org.jspecify.annotations.Nullable;
 public final class NodeQueries {
     public static final NodeQuery<Empty, NodeReport> NODE =
             NodeQuery.of("node", Empty.class, NodeReport.class);
+    public static final NodeQuery<Empty, TrafficReport> TRAFFIC =
+            NodeQuery.of("traffic", Empty.class, TrafficReport.class);
     public static final NodeQuery<Empty, MetricsReport> METRICS =
             NodeQuery.of("metrics", Empty.class, MetricsReport.class);
     public static final NodeQuery<Empty, ClientsReport> CLIENTS =
@@ -86,6 +89,8 @@ public final class NodeQueries {
             }
         }
     }
+
+    public record TrafficReport(List<TrafficSample> samples) {}
 
     public record ClientsReport(List<Client> clients) {}
 

@@ -2,36 +2,29 @@ package io.moldau.broker.admin.records;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.moldau.broker.access.Resource;
 import io.moldau.broker.admin.cluster.ApiCall;
 import io.moldau.broker.admin.model.RecordModel.NewData;
 import io.moldau.broker.admin.model.RecordModel.ProduceRecordRequest;
 import io.moldau.broker.admin.model.RecordModel.Produced;
-import io.moldau.broker.admin.model.RecordModel.ResendRequest;
 import io.moldau.broker.admin.route.ApiException;
 import io.moldau.env.Clock;
 import io.moldau.metadata.TopicImage;
-import java.nio.ByteBuffer;
 import java.util.Base64;
 import java.util.List;
-import java.util.Objects;
 import java.util.concurrent.ThreadLocalRandom;
+import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.clients.producer.internals.BuiltInPartitioner;
-import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.message.ProduceResponseData;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
-import org.apache.kafka.common.utils.Utils;
 import org.jspecify.annotations.Nullable;
 
 /// Produces single records with `acks=all`.
-public record RecordProducer(Clock clock, ReadLimiter limiter) {
+public record RecordProducer(Clock clock) {
     /// The last version that names topics.
     private static final int PRODUCE_VERSION = 12;
 
@@ -45,48 +38,13 @@ public record RecordProducer(Clock clock, ReadLimiter limiter) {
                                         header.key(), bytes(header.value())))
                         .toArray(Header[]::new);
         var record =
-                new SimpleRecord(
-                        clock.wallMs(), bytes(request.key()), bytes(request.value()), headers);
-        return send(call, request.topic(), request.partition(), record);
-    }
-
-    public Produced resend(ApiCall call, ResendRequest request) {
-        var target = Objects.requireNonNullElse(request.toTopic(), request.topic());
-        call.authorize(AclOperation.WRITE, Resource.topic(target), ApiKeys.PRODUCE);
-        // The record refers to its whole batch, so the permit is held until it has been produced.
-        return limiter.run(() -> copy(call, request, target));
-    }
-
-    private Produced copy(ApiCall call, ResendRequest request, String target) {
-        var record = find(call, request).record();
-        var partition =
-                request.toPartition() == null && target.equals(request.topic())
-                        ? (Integer) request.partition()
-                        : request.toPartition();
-        var copy = new SimpleRecord(clock.wallMs(), record.key(), record.value(), record.headers());
-        return send(call, target, partition, copy);
-    }
-
-    private static StoredRecord find(ApiCall call, ResendRequest request) {
-        var partition = new TopicPartition(request.topic(), request.partition());
-        var fetcher =
-                new PartitionFetcher(
-                        call,
-                        partition,
-                        notice -> {
-                            throw ApiException.of(Errors.INVALID_RECORD, notice);
-                        });
-        var records =
-                request.offset() < 0
-                        ? List.<StoredRecord>of()
-                        : fetcher.fetch(request.offset(), request.offset() + 1, 1).records();
-        if (records.isEmpty()) {
-            throw ApiException.of(
-                    Errors.OFFSET_OUT_OF_RANGE,
-                    "No record could be read at offset %s of %s."
-                            .formatted(request.offset(), partition));
-        }
-        return records.getFirst();
+                new ProducerRecord<>(
+                        request.topic(),
+                        null,
+                        bytes(request.key()),
+                        bytes(request.value()),
+                        List.of(headers));
+        return send(call, request.topic(), request.partition(), record, clock.wallMs());
     }
 
     private static byte @Nullable [] bytes(@Nullable NewData data) {
@@ -105,13 +63,44 @@ public record RecordProducer(Clock clock, ReadLimiter limiter) {
         }
     }
 
-    private static Produced send(
-            ApiCall call, String topic, @Nullable Integer selected, SimpleRecord record) {
+    /// Produces the key, value and headers of `record`.
+    ///
+    /// @param selected null for the partition of the key
+    static Produced send(
+            ApiCall call,
+            String topic,
+            @Nullable Integer selected,
+            ProducerRecord<byte[], byte[]> record,
+            long timestampMs) {
         int partition = selected == null ? partitionFor(call.topic(topic), record.key()) : selected;
+        var batch =
+                new SimpleRecord(
+                        timestampMs, record.key(), record.value(), record.headers().toArray());
+        var response =
+                append(call, topic, partition, MemoryRecords.withRecords(Compression.NONE, batch));
+        if (response.errorCode() == Errors.MESSAGE_TOO_LARGE.code()) {
+            // The topic limits the compressed size, so it may hold records that only fit that way.
+            response =
+                    append(
+                            call,
+                            topic,
+                            partition,
+                            MemoryRecords.withRecords(Compression.gzip().build(), batch));
+        }
+        if (response.errorCode() == Errors.MESSAGE_TOO_LARGE.code()) {
+            throw ApiException.of(
+                    Errors.MESSAGE_TOO_LARGE,
+                    "The record exceeds max.message.bytes of topic %s, even when it is compressed. Raise that setting."
+                            .formatted(topic));
+        }
+        ApiException.check(response.errorCode(), response.errorMessage());
+        return new Produced(topic, partition, response.baseOffset());
+    }
+
+    private static ProduceResponseData.PartitionProduceResponse append(
+            ApiCall call, String topic, int partition, MemoryRecords batch) {
         var data =
-                new ProduceRequestData.PartitionProduceData()
-                        .setIndex(partition)
-                        .setRecords(MemoryRecords.withRecords(Compression.NONE, record));
+                new ProduceRequestData.PartitionProduceData().setIndex(partition).setRecords(batch);
         var request = new ProduceRequestData().setAcks((short) -1).setTimeoutMs(TIMEOUT_MS);
         request.topicData()
                 .add(
@@ -120,15 +109,13 @@ public record RecordProducer(Clock clock, ReadLimiter limiter) {
                                 .setPartitionData(List.of(data)));
         int leader = call.leader(topic, partition);
         var produced = call.send(leader, request, PRODUCE_VERSION, ProduceResponseData.class);
-        var response = produced.responses().iterator().next().partitionResponses().getFirst();
-        ApiException.check(response.errorCode(), response.errorMessage());
-        return new Produced(topic, partition, response.baseOffset());
+        return produced.responses().iterator().next().partitionResponses().getFirst();
     }
 
-    private static int partitionFor(TopicImage topic, @Nullable ByteBuffer key) {
+    private static int partitionFor(TopicImage topic, byte @Nullable [] key) {
         int count = topic.partitions().size();
         return key == null
                 ? ThreadLocalRandom.current().nextInt(count)
-                : BuiltInPartitioner.partitionForKey(Utils.toArray(key), count);
+                : BuiltInPartitioner.partitionForKey(key, count);
     }
 }

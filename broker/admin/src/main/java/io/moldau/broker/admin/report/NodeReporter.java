@@ -5,10 +5,12 @@ import io.moldau.broker.access.RecentDenials;
 import io.moldau.broker.admin.cluster.NodeQueries.ClientsReport;
 import io.moldau.broker.admin.cluster.NodeQueries.DenialsReport;
 import io.moldau.broker.admin.cluster.NodeQueries.NodeReport;
+import io.moldau.broker.admin.cluster.NodeQueries.TrafficReport;
 import io.moldau.broker.admin.model.AccessModel.Denial;
 import io.moldau.broker.admin.model.ClusterModel.Client;
 import io.moldau.broker.admin.model.ClusterModel.Disk;
 import io.moldau.broker.admin.model.ClusterModel.Traffic;
+import io.moldau.broker.admin.model.ClusterModel.TrafficSample;
 import io.moldau.broker.disk.DataDir;
 import io.moldau.broker.disk.DiskSpaceLevel;
 import io.moldau.broker.metrics.DiskStats;
@@ -17,6 +19,7 @@ import io.moldau.broker.net.SocketServer;
 import io.moldau.broker.partition.ReplicaManager;
 import io.moldau.broker.security.CertificateValidity;
 import io.moldau.broker.traffic.RequestTimes;
+import io.moldau.broker.traffic.TrafficHistory;
 import io.moldau.broker.traffic.TrafficStats;
 import io.moldau.env.Clock;
 import java.io.UncheckedIOException;
@@ -114,6 +117,21 @@ public final class NodeReporter {
         }
         var durations = earlier == null ? later.total() : later.total().since(earlier.total());
         return durations.count() == 0 ? null : durations.quantileSeconds(quantile) * 1000;
+    }
+
+    public static TrafficReport recentTraffic(TrafficHistory history) {
+        return new TrafficReport(history.samples().stream().map(NodeReporter::sample).toList());
+    }
+
+    private static TrafficSample sample(TrafficHistory.Sample sample) {
+        return new TrafficSample(
+                sample.atMs(),
+                sample.recordsIn(),
+                sample.bytesIn(),
+                sample.bytesOut(),
+                Float.isNaN(sample.produceP50Ms()) ? null : (double) sample.produceP50Ms(),
+                Float.isNaN(sample.produceP99Ms()) ? null : (double) sample.produceP99Ms(),
+                List.of());
     }
 
     /// @param clientMetrics a summary of each client's pushed metrics, by address

@@ -17,9 +17,12 @@ import io.moldau.broker.admin.json.JsonWriter;
 import io.moldau.broker.admin.model.ApiError;
 import io.moldau.broker.admin.model.Empty;
 import io.moldau.broker.admin.model.SessionModel.LoginRequest;
+import io.moldau.broker.admin.records.DeadLetterLister;
 import io.moldau.broker.admin.records.ReadLimiter;
 import io.moldau.broker.admin.records.RecordBrowser;
 import io.moldau.broker.admin.records.RecordProducer;
+import io.moldau.broker.admin.records.RecordResender;
+import io.moldau.broker.admin.records.Redriver;
 import io.moldau.broker.admin.route.ApiException;
 import io.moldau.broker.admin.route.ApiRoute;
 import io.moldau.broker.admin.route.ApiRoutes;
@@ -73,18 +76,26 @@ public final class ApiDispatcher implements HttpApi {
         new GroupResource(groups).register(handlers);
         new AclResource(explainer).register(handlers);
         BalancerResource.register(handlers);
+        BrokerConfigResource.register(handlers);
+        LinkResource.register(handlers, clock);
         TopicConfigResource.register(handlers);
+        handlers.on(ApiRoutes.TRIM_TOPIC, new TopicTrimmer(settings, clock)::trim);
+        handlers.on(ApiRoutes.TRAFFIC, (call, _) -> ClusterTraffic.read(call, clock.wallMs()));
         TransactionResource.register(handlers);
         TrashResource.register(handlers, settings);
         UserResource.register(handlers);
         QuotaResource.register(handlers);
         var reads = new ReadLimiter();
         var browser = new RecordBrowser(reads);
-        var producer = new RecordProducer(clock, reads);
+        var producer = new RecordProducer(clock);
+        var resender = new RecordResender(clock, reads);
         handlers.on(ApiRoutes.RECORDS, browser::read);
         handlers.on(ApiRoutes.EXPORT, browser::export);
         handlers.on(ApiRoutes.PRODUCE, producer::produce);
-        handlers.on(ApiRoutes.RESEND, producer::resend);
+        handlers.on(ApiRoutes.RESEND_PLAN, resender::plan);
+        handlers.on(ApiRoutes.RESEND, resender::resend);
+        handlers.on(ApiRoutes.DEAD_LETTERS, new DeadLetterLister(reads)::list);
+        handlers.on(ApiRoutes.REDRIVE, new Redriver(clock, reads)::step);
     }
 
     @Override
@@ -178,7 +189,10 @@ public final class ApiDispatcher implements HttpApi {
             throw new ApiException(
                     413,
                     Errors.MESSAGE_TOO_LARGE.name(),
-                    "The body must not exceed %s bytes.".formatted(bodyBytesMax));
+                    "The body must not exceed %s bytes.".formatted(bodyBytesMax)
+                            + (match.route().equals(ApiRoutes.PRODUCE)
+                                    ? " This is a limit of the admin API, not of the topic; 'moldau produce' sends larger records."
+                                    : ""));
         }
         return RequestBinding.bind(
                 match.route(), match.parameters(), exchange.getRequestURI().getRawQuery(), body);

@@ -4,12 +4,7 @@ import io.moldau.broker.admin.cluster.ApiCall;
 import io.moldau.broker.admin.cluster.NodeQueries;
 import io.moldau.broker.admin.cluster.NodeQueries.ClientsReport;
 import io.moldau.broker.admin.cluster.NodeQueries.NodeReport;
-import io.moldau.broker.admin.model.ClusterModel.CheckResult;
 import io.moldau.broker.admin.model.ClusterModel.Client;
-import io.moldau.broker.admin.model.ClusterModel.LinkCheck;
-import io.moldau.broker.admin.model.ClusterModel.LinkComparison;
-import io.moldau.broker.admin.model.ClusterModel.LinkState;
-import io.moldau.broker.admin.model.ClusterModel.LinkSummary;
 import io.moldau.broker.admin.model.ClusterModel.Move;
 import io.moldau.broker.admin.model.ClusterModel.NodeState;
 import io.moldau.broker.admin.model.ClusterModel.NodeSummary;
@@ -19,18 +14,11 @@ import io.moldau.broker.admin.model.Page;
 import io.moldau.broker.admin.model.PageQuery;
 import io.moldau.broker.admin.route.ApiRoutes;
 import io.moldau.broker.admin.route.Download;
-import io.moldau.broker.link.compare.Comparisons;
-import io.moldau.broker.link.compare.Verdict;
 import io.moldau.env.Clock;
 import io.moldau.env.HostPort;
 import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.NodeImage;
 import io.moldau.metadata.PartitionImage;
-import io.moldau.metadata.link.Links;
-import io.moldau.proto.link.Comparison;
-import io.moldau.proto.link.Link;
-import io.moldau.proto.link.LinkedTopic;
-import io.moldau.proto.link.Progress;
 import io.moldau.quorum.QuorumStatus;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -40,11 +28,10 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
-/// The overview, the metrics, the clients, and the running moves and links.
+/// The overview, the metrics, the clients and the running moves.
 record ClusterResource(
         Supplier<QuorumStatus> quorum, GroupSummaries groups, ProblemFinder problems, Clock clock) {
     void register(ApiHandlers handlers) {
@@ -58,14 +45,6 @@ record ClusterResource(
                                 Map.of()));
         handlers.on(ApiRoutes.CLIENTS, ClusterResource::clients);
         handlers.on(ApiRoutes.MOVES, ClusterResource::moves);
-        handlers.on(
-                ApiRoutes.LINKS,
-                (call, query) ->
-                        Pages.of(
-                                LinkSummary.class,
-                                links(call.image()),
-                                query,
-                                Comparator.comparing(LinkSummary::name)));
     }
 
     private Overview overview(ApiCall call) {
@@ -178,80 +157,5 @@ record ClusterResource(
                 query,
                 Comparator.comparing(Move::topic).thenComparingInt(Move::partition),
                 sizes.unavailable());
-    }
-
-    static List<LinkSummary> links(ClusterImage image) {
-        return image.links().links().values().stream()
-                .map(link -> summary(link, image.links().topicsOf(link.getName())))
-                .toList();
-    }
-
-    private static LinkSummary summary(Link link, List<LinkedTopic> topics) {
-        var progress =
-                topics.stream()
-                        .filter(topic -> Links.isCopy(topic) || Links.isReversed(topic))
-                        .flatMap(topic -> topic.getProgressList().stream())
-                        .toList();
-        var failures =
-                topics.stream()
-                        .map(LinkedTopic::getFailure)
-                        .filter(failure -> !failure.isEmpty())
-                        .toList();
-        var problem =
-                Stream.of(
-                                List.of(link.getReport().getProblem()),
-                                failures,
-                                progress.stream().map(Progress::getProblem).toList())
-                        .flatMap(List::stream)
-                        .filter(text -> !text.isEmpty())
-                        .findFirst()
-                        .orElse(null);
-        return new LinkSummary(
-                link.getName(),
-                link.getSettings().getBootstrapServers(),
-                stateOf(link, topics),
-                topics.size(),
-                failures.size(),
-                progress.stream().mapToLong(Links::lagOf).sum(),
-                problem,
-                link.hasComparison() ? reportOf(link.getComparison()) : null);
-    }
-
-    private static LinkComparison reportOf(Comparison comparison) {
-        var checks =
-                comparison.getChecksList().stream()
-                        .map(check ->
-                                new LinkCheck(
-                                        Comparisons.nameOf(check.getSubject()),
-                                        resultOf(Verdict.of(check)),
-                                        check.getAccepted(),
-                                        check.getCompared(),
-                                        Comparisons.findingsOf(check)))
-                        .toList();
-        return new LinkComparison(comparison.getTimeMs(), comparison.getTopics(), checks);
-    }
-
-    private static CheckResult resultOf(Verdict verdict) {
-        return switch (verdict) {
-            case EQUAL -> CheckResult.EQUAL;
-            case DIFFERENT -> CheckResult.DIFFERENT;
-            case UNCHECKED -> CheckResult.UNCHECKED;
-            case SKIPPED -> CheckResult.SKIPPED;
-        };
-    }
-
-    private static LinkState stateOf(Link link, List<LinkedTopic> topics) {
-        if (link.hasCutover()) {
-            return LinkState.CUTTING_OVER;
-        }
-        if (link.getPaused()) {
-            return LinkState.PAUSED;
-        }
-        if (topics.stream().anyMatch(Links::isCopy) || (topics.isEmpty() && !link.getPromoted())) {
-            return LinkState.COPYING;
-        }
-        return topics.stream().anyMatch(Links::isReversed)
-                ? LinkState.REVERSING
-                : LinkState.PROMOTED;
     }
 }

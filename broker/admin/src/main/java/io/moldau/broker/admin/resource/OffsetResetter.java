@@ -107,7 +107,7 @@ final class OffsetResetter {
         var topic = call.topic(request.topic());
         request.partitions().forEach(partition -> call.leader(topic.name(), partition));
         var selected = Set.copyOf(request.partitions());
-        return TopicResource.partitionsOf(topic).stream()
+        return call.partitions(topic.name()).stream()
                 .filter(partition -> selected.isEmpty() || selected.contains(partition.partition()))
                 .toList();
     }

@@ -16,6 +16,7 @@ public interface ProblemSource {
     }
 
     static ProblemSource failingLinks() {
-        return (call, problems) -> ClusterResource.links(call.image()).forEach(problems::checkLink);
+        // The problems do not depend on the time.
+        return (call, problems) -> LinkResource.links(call.image(), 0).forEach(problems::checkLink);
     }
 }

@@ -143,7 +143,7 @@ record TopicResource(ReportCache<TopicsReport> reports, Supplier<BrokerConfig> s
                     var starts = LogOffsets.starts(call, withOffsets);
                     var ends = LogOffsets.ends(call, withOffsets);
                     var all = new ArrayList<TopicPartitionState>();
-                    for (var name : partitionsOf(topic)) {
+                    for (var name : call.partitions(topic.name())) {
                         var partition = topic.partitions().get(name.partition());
                         int leader = partition.leader();
                         all.add(
@@ -169,16 +169,10 @@ record TopicResource(ReportCache<TopicsReport> reports, Supplier<BrokerConfig> s
         var sort = request.page().sort();
         return page.apply(
                 sort != null && sort.endsWith("Offset")
-                        ? partitionsOf(topic)
+                        ? call.partitions(topic.name())
                         : page.apply(List.of()).items().stream()
                                 .map(item -> new TopicPartition(topic.name(), item.partition()))
                                 .toList());
-    }
-
-    static List<TopicPartition> partitionsOf(TopicImage topic) {
-        return IntStream.range(0, topic.partitions().size())
-                .mapToObj(index -> new TopicPartition(topic.name(), index))
-                .toList();
     }
 
     private static Page<TopicProducer> producers(ApiCall call, TopicListRequest request) {
@@ -278,7 +272,7 @@ record TopicResource(ReportCache<TopicsReport> reports, Supplier<BrokerConfig> s
                         .setName(request.name())
                         .setNumPartitions(partitions)
                         .setReplicationFactor((short) replicas);
-        TopicConfigResource.withPlainNumbers(request.configs())
+        ConfigRequests.withPlainNumbers(request.configs())
                 .forEach((name, value) ->
                         topic.configs()
                                 .add(new CreatableTopicConfig().setName(name).setValue(value)));

@@ -49,7 +49,8 @@ final class UserResource {
         if (request.password().isEmpty()) {
             throw ApiException.invalid("The password must not be empty.");
         }
-        for (var mechanism : MECHANISMS) {
+        var user = request.keepMechanisms() ? call.image().user(request.user()) : null;
+        for (var mechanism : user == null ? MECHANISMS : user.credentials().keySet()) {
             var upsertions = List.of(upsertion(request, mechanism));
             send(call, new AlterUserScramCredentialsRequestData().setUpsertions(upsertions));
         }

@@ -10,9 +10,15 @@ import io.moldau.broker.admin.model.AccessModel.ExplainAclRequest;
 import io.moldau.broker.admin.model.AccessModel.SetPasswordRequest;
 import io.moldau.broker.admin.model.AccessModel.UserRequest;
 import io.moldau.broker.admin.model.ApiError;
+import io.moldau.broker.admin.model.BrokerConfigModel.AlterBrokerSettingsRequest;
+import io.moldau.broker.admin.model.BrokerConfigModel.BrokerSettingsRequest;
+import io.moldau.broker.admin.model.ClusterModel.LinkTopicsRequest;
 import io.moldau.broker.admin.model.ClusterModel.NodeRequest;
 import io.moldau.broker.admin.model.ClusterModel.PauseBalancerRequest;
 import io.moldau.broker.admin.model.ClusterModel.TransactionRequest;
+import io.moldau.broker.admin.model.DeadLetterModel.DeadLettersRequest;
+import io.moldau.broker.admin.model.DeadLetterModel.RedriveRequest;
+import io.moldau.broker.admin.model.DeadLetterModel.ResendPlanRequest;
 import io.moldau.broker.admin.model.Empty;
 import io.moldau.broker.admin.model.GroupModel.GroupListRequest;
 import io.moldau.broker.admin.model.GroupModel.GroupOffset;
@@ -34,11 +40,14 @@ import io.moldau.broker.admin.model.TopicModel.SegmentsRequest;
 import io.moldau.broker.admin.model.TopicModel.TopicListRequest;
 import io.moldau.broker.admin.model.TopicModel.TopicRequest;
 import io.moldau.broker.admin.model.TopicModel.TopicsRequest;
+import io.moldau.broker.admin.model.TopicModel.TrimRequest;
+import io.moldau.broker.admin.model.TopicModel.TrimTarget;
 import io.moldau.broker.admin.model.TrashModel.DeletedTopicRequest;
 import io.moldau.broker.admin.resource.ApiTestClient.Response;
 import io.moldau.broker.admin.route.ApiRoute;
 import io.moldau.broker.admin.route.ApiRoutes;
 import io.moldau.broker.admin.route.Permission;
+import io.moldau.broker.share.DeadLetter;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
@@ -77,6 +86,15 @@ class ApiAccessTest {
             List.of(
                     new Sample<>(ApiRoutes.OVERVIEW, new Empty()),
                     new Sample<>(ApiRoutes.NODE_METRICS, new NodeRequest(1)),
+                    new Sample<>(ApiRoutes.TRAFFIC, new Empty()),
+                    new Sample<>(
+                            ApiRoutes.BROKER_CONFIGS,
+                            new BrokerSettingsRequest(1, false, FIRST_PAGE)),
+                    new Sample<>(
+                            ApiRoutes.ALTER_BROKER_CONFIGS,
+                            new AlterBrokerSettingsRequest(
+                                    null, Map.of("log.retention.bytes", "2000000"), List.of())),
+                    new Sample<>(ApiRoutes.LINK_TOPICS, new LinkTopicsRequest(null, FIRST_PAGE)),
                     new Sample<>(ApiRoutes.MOVES, FIRST_PAGE),
                     new Sample<>(ApiRoutes.LINKS, FIRST_PAGE),
                     new Sample<>(ApiRoutes.BALANCER, new Empty()),
@@ -97,6 +115,8 @@ class ApiAccessTest {
                     new Sample<>(ApiRoutes.GROUP_OFFSETS, new GroupListRequest(GROUP, FIRST_PAGE)),
                     new Sample<>(ApiRoutes.REBALANCES, new GroupListRequest(GROUP, FIRST_PAGE)),
                     new Sample<>(ApiRoutes.OFFSET_HISTORY, new GroupListRequest(GROUP, FIRST_PAGE)),
+                    new Sample<>(ApiRoutes.DEAD_LETTERS, new DeadLettersRequest(GROUP, true, null)),
+                    new Sample<>(ApiRoutes.REDRIVE, new RedriveRequest(GROUP, null)),
                     new Sample<>(ApiRoutes.TRANSACTIONS, FIRST_PAGE),
                     new Sample<>(ApiRoutes.USERS, FIRST_PAGE),
                     new Sample<>(ApiRoutes.ACLS, FIRST_PAGE),
@@ -122,6 +142,7 @@ class ApiAccessTest {
                     new Sample<>(
                             ApiRoutes.PRODUCE,
                             new ProduceRecordRequest(TOPIC, 0, null, null, List.of())),
+                    new Sample<>(ApiRoutes.RESEND_PLAN, new ResendPlanRequest(TOPIC, 0, 0)),
                     new Sample<>(ApiRoutes.RESEND, new ResendRequest(TOPIC, 0, 0, null, null)),
                     new Sample<>(
                             ApiRoutes.RESET_OFFSETS,
@@ -151,6 +172,9 @@ class ApiAccessTest {
                             new DeletedTopicRequest("secret-restored", null)),
                     new Sample<>(
                             ApiRoutes.PURGE_TOPIC, new DeletedTopicRequest("secret-purged", null)),
+                    new Sample<>(
+                            ApiRoutes.TRIM_TOPIC,
+                            new TrimRequest(TOPIC, TrimTarget.END, null, null, null, true)),
                     new Sample<>(ApiRoutes.DELETE_GROUP, new GroupRequest(GROUP)),
                     new Sample<>(ApiRoutes.DELETE_TOPIC, new TopicRequest(TOPIC)));
 
@@ -161,8 +185,9 @@ class ApiAccessTest {
                     new Sample<>(ApiRoutes.SESSION, new Empty()),
                     new Sample<>(ApiRoutes.LOGIN, new LoginRequest("root", PASSWORD, null)));
 
+    /// The sample of a redrive finds no dead letters, and so commits no offset.
     private static final List<ApiRoute<?, ?>> NOT_AUDITED =
-            List.of(ApiRoutes.PRODUCE, ApiRoutes.RESEND);
+            List.of(ApiRoutes.PRODUCE, ApiRoutes.RESEND, ApiRoutes.REDRIVE);
 
     @TempDir static Path directory;
     private static ApiNodes nodes;
@@ -201,6 +226,8 @@ class ApiAccessTest {
         producer.beginTransaction();
         producer.send(new ProducerRecord<>(TOPIC, "secret-value")).get();
         nodes.commit(GROUP, new TopicPartition(TOPIC, 0), 0);
+        root.createTopic("dlq.secret", 1, 1, Map.of());
+        nodes.configureGroup(GROUP, Map.of(DeadLetter.TOPIC_CONFIG, "dlq.secret"));
     }
 
     @AfterAll
@@ -237,6 +264,9 @@ class ApiAccessTest {
                         .map(GroupOffset::offset)
                         .toList(),
                 root.call(ApiRoutes.BALANCER, new Empty()).state().equals("paused"),
+                root.call(
+                        ApiRoutes.BROKER_CONFIGS,
+                        new BrokerSettingsRequest(null, true, FIRST_PAGE)),
                 root.call(ApiRoutes.TRASH, FIRST_PAGE),
                 root.call(ApiRoutes.TRANSACTIONS, FIRST_PAGE),
                 root.call(ApiRoutes.USERS, FIRST_PAGE),

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.moldau.broker.api.security.SaltedPasswords;
 import io.moldau.broker.app.BrokerNode;
 import io.moldau.broker.app.InProcessNodes;
+import io.moldau.cli.common.AlterConfigOps;
 import io.moldau.env.FreePorts;
 import io.moldau.env.TestCertificateAuthority;
 import io.moldau.metadata.UserImage;
@@ -21,6 +22,7 @@ import javax.net.SocketFactory;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ScramMechanism;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 
@@ -130,6 +132,15 @@ public final class ApiNodes implements AutoCloseable {
                                     partition,
                                     new org.apache.kafka.clients.consumer.OffsetAndMetadata(
                                             offset)))
+                    .all()
+                    .get();
+        }
+    }
+
+    public void configureGroup(String group, Map<String, String> settings) throws Exception {
+        var resource = new ConfigResource(ConfigResource.Type.GROUP, group);
+        try (var admin = Admin.create(kafka(Map.of()))) {
+            admin.incrementalAlterConfigs(Map.of(resource, AlterConfigOps.of(settings, List.of())))
                     .all()
                     .get();
         }

@@ -10,6 +10,7 @@ import { apiEvents, call, toApiError } from "./api.js";
  */
 
 const REFRESH_MS = 5000;
+const PREVIEW_REFRESH_MS = 30_000;
 
 /** A node calculates rates between two requests, so the second one follows sooner. */
 const FIRST_REFRESH_MS = 1200;
@@ -91,6 +92,22 @@ export function useDebounced(value, delayMs = 180) {
     return () => clearTimeout(timer);
   }, [value]);
   return settled;
+}
+
+/**
+ * Previews an action while the user edits its request.
+ * @template {import("./api.js").Route} R
+ * @param {R} route a route that changes nothing unless its request has `execute`
+ * @param {Api.Routes[R]["request"] | null} request null while the input is invalid
+ * @returns {Loaded<Api.Routes[R]["response"]>} `loading` is true until `data` belongs to `request`
+ */
+export function usePreview(route, request) {
+  const key = JSON.stringify(request);
+  const settled = useDebounced(key, 250);
+  const { data, error, loading } = useApi(route, JSON.parse(settled), PREVIEW_REFRESH_MS);
+  return request === null
+    ? { data: null, error: null, loading: true }
+    : { data, error, loading: loading || settled !== key };
 }
 
 /**

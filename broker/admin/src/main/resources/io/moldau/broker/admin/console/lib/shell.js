@@ -33,7 +33,12 @@ export function moldau(name, operands = [], options = {}) {
       if (each === true) {
         return [option];
       }
-      return each === null || each === undefined || each === false || each === "" ? [] : [option, quote(String(each))];
+      if (each === null || each === undefined || each === false || each === "") {
+        return [];
+      }
+      // A value such as "--cluster" would be read as the next option.
+      const word = quote(String(each));
+      return /^-\D/.test(String(each)) ? [`${option}=${word}`] : [option, word];
     }),
   );
   const quoted = operands.map(quote);

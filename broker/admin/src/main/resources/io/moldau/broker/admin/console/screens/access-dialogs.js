@@ -42,7 +42,7 @@ export function PasswordDialog({ user: existing }) {
     ) {
       throw new Error(`The user ${user} exists. Change the password from the list instead.`);
     }
-    await call("PUT /users/{user}", { user, password });
+    await call("PUT /users/{user}", { user, password, keepMechanisms: true });
     toast(existing === undefined ? `Added ${user}.` : `Changed the password of ${user}.`);
   };
   const labels =
@@ -57,7 +57,8 @@ export function PasswordDialog({ user: existing }) {
       type: "password",
       required: true,
       autocomplete: "new-password",
-      hint: "Stored for SCRAM-SHA-256 and SCRAM-SHA-512.",
+      hint:
+        existing === undefined ? "Stored for SCRAM-SHA-256 and SCRAM-SHA-512." : "Stored for the user's mechanisms.",
     }),
   );
 }
@@ -99,7 +100,7 @@ export function QuotaDialog({ quota }) {
     toast(set.length > 0 ? "Saved the quotas." : "Removed the quotas.");
   };
   const command = [
-    "moldau kafka-configs --bootstrap-server localhost:9092 --alter",
+    "moldau kafka-configs --alter",
     ...components.map(
       ([key, , type]) =>
         `--entity-type ${type} ${fields[key] ? `--entity-name ${quote(fields[key])}` : "--entity-default"}`,

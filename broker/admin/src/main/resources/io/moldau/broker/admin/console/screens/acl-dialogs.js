@@ -143,14 +143,30 @@ function describeAcl(acl) {
 
 /** @param {{acl: Api.AclEntry}} props */
 export function DeleteAclDialog({ acl }) {
+  const { data } = useApi("GET /acls", { search: acl.principal, limit: 100_000 });
+  const command = aclCommand("remove", acl);
+  const opposite = data?.items.find(
+    (each) => each.permission !== acl.permission && aclCommand("remove", each) === command,
+  );
   const run = async () => {
     await call("DELETE /acls", acl);
     toast(`Deleted the ACL of ${acl.principal}.`);
   };
   return h(
     ActionDialog,
-    { title: "Delete the ACL", submit: "Delete", confirm: acl.principal, command: aclCommand("remove", acl), run },
+    {
+      title: "Delete the ACL",
+      submit: "Delete",
+      confirm: acl.principal,
+      command: data && !opposite ? command : null,
+      run,
+    },
     describeAcl(acl),
+    opposite &&
+      notice(
+        "info",
+        `The ACL with the permission ${words(opposite.permission)} for the same access remains. "moldau acls remove" would delete both.`,
+      ),
   );
 }
 

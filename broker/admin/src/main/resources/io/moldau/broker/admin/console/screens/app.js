@@ -9,10 +9,11 @@ import { Overlays, openDialog, toast } from "../ui/overlays.js";
 import { action, emptyState, errorNotice, iconAction, notice, PageHeader } from "../ui/parts.js";
 import { text } from "../ui/text.js";
 import { AccessScreen } from "./access.js";
+import { BrokerSettingsScreen } from "./broker-settings.js";
 import { FinderDialog } from "./finder.js";
 import { GroupScreen } from "./group.js";
 import { GroupsScreen } from "./groups.js";
-import { LinkScreen } from "./links.js";
+import { LinkScreen, LinksScreen } from "./links.js";
 import { LoginScreen } from "./login.js";
 import { OverviewScreen } from "./overview.js";
 import { RecordsScreen } from "./records.js";
@@ -26,12 +27,13 @@ const SECTIONS = [
   ["records", "Records"],
   ["groups", "Groups"],
   ["access", "Access"],
+  ["links", "Links"],
+  ["settings", "Settings"],
 ];
 
 /** The entries of the navigation for the screens that have none of their own. */
 const PARENT_SECTIONS = new Map([
   ["", "overview"],
-  ["links", "overview"],
   ["trash", "topics"],
 ]);
 
@@ -68,7 +70,9 @@ function Screen({ segments: [section, name, tab] }) {
     case "overview":
       return h(OverviewScreen, null);
     case "links":
-      return h(LinkScreen, { name: name ?? "" });
+      return name ? h(LinkScreen, { name, tab: tab ?? "topics" }) : h(LinksScreen, null);
+    case "settings":
+      return h(BrokerSettingsScreen, { node: name ?? "" });
     case "topics":
       return name ? h(TopicScreen, { topic: name, tab: tab ?? "partitions" }) : h(TopicsScreen, { tab: "topics" });
     case "trash":
@@ -99,7 +103,7 @@ function Shell({ session, onLogout }) {
   const segments = useLocation();
   const [section = "", name] = segments;
   const current = PARENT_SECTIONS.get(section) ?? section;
-  const page = JSON.stringify([current, current === "access" ? null : name]);
+  const page = JSON.stringify([current, current === "access" || current === "settings" ? null : name]);
   const content = useRef(/** @type {HTMLElement | null} */ (null));
   const firstPage = useRef(page);
   useEffect(() => {

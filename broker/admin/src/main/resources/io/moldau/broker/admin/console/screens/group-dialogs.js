@@ -1,21 +1,20 @@
 import { h } from "preact";
+import { useState } from "preact/hooks";
 import { call } from "../lib/api.js";
 import { div, p, strong } from "../lib/dom.js";
-import { count, isoTime, localTime, plural } from "../lib/format.js";
-import { useApi, useDebounced, useFields } from "../lib/hooks.js";
+import { count, isoTime, plural } from "../lib/format.js";
+import { useFields, usePreview } from "../lib/hooks.js";
 import { navigate } from "../lib/router.js";
 import { moldau } from "../lib/shell.js";
-import { selectField, textField } from "../ui/fields.js";
+import { anHourAgo } from "../lib/time.js";
+import { OFFSET, selectField, textField } from "../ui/fields.js";
 import { ActionDialog, toast } from "../ui/overlays.js";
 import { errorNotice, notice, placeholder } from "../ui/parts.js";
-import { dataTable } from "../ui/table.js";
+import { previewTable } from "../ui/table.js";
 import { muted, text } from "../ui/text.js";
+import { useTimeField } from "../ui/time-field.js";
 
 /** @typedef {Api.Routes["POST /groups/{group}/offset-reset"]["request"]} ResetRequest */
-
-const PREVIEW_ROWS = 200;
-const PREVIEW_REFRESH_MS = 30_000;
-const HOUR_MS = 3_600_000;
 
 /** @type {import("../ui/fields.js").Choices} */
 const TARGETS = [
@@ -63,7 +62,7 @@ function preview(changes) {
       strong(null, count(skipped)),
       ".",
     ),
-    div("card list preview", dataTable("Preview", PREVIEW_COLUMNS, changes.slice(0, PREVIEW_ROWS))),
+    previewTable(PREVIEW_COLUMNS, changes),
   ];
 }
 
@@ -92,21 +91,12 @@ function membersNotice({ members }) {
 
 /** @param {{group: Api.GroupDetail, historyMs?: number}} props */
 export function ResetOffsetsDialog({ group, historyMs }) {
-  const initialTime = localTime(historyMs ?? Date.now() - HOUR_MS)
-    .slice(0, 19)
-    .replace(" ", "T");
-  const [fields, bind] = useFields({
-    to: historyMs ? "history" : "earliest",
-    number: "0",
-    time: initialTime,
-    topic: "",
-    partitions: "",
-  });
+  const [initialMs] = useState(historyMs ?? anHourAgo());
+  const [timestampMs, timeControls] = useTimeField(initialMs);
+  const [fields, bind] = useFields({ to: historyMs ? "history" : "earliest", number: "0", topic: "", partitions: "" });
   const to = /** @type {ResetRequest["to"]} */ (fields.to);
   const byNumber = to === "offset" || to === "shift";
   const byTime = to === "time" || to === "history";
-  // The field has no milliseconds.
-  const timestampMs = historyMs && fields.time === initialTime ? historyMs : Date.parse(fields.time) || 0;
   /** @type {ResetRequest} */
   const request = {
     group: group.summary.id,
@@ -116,28 +106,26 @@ export function ResetOffsetsDialog({ group, historyMs }) {
     topic: fields.topic || null,
     partitions: fields.topic ? (fields.partitions.match(/\d+/g) ?? []).map(Number) : [],
   };
-  const settled = useDebounced(JSON.stringify(request), 250);
-  const { data, error, loading } = useApi(
-    "POST /groups/{group}/offset-reset",
-    {
-      ...JSON.parse(settled),
-      execute: false,
-    },
-    PREVIEW_REFRESH_MS,
-  );
+  const problem =
+    (to === "offset" && !OFFSET.test(fields.number) && "Enter the offset as a whole number without a sign.") ||
+    (to === "shift" &&
+      !OFFSET.test(fields.number.replace(/^\s*[+-]/, "")) &&
+      "Enter the distance as a whole number, such as -100.") ||
+    (byTime && timestampMs === null && "Enter a valid time.") ||
+    (fields.topic !== "" && !/^[\d\s,]*$/.test(fields.partitions) && "Enter the partitions as a list, such as 0,1,2.");
+  const { data, error, loading } = usePreview("POST /groups/{group}/offset-reset", problem ? null : request);
   const run = async () => {
     const { changes } = await call("POST /groups/{group}/offset-reset", { ...request, execute: true });
     toast(`Reset the offsets of ${plural(changes.length, "partition")}.`);
   };
-  const isPreviewed = settled === JSON.stringify(request) && !loading && !error && Boolean(data?.changes.length);
   return h(
     ActionDialog,
     {
       title: "Reset offsets",
       submit: "Reset",
       wide: true,
-      disabled: !isPreviewed,
-      command: resetCommand(request),
+      disabled: loading || error !== null || !data?.changes.length,
+      command: problem ? null : resetCommand(request),
       run,
     },
     membersNotice(group),
@@ -149,15 +137,14 @@ export function ResetOffsetsDialog({ group, historyMs }) {
         TARGETS.filter(([key]) => key !== "history" || group.summary.type !== "share"),
       ),
       byNumber && textField(to === "offset" ? "Offset" : "Distance", bind("number"), { required: true }),
-      byTime && textField("Local time", bind("time"), { type: "datetime-local", required: true }),
     ),
+    byTime && timeControls,
     div(
       "field-row",
       textField("Topic", bind("topic"), { placeholder: "All of the group's topics" }),
       textField("Partitions", bind("partitions"), { placeholder: "All", disabled: !fields.topic }),
     ),
-    errorNotice(error),
-    data ? preview(data.changes) : !error && placeholder(),
+    problem ? notice("warning", problem) : (errorNotice(error) ?? (data ? preview(data.changes) : placeholder())),
   );
 }
 

@@ -21,6 +21,7 @@ import {
 } from "../ui/parts.js";
 import { dataTable, serverList } from "../ui/table.js";
 import { ago, escaped, mono, muted, text, topicLink } from "../ui/text.js";
+import { DeadLetters } from "./dead-letters.js";
 import { DeleteGroupDialog, ResetOffsetsDialog } from "./group-dialogs.js";
 import { lagCell, lagTime, stateBadge } from "./groups.js";
 
@@ -239,7 +240,10 @@ function History({ group }) {
 }
 
 /** @type {Record<string, import("preact").FunctionComponent<TabProps>>} */
-const TABS = { lag: Lag, members: Members, rebalances: Rebalances, history: History };
+const TABS = { lag: Lag, members: Members, rebalances: Rebalances, history: History, "dead-letters": DeadLetters };
+
+/** @type {Record<string, string>} */
+const TAB_LABELS = { history: "Offset history", "dead-letters": "Dead letters" };
 
 /**
  * @param {Api.GroupDetail} group
@@ -247,7 +251,7 @@ const TABS = { lag: Lag, members: Members, rebalances: Rebalances, history: Hist
  */
 function content(group, tab) {
   const { summary } = group;
-  const keys = Object.keys(TABS).filter((key) => key !== "history" || summary.type !== "share");
+  const keys = Object.keys(TABS).filter((key) => key !== (summary.type === "share" ? "history" : "dead-letters"));
   return [
     group.expiringOffsets > 0 &&
       notice(
@@ -262,7 +266,7 @@ function content(group, tab) {
     ]),
     tabs(
       tab,
-      keys.map((key) => [key, key === "history" ? "Offset history" : words(key), href("groups", summary.id, key)]),
+      keys.map((key) => [key, TAB_LABELS[key] ?? words(key), href("groups", summary.id, key)]),
     ),
     h((keys.includes(tab) && TABS[tab]) || Lag, { group }),
   ];

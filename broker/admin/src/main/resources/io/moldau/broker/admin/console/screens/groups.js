@@ -71,7 +71,7 @@ export function GroupsScreen() {
         type || state
           ? emptyState("No groups match the filters")
           : emptyState("No groups yet", p(null, "A group appears when a consumer joins it or commits an offset.")),
-      command: "moldau groups list",
+      command: type || state ? null : "moldau groups list",
     }),
   );
 }

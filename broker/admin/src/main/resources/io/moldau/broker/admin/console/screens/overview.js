@@ -1,10 +1,9 @@
 import { Fragment, h } from "preact";
 import { call } from "../lib/api.js";
 import { a, dd, div, dl, dt, h2, h3, header, li, p, section, span, strong, ul } from "../lib/dom.js";
-import { byteRate, bytes, compact, count, duration, plural, sum, words } from "../lib/format.js";
+import { byteRate, bytes, count, duration, plural, words } from "../lib/format.js";
 import { useApi } from "../lib/hooks.js";
 import { href } from "../lib/router.js";
-import { Chart } from "../ui/chart.js";
 import { ActionDialog, openDialog, toast } from "../ui/overlays.js";
 import {
   action,
@@ -21,68 +20,10 @@ import {
 import { dataTable } from "../ui/table.js";
 import { escaped, mono, muted, text, topicLink } from "../ui/text.js";
 import { Links } from "./links.js";
+import { TrafficCharts } from "./traffic.js";
 
-const SAMPLE_MS = 2000;
-const HISTORY_MS = 600_000;
-const CHART_SPAN_MS = 30_000;
+const REFRESH_MS = 2000;
 const BACKGROUND_ROWS = 10;
-
-/**
- * The traffic of the nodes at each refresh. An entry without nodes breaks the lines.
- * @type {{atMs: number, nodes: Api.Traffic[]}[]}
- */
-let history = [];
-
-/** @param {Api.Overview} overview */
-function addSample({ nowMs, nodes }) {
-  const lastMs = history.at(-1)?.atMs ?? nowMs - SAMPLE_MS;
-  if (nowMs > lastMs) {
-    const gap = nowMs - lastMs > 10 * SAMPLE_MS ? [{ atMs: lastMs + 1, nodes: [] }] : [];
-    const sample = { atMs: nowMs, nodes: nodes.flatMap((node) => node.traffic ?? []) };
-    history = [...history, ...gap, sample].filter(({ atMs }) => atMs > nowMs - HISTORY_MS);
-  }
-}
-
-function charts() {
-  const common = { times: history.map(({ atMs }) => atMs), spanMs: CHART_SPAN_MS };
-  /** @param {keyof Api.Traffic} field */
-  const total = (field) => history.map(({ nodes }) => sum(nodes.map((node) => node[field])));
-  /** @param {keyof Api.Traffic} field */
-  const highest = (field) =>
-    history.map(({ nodes }) => {
-      const known = nodes.flatMap((node) => node[field] ?? []);
-      return known.length === 0 ? null : Math.max(...known);
-    });
-  return div(
-    "charts",
-    h(Chart, {
-      ...common,
-      title: "Throughput",
-      format: byteRate,
-      base: 1024,
-      series: [
-        { name: "in", values: total("bytesInPerSecond") },
-        { name: "out", values: total("bytesOutPerSecond") },
-      ],
-    }),
-    h(Chart, {
-      ...common,
-      title: "Records",
-      format: compact,
-      series: [{ name: "per second", values: total("recordsInPerSecond") }],
-    }),
-    h(Chart, {
-      ...common,
-      title: "Produce latency of the slowest node",
-      format: duration,
-      empty: "No produce requests",
-      series: [
-        { name: "p50", values: highest("produceP50Ms") },
-        { name: "p99", values: highest("produceP99Ms") },
-      ],
-    }),
-  );
-}
 
 /** @param {Api.Problem[]} problems */
 function health(problems) {
@@ -219,7 +160,6 @@ function Moves() {
 
 /** @param {Api.Overview} overview */
 function content(overview) {
-  addSample(overview);
   const active = overview.nodes.filter((node) => node.state === "active").length;
   return h(
     Fragment,
@@ -231,7 +171,7 @@ function content(overview) {
       ["Topics", a({ href: href("topics") }, count(overview.topics)), plural(overview.partitions, "partition")],
       ["Groups", a({ href: href("groups") }, count(overview.groups))],
     ]),
-    charts(),
+    h(TrafficCharts, null),
     titled(
       "Nodes",
       div(
@@ -247,7 +187,7 @@ function content(overview) {
 }
 
 export function OverviewScreen() {
-  const { data, error } = useApi("GET /cluster", {}, SAMPLE_MS);
+  const { data, error } = useApi("GET /cluster", {}, REFRESH_MS);
   const detail = data && span(null, "Cluster ", mono(data.clusterId), ` · served by node ${data.node}`);
   return h(
     Fragment,

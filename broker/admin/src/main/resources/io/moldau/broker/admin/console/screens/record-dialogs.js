@@ -7,7 +7,6 @@ import { useFields } from "../lib/hooks.js";
 import { moldau, quote } from "../lib/shell.js";
 import { checkbox, optionalNumber, parsePairs, selectField, textField } from "../ui/fields.js";
 import { ActionDialog, toast } from "../ui/overlays.js";
-import { notice } from "../ui/parts.js";
 
 /** @type {import("../ui/fields.js").Choices} */
 const ENCODINGS = [
@@ -111,49 +110,6 @@ export function ProduceDialog({ topic, record, onProduced }) {
     ),
     others.length > 0 &&
       checkbox(`Also copy the headers that are not one line of text (${others.length})`, keepOthers, setKeepOthers),
-  );
-}
-
-/** @param {{topic: string, record: Api.TopicRecord, onProduced: () => void}} props */
-export function ResendDialog({ topic, record, onProduced }) {
-  const { partition, offset } = record;
-  const [{ toTopic, toPartition }, bind] = useFields({ toTopic: topic, toPartition: "" });
-  const run = async () => {
-    confirmProduced(
-      await call("POST /topics/{topic}/resend", {
-        topic,
-        partition,
-        offset,
-        toTopic,
-        toPartition: optionalNumber(toPartition),
-      }),
-    );
-    onProduced();
-  };
-  const read = moldau("consume", [topic], { "-p": partition, "-o": offset, "-c": 1 });
-  const write = moldau("produce", [toTopic], {
-    "-p": toPartition || (toTopic === topic ? partition : null),
-    "-k": record.key?.text,
-    "-H": record.headers.filter(isEditable).map(({ key, value }) => `${key}=${value?.text}`),
-  });
-  return h(
-    ActionDialog,
-    { title: "Resend the record", submit: "Resend", command: `${read} | ${write}`, run },
-    p(
-      null,
-      `This produces the key, value and headers at offset ${count(offset)} of partition ${partition} again, byte for byte.`,
-    ),
-    div(
-      "field-row uneven",
-      textField("To topic", bind("toTopic"), { required: true }),
-      textField("To partition", bind("toPartition"), {
-        type: "number",
-        min: 0,
-        placeholder: toTopic === topic ? "Same" : "By key",
-      }),
-    ),
-    record.transaction === "aborted" &&
-      notice("warning", "The record's transaction was aborted, but consumers will read the copy."),
   );
 }
 

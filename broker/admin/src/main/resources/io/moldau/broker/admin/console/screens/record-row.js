@@ -9,7 +9,8 @@ import { segmented } from "../ui/fields.js";
 import { openDialog } from "../ui/overlays.js";
 import { action, badge, CopyButton, errorNotice } from "../ui/parts.js";
 import { escaped, muted, text } from "../ui/text.js";
-import { ProduceDialog, ResendDialog } from "./record-dialogs.js";
+import { ProduceDialog } from "./record-dialogs.js";
+import { ResendDialog } from "./resend-dialog.js";
 
 /** @typedef {{topic: string, record: Api.TopicRecord, onProduced: () => void}} RecordProps */
 

@@ -10,6 +10,7 @@ import { checkbox, optionalNumber, parsePairs, textField } from "../ui/fields.js
 import { ActionDialog, openDialog, toast } from "../ui/overlays.js";
 import { notice } from "../ui/parts.js";
 import { text } from "../ui/text.js";
+import { readableSetting } from "./setting-values.js";
 
 export function CreateTopicDialog() {
   const [{ name, partitions, replicas, settings }, bind] = useFields({
@@ -76,22 +77,6 @@ export function AddPartitionsDialog({ topic }) {
       "Partitions cannot be removed. Later records of a key may go to another partition than its earlier records.",
     ),
   );
-}
-
-/**
- * Returns a duration or a size in a readable unit, or null if the setting is neither.
- * @param {string} name
- * @param {string | null} value
- */
-export function readableSetting(name, value) {
-  const format = name.endsWith(".ms") ? duration : name.endsWith(".bytes") && bytes;
-  if (!format || value === null || !/^-?\d+$/.test(value)) {
-    return null;
-  }
-  if (value === "9223372036854775807" || (value === "-1" && name.startsWith("retention."))) {
-    return "unlimited";
-  }
-  return Number(value) >= 1000 ? format(Number(value)) : null;
 }
 
 /** @param {{topic: string, setting: Api.TopicConfig}} props */

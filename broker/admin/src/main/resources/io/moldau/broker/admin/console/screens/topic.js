@@ -23,19 +23,12 @@ import { serverList } from "../ui/table.js";
 import { ago, mono, muted, text } from "../ui/text.js";
 import { GROUP_COLUMNS } from "./groups.js";
 import { RecordBrowser } from "./records.js";
-import { AddPartitionsDialog, DeleteTopicDialog, EditSettingDialog, readableSetting } from "./topic-dialogs.js";
+import { readableSetting, sourceBadge } from "./setting-values.js";
+import { AddPartitionsDialog, DeleteTopicDialog, EditSettingDialog } from "./topic-dialogs.js";
 import { topicBadges } from "./topics.js";
+import { TrimDialog } from "./trim-dialog.js";
 
 /** @typedef {{topic: Api.TopicSummary}} TabProps */
-
-/** @type {Record<string, string>} */
-const SOURCES = {
-  dynamic_topic_config: "Topic",
-  dynamic_broker_config: "Node",
-  dynamic_default_broker_config: "Cluster",
-  static_broker_config: "Node's file",
-  default_config: "Default",
-};
 
 /** @param {Api.TopicPartitionState} partition */
 function replicas(partition) {
@@ -106,10 +99,7 @@ function Settings({ topic }) {
         label: "Source",
         sort: "source",
         style: "optional",
-        cell: ({ source }) =>
-          source === "default_config"
-            ? muted("Default")
-            : badge(SOURCES[source] ?? words(source), source === "dynamic_topic_config" ? "info" : "neutral"),
+        cell: ({ source }) => sourceBadge(source, "dynamic_topic_config"),
       },
       {
         label: "Actions",
@@ -228,6 +218,7 @@ export function TopicScreen({ topic: name, tab }) {
         parent: ["Topics", href("topics")],
         detail: topic && div("badges", mono(topic.id), topicBadges(topic)),
       },
+      topic && action("Delete records", () => openDialog(TrimDialog, { topic }), { icon: "empty" }),
       topic && action("Delete", () => openDialog(DeleteTopicDialog, { topic }), { icon: "trash", style: "danger" }),
     ),
     errorNotice(error),

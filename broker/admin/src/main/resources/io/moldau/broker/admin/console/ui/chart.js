@@ -11,7 +11,7 @@ import { localTime } from "../lib/format.js";
  * @property {number[]} times in ascending order, one for each value of a series
  * @property {Series[]} series
  * @property {(value: number | null) => string} format
- * @property {number} [spanMs] the least time that the axis covers
+ * @property {boolean[]} [incomplete] for each time, whether the values lack a part; such periods are shaded
  * @property {number} [base] 1024 to round the axis for bytes
  * @property {string} [empty] shown while there are no values
  */
@@ -49,10 +49,10 @@ function runs(values, point) {
 }
 
 /** @param {ChartProps} props */
-export function Chart({ title, times, series, format, spanMs = 1, base = 1000, empty = "Collecting samples" }) {
+export function Chart({ title, times, series, format, incomplete = [], base = 1000, empty = "Collecting samples" }) {
   const [pointer, setPointer] = useState(/** @type {number | null} */ (null));
   const end = times.at(-1) ?? Date.now();
-  const start = Math.min(times[0] ?? end, end - spanMs);
+  const start = Math.min(times[0] ?? end, end - 1);
   const known = series.flatMap((each) => each.values).filter((value) => value !== null);
   const maximum = axisMaximum(Math.max(...known, 0) * 1.05 || 2, base);
   const xs = times.map((ms) => ((ms - start) / (end - start)) * SIZE);
@@ -76,6 +76,10 @@ export function Chart({ title, times, series, format, spanMs = 1, base = 1000, e
       ];
     }),
   );
+  const shades = runs(
+    incomplete.map((isIncomplete) => (isIncomplete ? 0 : null)),
+    (i) => [xs[i - 1] ?? 0, xs[i] ?? 0],
+  ).map((run) => path({ class: "incomplete", d: `M${run[0]?.[0]},0H${run.at(-1)?.[1]}V${SIZE}H${run[0]?.[0]}Z` }));
   return section(
     "card chart",
     header(
@@ -93,6 +97,7 @@ export function Chart({ title, times, series, format, spanMs = 1, base = 1000, e
       svg(
         { viewBox: `0 0 ${SIZE} ${SIZE}`, preserveAspectRatio: "none", "aria-hidden": "true" },
         [0, SIZE / 2, SIZE].map((y) => line({ class: "grid", x1: 0, x2: SIZE, y1: y, y2: y })),
+        shades,
         lines,
         pointer !== null &&
           selected >= 0 &&

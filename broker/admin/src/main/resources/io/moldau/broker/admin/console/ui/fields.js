@@ -123,6 +123,9 @@ export function segmented(name, { value, onValue }, choices) {
   );
 }
 
+/** An offset, with or without the separators with which the console shows it. */
+export const OFFSET = /^\s*(\d+|\d{1,3}(,\d{3})+)\s*$/;
+
 /**
  * Returns null for an empty field.
  * @param {string} value

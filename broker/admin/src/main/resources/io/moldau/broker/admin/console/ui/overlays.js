@@ -99,7 +99,7 @@ export function Modal({ label, kind = "", children }) {
  * @typedef {object} ActionProps
  * @property {string} title
  * @property {string} submit the label of the button
- * @property {string} command the command line that does the same
+ * @property {string | null} command the command line that does the same, if there is one
  * @property {() => Promise<unknown>} run
  * @property {string} [confirm] the name that the user must type, for an action that destroys data
  * @property {boolean} [disabled]
@@ -155,7 +155,7 @@ export function ActionDialog({ title, submit, command, run, confirm, disabled, w
             { value: typed, onValue: setTyped },
             { hint: p(null, "Type ", span("mono strong", text(expected)), " to confirm.") },
           ),
-        commandLine(command),
+        command && commandLine(command),
         errorNotice(error),
       ),
       footer(

@@ -27,6 +27,7 @@ import { commandLine, emptyState, errorNotice, iconAction, placeholder, unavaila
  */
 
 const PAGE_ITEMS = 50;
+const PREVIEW_ITEMS = 200;
 
 /**
  * The search and order of the lists that were visited, so that going back restores them.
@@ -101,6 +102,20 @@ export function dataTable(name, columns, items, order, onOrder) {
 }
 
 /**
+ * The rows that an action changes, within a dialog.
+ * @template T
+ * @param {Column<T>[]} columns
+ * @param {T[]} items
+ */
+export function previewTable(columns, items) {
+  return div(
+    "card list preview",
+    dataTable("Preview", columns, items.slice(0, PREVIEW_ITEMS)),
+    items.length > PREVIEW_ITEMS && div("progress", `The first ${PREVIEW_ITEMS} of ${count(items.length)} rows.`),
+  );
+}
+
+/**
  * @param {number} skip
  * @param {number} total
  * @param {(skip: number) => void} onSkip
@@ -127,7 +142,7 @@ function pager(skip, total, onSkip) {
  * @property {Order} [order] the initial order
  * @property {boolean} [searchable] false if the items have no text
  * @property {Children} [filters]
- * @property {string} [command]
+ * @property {string | null} [command]
  */
 
 /** @param {ListProps<any> & {route: any}} props */

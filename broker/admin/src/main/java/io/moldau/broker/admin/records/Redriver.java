@@ -1,0 +1,81 @@
+package io.moldau.broker.admin.records;
+
+import io.moldau.broker.access.Resource;
+import io.moldau.broker.admin.cluster.ApiCall;
+import io.moldau.broker.admin.model.DeadLetterModel.RedriveRequest;
+import io.moldau.broker.admin.model.DeadLetterModel.RedriveStep;
+import io.moldau.broker.admin.route.ApiException;
+import io.moldau.broker.share.DeadLetter;
+import io.moldau.env.Clock;
+import java.util.LinkedHashMap;
+import java.util.SequencedMap;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.resource.ResourceType;
+import org.jspecify.annotations.Nullable;
+
+/// Serves the requests of redrives, one at a time. A client repeats its request until the redrive
+/// is complete, so it shows progress, stops when it wants, and is authorized for each step.
+/// Thread-safe.
+public final class Redriver {
+    /// Limits the redrives that were neither completed nor continued.
+    private static final int RUNS_MAX = 8;
+
+    private final Clock clock;
+    private final ReadLimiter limiter;
+    private final Lock lock = new ReentrantLock();
+
+    /// By cursor, the least recently used first.
+    private final SequencedMap<String, RedriveRun> runs = new LinkedHashMap<>();
+
+    public Redriver(Clock clock, ReadLimiter limiter) {
+        this.clock = clock;
+        this.limiter = limiter;
+    }
+
+    public RedriveStep step(ApiCall call, RedriveRequest request) {
+        var group = request.group();
+        var topic = RedriveProgress.deadLetterTopic(call, group);
+        if (topic == null) {
+            throw ApiException.invalid(
+                    "Group %s has no dead-letter topic (%s)."
+                            .formatted(group, DeadLetter.TOPIC_CONFIG));
+        }
+        call.authorize(
+                AclOperation.DESCRIBE,
+                new Resource(ResourceType.GROUP, group),
+                ApiKeys.DESCRIBE_SHARE_GROUP_OFFSETS);
+        new RedriveProgress(call, group).authorize(AclOperation.READ, ApiKeys.OFFSET_COMMIT, topic);
+        if (!lock.tryLock()) {
+            throw ApiException.tooManyRequests(
+                    "This node is busy with another redrive. Try again.", 1);
+        }
+        try {
+            return limiter.run(() -> step(call, group, topic, request.cursor()));
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    private RedriveStep step(ApiCall call, String group, String topic, @Nullable String cursor) {
+        call.cluster().catchUp();
+        var run = cursor == null ? new RedriveRun(call, group, topic) : runs.remove(cursor);
+        if (run == null || !run.isOf(group, topic)) {
+            throw ApiException.of(
+                    Errors.RESOURCE_NOT_FOUND,
+                    "This node no longer knows the redrive. Start it again to send the remaining records.");
+        }
+        var step = run.step(call, clock.wallMs());
+        if (step.cursor() != null) {
+            runs.put(step.cursor(), run);
+        }
+        if (runs.size() > RUNS_MAX) {
+            runs.pollFirstEntry();
+        }
+        call.cluster().catchUp();
+        return step;
+    }
+}
