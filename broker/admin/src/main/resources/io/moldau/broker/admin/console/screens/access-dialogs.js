@@ -100,7 +100,7 @@ export function QuotaDialog({ quota }) {
     toast(set.length > 0 ? "Saved the quotas." : "Removed the quotas.");
   };
   const command = [
-    "moldau kafka-configs --alter",
+    "moldau kafka-configs --bootstrap-server localhost:9092 --alter",
     ...components.map(
       ([key, , type]) =>
         `--entity-type ${type} ${fields[key] ? `--entity-name ${quote(fields[key])}` : "--entity-default"}`,
