@@ -5,7 +5,7 @@ import io.moldau.broker.api.Futures;
 import io.moldau.broker.api.MetadataAccess;
 import io.moldau.broker.api.RequestContext;
 import io.moldau.broker.api.RequestHandler;
-import io.moldau.broker.coordinator.ClientRegex;
+import io.moldau.broker.text.ClientRegex;
 import io.moldau.broker.txn.TransactionCoordinator;
 import io.moldau.env.Clock;
 import io.moldau.metadata.TransactionImage;

@@ -1,9 +1,9 @@
 package io.moldau.broker.group.consumer;
 
 import com.google.re2j.PatternSyntaxException;
-import io.moldau.broker.coordinator.ClientRegex;
 import io.moldau.broker.group.history.RebalanceReason;
 import io.moldau.broker.group.history.RebalanceReason.Kind;
+import io.moldau.broker.text.ClientRegex;
 import java.util.Optional;
 import java.util.Set;
 import org.apache.kafka.common.protocol.Errors;

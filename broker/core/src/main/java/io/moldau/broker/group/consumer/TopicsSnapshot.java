@@ -1,7 +1,7 @@
 package io.moldau.broker.group.consumer;
 
 import com.google.re2j.PatternSyntaxException;
-import io.moldau.broker.coordinator.ClientRegex;
+import io.moldau.broker.text.ClientRegex;
 import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.PartitionId;
 import io.moldau.metadata.TopicChange;

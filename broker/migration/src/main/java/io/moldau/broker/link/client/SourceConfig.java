@@ -1,7 +1,7 @@
 package io.moldau.broker.link.client;
 
 import com.google.re2j.Pattern;
-import io.moldau.broker.coordinator.ClientRegex;
+import io.moldau.broker.text.ClientRegex;
 import io.moldau.proto.link.LinkSettings;
 import java.io.IOException;
 import java.util.HashMap;

@@ -1,4 +1,4 @@
-package io.moldau.broker.coordinator;
+package io.moldau.broker.text;
 
 import com.google.re2j.Pattern;
 import com.google.re2j.PatternSyntaxException;

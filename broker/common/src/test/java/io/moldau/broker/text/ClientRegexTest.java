@@ -1,4 +1,4 @@
-package io.moldau.broker.coordinator;
+package io.moldau.broker.text;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
