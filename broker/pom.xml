@@ -14,6 +14,7 @@
     <module>common</module>
     <module>core</module>
     <module>admin-api</module>
+    <module>records</module>
     <module>admin</module>
     <module>migration</module>
     <module>monitoring</module>

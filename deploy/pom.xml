@@ -85,6 +85,11 @@
                   <artifact>org.apache.kafka:kafka-*-coordinator</artifact>
                   <includes><include>org/apache/kafka/coordinator/*/generated/*.class</include></includes>
                 </filter>
+                <!-- Unused parts of Kotlin's library that contain code under other licenses. -->
+                <filter>
+                  <artifact>org.jetbrains.kotlin:kotlin-stdlib</artifact>
+                  <excludes><exclude>kotlin/math/**</exclude><exclude>kotlin/time/**</exclude></excludes>
+                </filter>
                 <!-- Ratis does not need its OpenSSL binaries. -->
                 <filter>
                   <artifact>org.apache.ratis:ratis-thirdparty-misc</artifact>

@@ -13,6 +13,7 @@
 
   <dependencies>
     <dependency><groupId>io.moldau</groupId><artifactId>broker-admin-api</artifactId></dependency>
+    <dependency><groupId>io.moldau</groupId><artifactId>broker-records</artifactId></dependency>
     <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId></dependency>
   </dependencies>
 </project>

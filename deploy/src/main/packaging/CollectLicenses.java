@@ -24,7 +24,7 @@ class CollectLicenses {
     /// Apache-2.0, MIT, BSD and CC0, as POMs spell them. Go's license is BSD-3-Clause.
     private static final Pattern PERMISSIVE =
             Pattern.compile(
-                    "(?i)(The )?(Apache( Software)?( License,)?( Version)?[ -]2\\.0"
+                    "(?i)(The )?(Apache( Software)?( License,?)?( Version)?[ -]2\\.0"
                             + "|(MIT|BSD[ -][23]-Clause|Go)( License)?"
                             + "|Public Domain, per Creative Commons CC0)");
 

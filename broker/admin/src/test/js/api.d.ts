@@ -122,15 +122,15 @@ declare namespace Api {
       response: TopicSegmentPage;
     };
     "GET /topics/{topic}/records": {
-      request: { topic: string; partition?: number | null; from?: "newest" | "oldest" | "offset" | "time" | null; offset?: string | null; timestampMs?: number | null; cursor?: string | null; search?: string | null; searchIn?: "all" | "key" | "value" | "headers" | null; limit?: number | null; waitMs?: number | null; truncateBytes?: number | null; };
+      request: { topic: string; partition?: number | null; from?: "newest" | "oldest" | "offset" | "time" | null; offset?: string | null; timestampMs?: number | null; cursor?: string | null; search?: string | null; searchIn?: "all" | "key" | "value" | "headers" | null; limit?: number | null; filter?: string | null; keyFormat?: "auto" | "text" | "json" | "int16" | "int32" | "int64" | "float32" | "float64" | "uuid" | "hex" | "base64" | "avro" | "protobuf" | "json_schema" | null; valueFormat?: "auto" | "text" | "json" | "int16" | "int32" | "int64" | "float32" | "float64" | "uuid" | "hex" | "base64" | "avro" | "protobuf" | "json_schema" | null; waitMs?: number | null; truncateBytes?: number | null; };
       response: RecordPage;
     };
     "GET /topics/{topic}/export": {
-      request: { topic: string; partition?: number | null; from?: "newest" | "oldest" | "offset" | "time" | null; offset?: string | null; timestampMs?: number | null; cursor?: string | null; search?: string | null; searchIn?: "all" | "key" | "value" | "headers" | null; limit?: number | null; format?: "jsonl" | "csv" | null; };
+      request: { topic: string; partition?: number | null; from?: "newest" | "oldest" | "offset" | "time" | null; offset?: string | null; timestampMs?: number | null; cursor?: string | null; search?: string | null; searchIn?: "all" | "key" | "value" | "headers" | null; limit?: number | null; filter?: string | null; keyFormat?: "auto" | "text" | "json" | "int16" | "int32" | "int64" | "float32" | "float64" | "uuid" | "hex" | "base64" | "avro" | "protobuf" | "json_schema" | null; valueFormat?: "auto" | "text" | "json" | "int16" | "int32" | "int64" | "float32" | "float64" | "uuid" | "hex" | "base64" | "avro" | "protobuf" | "json_schema" | null; format?: "json" | "jsonl" | "csv" | null; until?: string | null; committedOnly?: boolean; };
       response: never;
     };
     "POST /topics/{topic}/records": {
-      request: { topic: string; partition?: number | null; key?: { text?: string | null; base64?: string | null; } | null; value?: { text?: string | null; base64?: string | null; } | null; headers?: Array<{ key: string; value?: { text?: string | null; base64?: string | null; } | null; }>; };
+      request: { topic: string; partition?: number | null; key?: { text?: string | null; base64?: string | null; encoding?: { format: "auto" | "text" | "json" | "int16" | "int32" | "int64" | "float32" | "float64" | "uuid" | "hex" | "base64" | "avro" | "protobuf" | "json_schema"; schemaId?: number | null; subject?: string | null; messageType?: string | null; } | null; } | null; value?: { text?: string | null; base64?: string | null; encoding?: { format: "auto" | "text" | "json" | "int16" | "int32" | "int64" | "float32" | "float64" | "uuid" | "hex" | "base64" | "avro" | "protobuf" | "json_schema"; schemaId?: number | null; subject?: string | null; messageType?: string | null; } | null; } | null; headers?: Array<{ key: string; value?: { text?: string | null; base64?: string | null; encoding?: { format: "auto" | "text" | "json" | "int16" | "int32" | "int64" | "float32" | "float64" | "uuid" | "hex" | "base64" | "avro" | "protobuf" | "json_schema"; schemaId?: number | null; subject?: string | null; messageType?: string | null; } | null; } | null; }>; };
       response: Produced;
     };
     "GET /topics/{topic}/resend": {
@@ -325,6 +325,12 @@ declare namespace Api {
     pendingOffsets: string;
     letters: Array<DeadLetterEntry>;
     cursor: string | null;
+  }
+  interface DecodedData {
+    format: "auto" | "text" | "json" | "int16" | "int32" | "int64" | "float32" | "float64" | "uuid" | "hex" | "base64" | "avro" | "protobuf" | "json_schema";
+    guessed: boolean;
+    text: string;
+    truncated: boolean;
   }
   interface DeletedTopic {
     name: string;
@@ -587,6 +593,8 @@ declare namespace Api {
     sizeBytes: number;
     truncated: boolean;
     schemaId: number | null;
+    decoded: DecodedData | null;
+    error: string | null;
   }
   interface RecordHeader {
     key: string;
@@ -600,6 +608,7 @@ declare namespace Api {
     scannedRecords: number;
     scannedBytes: number;
     notices: Array<string>;
+    unmatched: Unmatched;
   }
   interface RedriveStep {
     sent: number;
@@ -768,6 +777,12 @@ declare namespace Api {
   interface UnavailableNode {
     node: number;
     reason: string;
+  }
+  interface Unmatched {
+    withoutField: number;
+    missingField: string | null;
+    undecided: number;
+    undecidedReason: string | null;
   }
   interface UserSummary {
     name: string;

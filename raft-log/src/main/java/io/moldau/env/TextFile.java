@@ -9,6 +9,7 @@ import java.io.StringReader;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.Charset;
+import java.nio.charset.CodingErrorAction;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -23,7 +24,7 @@ import java.util.regex.Pattern;
 /// Other encodings cannot be detected reliably. A comment in such an encoding is skipped; a value
 /// is rejected with its line number.
 public final class TextFile {
-    private static final int HEAD_BYTES = 64;
+    private static final int HEAD_BYTES = 4;
     private static final char BOM = '\ufeff';
     private static final Pattern SECRET =
             Pattern.compile("password|secret|jaas|credential|token", Pattern.CASE_INSENSITIVE);
@@ -54,11 +55,25 @@ public final class TextFile {
 
     /// Opens a file of any size for reading line by line. Malformed input is read as U+FFFD.
     public static BufferedReader lines(Path file) throws IOException {
-        var in = new BufferedInputStream(Files.newInputStream(file));
+        return open(Files.newInputStream(file), "\ufffd");
+    }
+
+    /// Opens a stream whose text must not change. Malformed input is read as an unpaired surrogate,
+    /// which valid input never contains.
+    public static BufferedReader markingMalformed(InputStream in) throws IOException {
+        return open(in, String.valueOf(Character.MIN_LOW_SURROGATE));
+    }
+
+    private static BufferedReader open(InputStream stream, String replacement) throws IOException {
+        var in = new BufferedInputStream(stream);
         in.mark(HEAD_BYTES);
-        var charset = charsetOf(in.readNBytes(HEAD_BYTES));
+        var decoder =
+                charsetOf(in.readNBytes(HEAD_BYTES))
+                        .newDecoder()
+                        .onMalformedInput(CodingErrorAction.REPLACE)
+                        .replaceWith(replacement);
         in.reset();
-        var reader = new BufferedReader(new InputStreamReader(in, charset));
+        var reader = new BufferedReader(new InputStreamReader(in, decoder));
         reader.mark(1);
         if (reader.read() != BOM) {
             reader.reset();

@@ -1,6 +1,7 @@
 package io.moldau.cli.common;
 
 import io.moldau.broker.config.InvalidSettingException;
+import io.moldau.broker.records.value.CodecException;
 import java.io.UncheckedIOException;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
@@ -50,6 +51,7 @@ public final class CliErrors {
                     CliException.failure(
                             messageOf(denied)
                                     + " An administrator can find the missing permission with: moldau acls denials");
+            case CodecException invalid -> CliException.failure(invalid.getMessage());
             case KafkaException rejected -> CliException.failure(messageOf(rejected));
             case UncheckedIOException io -> CliException.failure(messageOf(io.getCause()));
             case IllegalArgumentException invalid -> CliException.usage(messageOf(invalid));

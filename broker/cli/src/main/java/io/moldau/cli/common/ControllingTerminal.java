@@ -20,7 +20,7 @@ public final class ControllingTerminal {
     private ControllingTerminal() {}
 
     /// Returns true if standard error is a terminal, as determined by the launcher script.
-    static boolean isInteractive() {
+    public static boolean isInteractive() {
         return Boolean.getBoolean("moldau.interactive");
     }
 

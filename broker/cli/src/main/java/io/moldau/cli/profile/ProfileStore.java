@@ -23,7 +23,9 @@ record ProfileStore(Path directory) {
     static final String PASSWORD_FILE = "user-password-file";
     static final String TRUST = "trust";
     static final String COMMAND_CONFIG = "command-config";
-    static final List<String> KEYS = List.of(BOOTSTRAP, USER, PASSWORD_FILE, TRUST, COMMAND_CONFIG);
+    static final String SCHEMA_REGISTRY = "schema-registry";
+    static final List<String> KEYS =
+            List.of(BOOTSTRAP, USER, PASSWORD_FILE, TRUST, COMMAND_CONFIG, SCHEMA_REGISTRY);
 
     private static final List<String> FILE_KEYS = List.of(PASSWORD_FILE, TRUST, COMMAND_CONFIG);
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9_][A-Za-z0-9._-]{0,99}");

@@ -1,5 +1,6 @@
 package io.moldau.cli.profile;
 
+import io.moldau.broker.records.registry.RegistryConfig;
 import io.moldau.cli.common.CliException;
 import io.moldau.cli.common.CommandGroup;
 import io.moldau.cli.common.ExitStatus;
@@ -111,6 +112,12 @@ public final class ProfilesCommand extends CommandGroup {
                 description = "properties file with client settings")
         private Path configFile;
 
+        @Option(
+                names = "--schema-registry",
+                paramLabel = "URL",
+                description = "schema registry for consume and produce")
+        private String registryUrl;
+
         @Override
         protected int run() {
             if (bootstrap.isBlank()) {
@@ -120,6 +127,10 @@ public final class ProfilesCommand extends CommandGroup {
             var options = new HashMap<>(Map.of(ProfileStore.BOOTSTRAP, bootstrap));
             if (user != null) {
                 options.put(ProfileStore.USER, user);
+            }
+            if (registryUrl != null) {
+                var _ = RegistryConfig.of(Map.of(RegistryConfig.URL, registryUrl));
+                options.put(ProfileStore.SCHEMA_REGISTRY, registryUrl);
             }
             putFile(options, ProfileStore.PASSWORD_FILE, passwordFile);
             putFile(options, ProfileStore.TRUST, trustFile);

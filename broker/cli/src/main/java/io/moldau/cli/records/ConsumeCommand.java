@@ -1,24 +1,29 @@
 package io.moldau.cli.records;
 
 import io.moldau.broker.admin.model.OffsetTarget;
-import io.moldau.cli.common.ByteClients;
+import io.moldau.broker.admin.model.RecordModel.SearchScope;
+import io.moldau.broker.records.filter.RecordSelector;
+import io.moldau.broker.records.value.CodecException;
 import io.moldau.cli.common.CliException;
 import io.moldau.cli.common.ClientOptions;
-import io.moldau.cli.common.ExitStatus;
-import io.moldau.cli.common.FormattedCommand;
+import io.moldau.cli.common.ControllingTerminal;
 import io.moldau.cli.common.MoldauCommand;
 import io.moldau.cli.common.OffsetArguments;
+import io.moldau.cli.common.ProgressLine;
 import io.moldau.cli.text.RecordFormat;
-import io.moldau.cli.text.RecordJson;
 import java.io.IOException;
-import java.io.OutputStream;
-import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.TopicPartition;
@@ -32,7 +37,7 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "consume",
         description = {
-            "Print the records of a topic, by default from the beginning.",
+            "Print the records of topics, by default from the beginning.",
             "moldau consume greetings -f '%%t/%%p@%%o %%k=%%s\\n' -e"
         })
 public final class ConsumeCommand extends MoldauCommand {
@@ -40,8 +45,8 @@ public final class ConsumeCommand extends MoldauCommand {
 
     @Mixin private ClientOptions client;
 
-    @Parameters(paramLabel = "TOPIC", description = "topic to consume")
-    private String topic;
+    @Parameters(paramLabel = "TOPIC", arity = "1..*", description = "topics to consume")
+    private final Set<String> topics = new LinkedHashSet<>();
 
     @Option(
             names = {"-f", "--record-format"},
@@ -93,11 +98,32 @@ public final class ConsumeCommand extends MoldauCommand {
 
     @Option(
             names = "--format",
-            paramLabel = "table|json",
+            paramLabel = "table|json|csv",
             defaultValue = "table",
-            description = "json prints each record as an object on its own line")
-    private FormattedCommand.Format outputFormat;
+            description = "json prints each record as an object on its own line, and csv as a row")
+    private RecordPrinter.Format outputFormat;
 
+    @Option(
+            names = "--filter",
+            paramLabel = "EXPRESSION",
+            description = "only records for which this is true, such as 'value.total > 100'")
+    private String filter;
+
+    @Option(
+            names = "--search",
+            paramLabel = "TEXT",
+            description = "only records that contain this text")
+    private String search;
+
+    @Option(
+            names = "--search-in",
+            paramLabel = "all|key|value|headers",
+            description = "where to search (default: all)")
+    private SearchScope searchScope;
+
+    @Mixin private FormatOptions formats;
+
+    private final PollLimit pollLimit = new PollLimit();
     private final ConsumerShutdown shutdown = new ConsumerShutdown();
 
     @Override
@@ -107,19 +133,42 @@ public final class ConsumeCommand extends MoldauCommand {
                     "--group cannot be combined with --offset or --partition. To change the group's"
                             + " offsets, use: moldau groups reset-offsets");
         }
-        if (format != null && outputFormat == FormattedCommand.Format.JSON) {
-            throw CliException.usage("Use either --record-format or --format json.");
+        if (format != null && outputFormat != RecordPrinter.Format.TABLE) {
+            throw CliException.usage(
+                    "Use either --record-format or --format %s."
+                            .formatted(outputFormat.name().toLowerCase(Locale.ROOT)));
         }
-        var printer = printer();
-        if (shareGroup != null) {
-            if (group != null || startPosition != null || !onlyPartitions.isEmpty()) {
-                throw CliException.usage(
-                        "--share cannot be combined with --group, --offset or --partition.");
-            }
-            new ShareConsumption(client, shareGroup, topic, session())
-                    .run(printer, count, exitAtEnd);
-            return ExitStatus.OK;
+        if (shareGroup != null
+                && (group != null || startPosition != null || !onlyPartitions.isEmpty())) {
+            throw CliException.usage(
+                    "--share cannot be combined with --group, --offset or --partition.");
         }
+        if (shareGroup != null && (filter != null || search != null)) {
+            throw CliException.usage(
+                    "--share cannot be combined with --filter or --search: the group would lose the other records.");
+        }
+        var text = RecordFormat.parse(format == null ? "%s\\n" : format);
+        var selector = selector();
+        var settings = client.properties(Map.of());
+        try (var registry = formats.registry(settings)) {
+            var printer =
+                    new RecordPrinter(session(), outputFormat, text, selector, formats, registry);
+            return shareGroup == null
+                    ? consume(printer)
+                    : new ShareConsumption(client, shareGroup, List.copyOf(topics), session())
+                            .run(printer, count, exitAtEnd);
+        }
+    }
+
+    private RecordSelector selector() {
+        try {
+            return new RecordSelector(search, searchScope, filter, Instant.now());
+        } catch (CodecException invalid) {
+            throw CliException.usage(invalid.getMessage());
+        }
+    }
+
+    private int consume(RecordPrinter printer) throws IOException {
         var target = OffsetArguments.parse(startPosition == null ? "beginning" : startPosition);
         var defaults = new HashMap<String, Object>();
         defaults.put("auto.offset.reset", "earliest");
@@ -137,7 +186,11 @@ public final class ConsumeCommand extends MoldauCommand {
         properties.put("enable.auto.commit", "false");
         client.checkConnection(properties);
         try (shutdown;
-                var consumer = ByteClients.consumer(properties)) {
+                var consumer =
+                        new KafkaConsumer<>(
+                                properties,
+                                pollLimit.deserializer(false),
+                                pollLimit.deserializer(true))) {
             shutdown.watch(consumer);
             var out = new RecordOutput(session().rawOut(), session().unread());
             var progress = commits ? new PrintedOffsetTracker(consumer) : null;
@@ -145,58 +198,62 @@ public final class ConsumeCommand extends MoldauCommand {
                 consume(consumer, target, printer, out, progress);
             } catch (WakeupException _) {
                 // A signal ends the command normally.
+                if (exitAtEnd) {
+                    printNotice(
+                            "moldau: Stopped before the end, after %s records."
+                                    .formatted(printer.printed()));
+                }
             } finally {
                 out.flush();
                 if (progress != null) {
                     progress.commit(out.isClosed() ? out.consumed() : out.written());
                 }
             }
+            return printer.finish();
         }
-        return ExitStatus.OK;
-    }
-
-    interface Printer {
-        void print(ConsumerRecord<byte[], byte[]> record, OutputStream out) throws IOException;
-    }
-
-    private Printer printer() {
-        if (outputFormat == FormattedCommand.Format.JSON) {
-            return (record, out) ->
-                    out.write((RecordJson.of(record) + "\n").getBytes(StandardCharsets.UTF_8));
-        }
-        return RecordFormat.parse(format == null ? "%s\\n" : format)::write;
     }
 
     private void consume(
             KafkaConsumer<byte[], byte[]> consumer,
             OffsetTarget target,
-            Printer printer,
+            RecordPrinter printer,
             RecordOutput out,
             @Nullable PrintedOffsetTracker progress)
             throws IOException {
-        var partitions = partitions(consumer);
+        var partitions =
+                topics.stream().flatMap(topic -> partitions(consumer, topic).stream()).toList();
         Map<TopicPartition, Long> ends =
                 exitAtEnd ? new HashMap<>(consumer.endOffsets(partitions)) : null;
         if (group == null) {
             consumer.assign(partitions);
             seek(consumer, partitions, target);
         } else {
-            consumer.subscribe(List.of(topic), progress);
+            consumer.subscribe(topics, progress);
         }
-        long remaining = count;
-        while (remaining > 0 && !out.isClosed() && !reachedEnd(consumer, ends)) {
+        printer.printHeader(out);
+        var progressLine = new ProgressLine(session());
+        boolean showsProgress =
+                ControllingTerminal.isInteractive() && Files.isRegularFile(Path.of("/dev/fd/1"));
+        while (printer.printed() < count && !out.isClosed() && !reachedEnd(consumer, ends)) {
+            pollLimit.reset();
             for (var record : consumer.poll(POLL_TIMEOUT)) {
-                if (remaining > 0 && !shutdown.isRequested() && isBeforeEnd(record, ends)) {
-                    printer.print(record, out);
-                    remaining--;
+                if (printer.printed() < count
+                        && !shutdown.isRequested()
+                        && isBeforeEnd(record, ends)) {
+                    boolean isPrinted = printer.print(record, out);
                     if (progress != null) {
-                        progress.onPrinted(record, out.endRecord());
+                        progress.onPrinted(record, isPrinted ? out.endRecord() : out.written());
                     }
                 } else if (progress != null) {
                     progress.onWithheld(record);
                 }
             }
             out.flush();
+            if (ends != null && showsProgress) {
+                progressLine.show(
+                        "%s records written, %s offsets left"
+                                .formatted(printer.printed(), remainingOffsets(consumer, ends)));
+            }
             if (progress != null) {
                 progress.onCaughtUp(out.written());
                 progress.commit(out.consumed());
@@ -208,7 +265,7 @@ public final class ConsumeCommand extends MoldauCommand {
         }
     }
 
-    private List<TopicPartition> partitions(KafkaConsumer<byte[], byte[]> consumer) {
+    private List<TopicPartition> partitions(KafkaConsumer<byte[], byte[]> consumer, String topic) {
         var infos = consumer.partitionsFor(topic);
         if (infos == null || infos.isEmpty()) {
             throw CliException.failure(
@@ -257,6 +314,15 @@ public final class ConsumeCommand extends MoldauCommand {
                 || record.offset()
                         < ends.getOrDefault(
                                 new TopicPartition(record.topic(), record.partition()), 0L);
+    }
+
+    private static long remainingOffsets(
+            KafkaConsumer<byte[], byte[]> consumer, Map<TopicPartition, Long> ends) {
+        return consumer.assignment().stream()
+                .mapToLong(partition ->
+                        Math.max(
+                                0, ends.getOrDefault(partition, 0L) - consumer.position(partition)))
+                .sum();
     }
 
     private static boolean reachedEnd(

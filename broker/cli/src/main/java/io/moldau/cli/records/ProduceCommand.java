@@ -1,21 +1,32 @@
 package io.moldau.cli.records;
 
+import io.moldau.broker.records.file.CsvRecordReader;
+import io.moldau.broker.records.file.CsvRowReader;
+import io.moldau.broker.records.file.InputRecord;
+import io.moldau.broker.records.file.JsonRecordReader;
+import io.moldau.broker.records.file.RecordReader;
+import io.moldau.broker.records.value.CodecException;
 import io.moldau.cli.common.ByteClients;
 import io.moldau.cli.common.CliErrors;
 import io.moldau.cli.common.CliException;
 import io.moldau.cli.common.ClientOptions;
 import io.moldau.cli.common.ExitStatus;
 import io.moldau.cli.common.MoldauCommand;
-import java.io.BufferedInputStream;
-import java.io.ByteArrayOutputStream;
+import io.moldau.cli.common.ProgressLine;
+import java.io.FileInputStream;
+import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
+import org.apache.kafka.clients.producer.Callback;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.header.Header;
@@ -29,11 +40,25 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "produce",
         description = {
-            "Produce each line of standard input as a record.",
+            "Produce records from standard input or a file: by default, each line is a record.",
             "echo 'k1:hello' | moldau produce greetings -K :"
         })
 public final class ProduceCommand extends MoldauCommand {
     private static final int DELIVERY_TIMEOUT_MS = 30_000;
+    private static final int PROGRESS_RECORDS = 1_000;
+
+    private enum Format {
+        LINES,
+        JSON,
+        CSV,
+        CSV_ROWS;
+
+        /// The parser also accepts this spelling.
+        @Override
+        public String toString() {
+            return name().toLowerCase(Locale.ROOT).replace('_', '-');
+        }
+    }
 
     @Mixin private ClientOptions client;
 
@@ -75,77 +100,226 @@ public final class ProduceCommand extends MoldauCommand {
             description = "send an empty value as null (a tombstone)")
     private boolean emptyIsNull;
 
+    @Option(
+            names = {"-i", "--input"},
+            paramLabel = "FILE",
+            description = "read this file, and check all of it before sending a record")
+    private Path file;
+
+    @Option(
+            names = "--format",
+            paramLabel = "lines|json|csv|csv-rows",
+            description =
+                    "json and csv read what consume and the console export; csv-rows sends each row of any table as an object")
+    private Format format = Format.LINES;
+
+    @Option(
+            names = "--key-column",
+            paramLabel = "NAME",
+            description = "column of csv-rows that is also the key")
+    private String keyColumn;
+
+    @Option(
+            names = "--csv-delimiter",
+            paramLabel = "CHARACTER",
+            description = "delimiter of the cells, if the first row leaves it open")
+    private Character csvDelimiter;
+
+    @Option(
+            names = "--keep-partitions",
+            description =
+                    "use the partitions that json and csv name, instead of selecting them by key")
+    private boolean keepsPartitions;
+
+    @Option(
+            names = "--new-timestamps",
+            description = "use the current time instead of the timestamps of json and csv")
+    private boolean hasNewTimestamps;
+
+    @Mixin private EncodingOptions encoding;
+
+    private InputRecord.Encoders encoders;
+    private byte @Nullable [] commonKey;
+    private List<Header> commonHeaders;
+    private int partitionCount;
+
     @Override
     protected int run() throws IOException {
-        if (key != null && delimiter != null) {
-            throw CliException.usage("Use either --key or --key-delimiter.");
-        }
+        checkOptions();
         var properties =
                 client.properties(
                         Map.of(
                                 "max.block.ms", DELIVERY_TIMEOUT_MS,
                                 "delivery.timeout.ms", DELIVERY_TIMEOUT_MS,
                                 "compression.type", compression == null ? "none" : compression));
-        var recordHeaders = parsedHeaders();
+        encoders = encoding.encoders(topic, properties);
+        commonKey = key == null ? null : encoders.key().encodeText(key);
+        commonHeaders = parsedHeaders();
         client.checkConnection(properties);
-        long sent;
         try (var producer = ByteClients.producer(properties)) {
-            sent = sendLines(producer, recordHeaders);
-        }
-        if (session().terminal()) {
-            printNotice(session().dim("%s records sent to %s".formatted(sent, topic)));
+            // A pipe can be read only once.
+            long total = file != null && Files.isRegularFile(file) ? check(producer) : -1;
+            try (var in = open()) {
+                send(producer, reader(in), total);
+            }
         }
         return ExitStatus.OK;
     }
 
-    private long sendLines(KafkaProducer<byte[], byte[]> producer, List<Header> recordHeaders)
+    private void checkOptions() {
+        boolean hasPositions = format == Format.JSON || format == Format.CSV;
+        require(key == null || delimiter == null, "Use either --key or --key-delimiter.");
+        require(
+                format == Format.LINES || (key == null && delimiter == null && !emptyIsNull),
+                "--key, --key-delimiter and --empty-is-null need --format lines.");
+        require(
+                keyColumn == null || format == Format.CSV_ROWS,
+                "--key-column needs --format csv-rows.");
+        require(
+                csvDelimiter == null || format == Format.CSV || format == Format.CSV_ROWS,
+                "--csv-delimiter needs --format csv or csv-rows.");
+        require(
+                hasPositions || !(keepsPartitions || hasNewTimestamps),
+                "--keep-partitions and --new-timestamps need --format json or csv.");
+        require(
+                partition == null || !keepsPartitions,
+                "Use either --partition or --keep-partitions.");
+    }
+
+    private static void require(boolean condition, String message) {
+        if (!condition) {
+            throw CliException.usage(message);
+        }
+    }
+
+    private InputStream open() {
+        try {
+            return file == null ? session().in() : new FileInputStream(file.toFile());
+        } catch (FileNotFoundException unreadable) {
+            throw CliException.usage("Cannot read %s.".formatted(unreadable.getMessage()));
+        }
+    }
+
+    private RecordReader reader(InputStream in) throws IOException {
+        return switch (format) {
+            case LINES -> new LineRecordReader(in, delimiter, emptyIsNull, encoders);
+            case JSON -> new JsonRecordReader(in, encoders);
+            case CSV -> new CsvRecordReader(in, csvDelimiter, encoders);
+            case CSV_ROWS -> new CsvRowReader(in, csvDelimiter, keyColumn, encoders);
+        };
+    }
+
+    /// Reads the whole file, and returns the number of records to send.
+    private long check(KafkaProducer<byte[], byte[]> producer) throws IOException {
+        try (var in = open()) {
+            var reader = reader(in);
+            long count = 0;
+            try {
+                for (var input = reader.next(); input != null; input = reader.next()) {
+                    var _ = record(producer, input);
+                    count += input.isUncommitted() ? 0 : 1;
+                }
+            } catch (CodecException invalid) {
+                throw invalidInput(reader, invalid, 0);
+            }
+            return count;
+        }
+    }
+
+    /// @param total -1 if it is unknown
+    private void send(KafkaProducer<byte[], byte[]> producer, RecordReader reader, long total)
             throws IOException {
         var firstFailure = new AtomicReference<Exception>();
-        var in = new BufferedInputStream(session().in(), 1 << 16);
-        var buffer = new ByteArrayOutputStream();
-        long sent = 0;
-        while (firstFailure.get() == null) {
-            byte[] line = readLine(in, buffer);
-            if (line == null) {
-                break;
+        var acknowledged = new AtomicLong();
+        Callback onResult =
+                (_, failure) -> {
+                    if (failure == null) {
+                        acknowledged.incrementAndGet();
+                    } else {
+                        firstFailure.compareAndSet(null, failure);
+                    }
+                };
+        var progress = new ProgressLine(session());
+        long skipped = 0;
+        CodecException invalid = null;
+        try {
+            for (long read = 1; firstFailure.get() == null; read++) {
+                var input = reader.next();
+                if (input == null) {
+                    break;
+                }
+                if (input.isUncommitted()) {
+                    skipped++;
+                } else {
+                    var _ = producer.send(record(producer, input), onResult);
+                }
+                if (read % PROGRESS_RECORDS == 0 && (total >= 0 || session().terminal())) {
+                    progress.show(
+                            "%s%s records sent"
+                                    .formatted(acknowledged, total < 0 ? "" : " of " + total));
+                }
             }
-            var _ = // The callback handles the result.
-                    producer.send(
-                            record(line, sent + 1, recordHeaders),
-                            (_, failure) -> firstFailure.compareAndSet(null, failure));
-            sent++;
+        } catch (CodecException e) {
+            invalid = e;
         }
         producer.flush();
-        var failure = firstFailure.get();
-        if (failure != null) {
+        progress.clear();
+        if (firstFailure.get() != null) {
             throw CliException.failure(
-                    "Not all records were produced to %s: %s"
-                            .formatted(topic, CliErrors.toCliException(failure).getMessage()));
+                    "Not all records were produced to %s: %s %s were acknowledged, which need not be the first ones."
+                            .formatted(
+                                    topic,
+                                    CliErrors.toCliException(firstFailure.get()).getMessage(),
+                                    acknowledged));
         }
-        return sent;
+        if (invalid != null) {
+            throw invalidInput(reader, invalid, acknowledged.get());
+        }
+        if (skipped > 0) {
+            printNotice("Skipped %s records of aborted or open transactions.".formatted(skipped));
+        }
+        if (session().terminal()) {
+            printNotice(session().dim("%s records sent to %s".formatted(acknowledged, topic)));
+        }
+    }
+
+    private static CliException invalidInput(
+            RecordReader reader, CodecException invalid, long sent) {
+        return CliException.failure(
+                "Line %s: %s %s"
+                        .formatted(
+                                reader.line(),
+                                invalid.getMessage(),
+                                sent == 0
+                                        ? "No record was sent."
+                                        : "The %s records before it were sent.".formatted(sent)));
     }
 
     private ProducerRecord<byte[], byte[]> record(
-            byte[] line, long number, List<Header> recordHeaders) {
-        byte[] recordKey = key == null ? null : key.getBytes(StandardCharsets.UTF_8);
-        byte[] value = line;
-        if (delimiter != null) {
-            byte[] delimiterBytes = delimiter.getBytes(StandardCharsets.UTF_8);
-            int at = indexOf(line, delimiterBytes);
-            if (at < 0) {
-                throw CliException.failure(
-                        "Line %s has no key: it does not contain the delimiter %s."
-                                .formatted(number, delimiter));
-            }
-            recordKey = Arrays.copyOfRange(line, 0, at);
-            value = Arrays.copyOfRange(line, at + delimiterBytes.length, line.length);
+            KafkaProducer<byte[], byte[]> producer, InputRecord input) {
+        if (keepsPartitions && input.partition() == null) {
+            throw new CodecException("--keep-partitions needs a partition in each record.");
         }
-        return new ProducerRecord<>(
-                topic,
-                partition,
-                recordKey,
-                emptyIsNull && value.length == 0 ? null : value,
-                recordHeaders);
+        var target = keepsPartitions ? input.partition() : partition;
+        // The producer would wait for the partition until its timeout.
+        if (target != null && partitionCount == 0) {
+            partitionCount = producer.partitionsFor(topic).size();
+        }
+        if (target != null && target >= partitionCount) {
+            throw new CodecException(
+                    "Topic %s has no partition %s; its partition count is %s."
+                            .formatted(topic, target, partitionCount));
+        }
+        var record =
+                new ProducerRecord<>(
+                        topic,
+                        target,
+                        hasNewTimestamps ? null : input.timestampMs(),
+                        key == null ? input.key() : commonKey,
+                        input.value(),
+                        input.headers());
+        commonHeaders.forEach(record.headers()::add);
+        return record;
     }
 
     private List<Header> parsedHeaders() {
@@ -156,33 +330,5 @@ public final class ProduceCommand extends MoldauCommand {
             parsed.add(new RecordHeader(parts[0], value));
         }
         return parsed;
-    }
-
-    /// @return -1 if the line does not contain the bytes
-    private static int indexOf(byte[] line, byte[] target) {
-        for (int i = 0; i <= line.length - target.length; i++) {
-            if (Arrays.equals(line, i, i + target.length, target, 0, target.length)) {
-                return i;
-            }
-        }
-        return -1;
-    }
-
-    /// Reads a line as bytes, so that binary data passes through unchanged.
-    ///
-    /// @param line a reusable buffer
-    /// @return the line without its line feed; null at the end of the input
-    private static byte @Nullable [] readLine(InputStream in, ByteArrayOutputStream line)
-            throws IOException {
-        line.reset();
-        int b = in.read();
-        if (b < 0) {
-            return null;
-        }
-        while (b >= 0 && b != '\n') {
-            line.write(b);
-            b = in.read();
-        }
-        return line.toByteArray();
     }
 }

@@ -19,12 +19,14 @@ import org.apache.kafka.common.TopicPartition;
 
 /// `moldau consume --share`. A record is accepted once it has been printed, and released if the
 /// reading process exits before it has read the record.
-record ShareConsumption(ClientOptions client, String group, String topic, CliSession session) {
+record ShareConsumption(
+        ClientOptions client, String group, List<String> topics, CliSession session) {
     private static final Duration POLL_TIMEOUT = Duration.ofMillis(500);
     private static final int RECORDS_PER_POLL = 500;
 
-    /// @param exitAtEnd whether to return once the group has no lag in the topic
-    void run(ConsumeCommand.Printer printer, long count, boolean exitAtEnd) throws Exception {
+    /// @param exitAtEnd whether to return once the group has no lag in the topics
+    /// @return the exit status
+    int run(RecordPrinter printer, long count, boolean exitAtEnd) throws Exception {
         // Each record that is acquired and not printed would use up one of its deliveries.
         var properties =
                 client.properties(
@@ -37,38 +39,40 @@ record ShareConsumption(ClientOptions client, String group, String topic, CliSes
                                 Long.toString(Math.clamp(count, 1, RECORDS_PER_POLL))));
         properties.put("share.acknowledgement.mode", "explicit");
         try (var admin = client.admin()) {
-            var partitions = OffsetLookups.selectPartitions(admin, List.of(topic));
+            var partitions = OffsetLookups.selectPartitions(admin, topics);
             try (var shutdown = new ConsumerShutdown();
                     var consumer = ByteClients.shareConsumer(properties)) {
                 shutdown.watch(() -> {});
-                consumer.subscribe(List.of(topic));
+                consumer.subscribe(topics);
                 var out = new RecordOutput(session.rawOut(), session.unread());
-                long remaining = count;
-                while (remaining > 0 && !out.isClosed() && !shutdown.isRequested()) {
+                printer.printHeader(out);
+                while (printer.printed() < count && !out.isClosed() && !shutdown.isRequested()) {
                     var records = consumer.poll(POLL_TIMEOUT);
                     if (!records.isEmpty()) {
-                        remaining -= print(consumer, records, printer, out, remaining);
+                        print(consumer, records, printer, out, count);
                     } else if (exitAtEnd && hasNoLag(admin, partitions)) {
-                        return;
+                        break;
                     }
                 }
+                out.flush();
+                return printer.finish();
             }
         }
     }
 
-    /// Prints and acknowledges the records, and returns how many it printed.
-    private int print(
+    /// Prints and acknowledges the records, until `count` have been printed in total.
+    private void print(
             ShareConsumer<byte[], byte[]> consumer,
             ConsumerRecords<byte[], byte[]> records,
-            ConsumeCommand.Printer printer,
+            RecordPrinter printer,
             RecordOutput out,
-            long max)
+            long count)
             throws IOException {
         var endPositions = new ArrayList<Long>();
         for (var record : records) {
-            if (endPositions.size() < max) {
-                printer.print(record, out);
-                endPositions.add(out.endRecord());
+            if (printer.printed() < count) {
+                // A record that cannot be decoded is released.
+                endPositions.add(printer.print(record, out) ? out.endRecord() : Long.MAX_VALUE);
             }
         }
         out.flush();
@@ -87,7 +91,6 @@ record ShareConsumption(ClientOptions client, String group, String topic, CliSes
                                                         .formatted(
                                                                 partition.topicPartition(),
                                                                 cause.getMessage()))));
-        return endPositions.size();
     }
 
     private boolean hasNoLag(Admin admin, Collection<TopicPartition> partitions) throws Exception {

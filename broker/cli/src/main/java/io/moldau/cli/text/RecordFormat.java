@@ -98,6 +98,11 @@ public final class RecordFormat {
         return text.toString();
     }
 
+    /// Whether the format contains `%` followed by `letter`.
+    public boolean hasField(char letter) {
+        return parts.contains(new Part.Field(letter));
+    }
+
     public void write(ConsumerRecord<byte[], byte[]> record, OutputStream out) throws IOException {
         for (var part : parts) {
             switch (part) {

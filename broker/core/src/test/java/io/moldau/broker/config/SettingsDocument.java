@@ -14,6 +14,7 @@ import io.moldau.broker.config.definition.NodeSettings;
 import io.moldau.broker.config.definition.QuotaSettings;
 import io.moldau.broker.config.definition.ReplicaSettings;
 import io.moldau.broker.config.definition.SaslSettings;
+import io.moldau.broker.config.definition.SchemaRegistrySettings;
 import io.moldau.broker.config.definition.Setting;
 import io.moldau.broker.config.definition.SettingTable;
 import io.moldau.broker.config.definition.ShareSettings;
@@ -82,6 +83,7 @@ final class SettingsDocument {
         broker(text, "TLS", TlsSettings.ALL);
         broker(text, "SASL", SaslSettings.ALL);
         broker(text, "Delegation tokens", TokenSettings.ALL);
+        broker(text, "Schema registry", SchemaRegistrySettings.ALL);
         broker(text, "Access control", AccessSettings.ALL);
         broker(text, "Quotas", QuotaSettings.ALL);
         broker(text, "Limits", LimitSettings.ALL);

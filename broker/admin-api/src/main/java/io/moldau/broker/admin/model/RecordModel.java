@@ -1,6 +1,7 @@
 package io.moldau.broker.admin.model;
 
 import java.util.List;
+import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /// Reading and producing records. Reading joins no group and commits no offset.
@@ -22,6 +23,37 @@ public final class RecordModel {
         HEADERS
     }
 
+    /// The format of a key or a value. `AUTO` guesses it when reading.
+    public enum DataFormat {
+        AUTO,
+        TEXT,
+        JSON,
+        INT16,
+        INT32,
+        INT64,
+        FLOAT32,
+        FLOAT64,
+        UUID,
+        HEX,
+        BASE64,
+        AVRO,
+        PROTOBUF,
+        JSON_SCHEMA;
+
+        public boolean hasSchema() {
+            return this == AVRO || this == PROTOBUF || this == JSON_SCHEMA;
+        }
+
+        /// Whether its values are shown as JSON.
+        public boolean isStructured() {
+            return this == JSON || hasSchema();
+        }
+
+        public String label() {
+            return name().toLowerCase(Locale.ROOT);
+        }
+    }
+
     /// The records to read. The components are query parameters.
     ///
     /// @param partition null for all partitions
@@ -31,6 +63,7 @@ public final class RecordModel {
     /// @param cursor a cursor of an earlier response for the same `partition`
     /// @param search text that a record must contain; ASCII letters match in any case
     /// @param limit the maximum number of records; 50 by default, and 10,000 for an export
+    /// @param filter an expression that a record must satisfy
     public record RecordQuery(
             @Nullable Integer partition,
             @Nullable ReadFrom from,
@@ -39,7 +72,27 @@ public final class RecordModel {
             @Nullable String cursor,
             @Nullable String search,
             @Nullable SearchScope searchIn,
-            @Nullable Integer limit) {}
+            @Nullable Integer limit,
+            @Nullable String filter,
+            @Nullable DataFormat keyFormat,
+            @Nullable DataFormat valueFormat) {
+
+        /// Returns the query that continues this one at a cursor.
+        public RecordQuery continuedAt(String next) {
+            return new RecordQuery(
+                    partition,
+                    null,
+                    null,
+                    null,
+                    next,
+                    search,
+                    searchIn,
+                    limit,
+                    filter,
+                    keyFormat,
+                    valueFormat);
+        }
+    }
 
     /// @param waitMs how long a forward read waits for new records; at most 10,000
     /// @param truncateBytes the bytes to return of each key, value and header; 16,384 by default
@@ -69,7 +122,20 @@ public final class RecordModel {
             String tailCursor,
             long scannedRecords,
             long scannedBytes,
-            List<String> notices) {}
+            List<String> notices,
+            Unmatched unmatched) {}
+
+    /// The records before the cursor that were left out without being compared.
+    ///
+    /// @param withoutField those that lack a field or header that the filter reads
+    /// @param missingField the message for the first of them
+    /// @param undecided those that could not be decoded, or for which the filter failed
+    /// @param undecidedReason the message for the first of them
+    public record Unmatched(
+            long withoutField,
+            @Nullable String missingField,
+            long undecided,
+            @Nullable String undecidedReason) {}
 
     /// `PENDING` is a transactional record at or after the last stable offset.
     public enum TransactionOutcome {
@@ -97,24 +163,55 @@ public final class RecordModel {
     ///
     /// @param text set if the bytes are valid UTF-8 and do not start with a schema id
     /// @param sizeBytes the size before truncation
-    /// @param schemaId set if the bytes start like the wire format of a schema registry
+    /// @param schemaId set if the bytes start like the wire format of a schema registry. It is a
+    ///   guess unless the registry has decoded them.
+    /// @param decoded null for text and unknown bytes, unless the query selects a format
+    /// @param error why the bytes could not be decoded
     public record RecordData(
             @Nullable String text,
             @Nullable String base64,
             int sizeBytes,
             boolean truncated,
-            @Nullable Integer schemaId) {}
+            @Nullable Integer schemaId,
+            @Nullable DecodedData decoded,
+            @Nullable String error) {}
 
+    /// @param guessed whether the format was detected instead of selected
+    /// @param text JSON if the format has a structure
+    public record DecodedData(DataFormat format, boolean guessed, String text, boolean truncated) {}
+
+    /// `JSON` has the lines of `moldau consume --format json`, and `JSONL` one [TopicRecord] per
+    /// line.
     public enum ExportFormat {
+        JSON,
         JSONL,
         CSV
     }
 
-    /// @param format `JSONL` by default: one [TopicRecord] per line
-    public record ExportRequest(String topic, RecordQuery query, @Nullable ExportFormat format) {}
+    /// @param format `JSONL` by default
+    /// @param until a tail cursor at which a forward export ends
+    /// @param committedOnly whether to omit the records of aborted and open transactions
+    public record ExportRequest(
+            String topic,
+            RecordQuery query,
+            @Nullable ExportFormat format,
+            @Nullable String until,
+            boolean committedOnly) {}
 
-    /// A key or a value to produce. Exactly one component must be set.
-    public record NewData(@Nullable String text, @Nullable String base64) {}
+    /// A key or a value to produce. Either `text` or `base64` must be set.
+    ///
+    /// @param encoding converts `text`; by default it is sent as UTF-8
+    public record NewData(
+            @Nullable String text, @Nullable String base64, @Nullable Encoding encoding) {}
+
+    /// @param schemaId by default that of the subject's latest version
+    /// @param subject `TOPIC-key` or `TOPIC-value` by default
+    /// @param messageType required if a Protobuf schema has several
+    public record Encoding(
+            DataFormat format,
+            @Nullable Integer schemaId,
+            @Nullable String subject,
+            @Nullable String messageType) {}
 
     public record NewHeader(String key, @Nullable NewData value) {}
 

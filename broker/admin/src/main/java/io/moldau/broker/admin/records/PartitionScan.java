@@ -1,8 +1,12 @@
 package io.moldau.broker.admin.records;
 
+import io.moldau.broker.admin.model.RecordModel.Unmatched;
+import io.moldau.broker.records.filter.UnmatchedRecords;
+import io.moldau.broker.records.filter.Verdict;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// Scans one partition in one direction, and queues the matching records until they are taken.
@@ -14,7 +18,10 @@ final class PartitionScan {
     private final boolean isBackward;
     private final long startOffset;
     private final long endOffset;
-    private final Deque<StoredRecord> matches = new ArrayDeque<>();
+    private final Deque<Match> matches = new ArrayDeque<>();
+
+    /// Of the records before `position`.
+    private Unmatched unmatched = UnmatchedRecords.NONE;
 
     /// The boundary between the scanned offsets and the others.
     private long position;
@@ -27,6 +34,9 @@ final class PartitionScan {
 
     private long retainedBytes;
     private boolean failed;
+
+    /// @param before of the records before this one
+    private record Match(StoredRecord record, Unmatched before) {}
 
     /// The work of one [#advance].
     ///
@@ -60,7 +70,7 @@ final class PartitionScan {
     /// Scans the next range of offsets. After a failure the scan stays at its position.
     ///
     /// @param matchesMax the number of matches that the read can still use; at least 1
-    Step advance(RecordSearch search, int matchesMax) {
+    Step advance(Function<StoredRecord, Verdict> selector, int matchesMax, long deadlineNanos) {
         failed = true;
         long from = isBackward ? Math.max(startOffset, position - window) : position;
         long to = isBackward ? position : endOffset;
@@ -85,21 +95,32 @@ final class PartitionScan {
         fetchBytes = Math.min(FETCH_BYTES_MAX, fetchBytes * 4);
         retainedBytes = chunk.bytes();
         var inScanOrder = isBackward ? chunk.records().reversed() : chunk.records();
-        return new Step(queueMatches(inScanOrder, search, matchesMax), bytes, false);
+        return new Step(
+                queueMatches(inScanOrder, selector, matchesMax, deadlineNanos), bytes, false);
     }
 
     /// Returns the number of records that were examined.
-    private int queueMatches(List<StoredRecord> records, RecordSearch search, int matchesMax) {
+    private int queueMatches(
+            List<StoredRecord> records,
+            Function<StoredRecord, Verdict> selector,
+            int matchesMax,
+            long deadlineNanos) {
         int examined = 0;
         for (var record : records) {
-            if (matches.size() >= matchesMax) {
+            if (matches.size() >= matchesMax
+                    || (examined > 0 && System.nanoTime() - deadlineNanos >= 0)) {
                 position = positionAt(record);
                 break;
             }
             examined++;
-            if (search.test(record.record())) {
-                matches.add(record);
+            var verdict = selector.apply(record);
+            if (verdict instanceof Verdict.Match) {
+                matches.add(new Match(record, unmatched));
                 retainedBytes += record.overheadBytes();
+            } else {
+                unmatched =
+                        UnmatchedRecords.add(
+                                unmatched, verdict, record.position(fetcher.partition().topic()));
             }
         }
         return examined;
@@ -111,11 +132,11 @@ final class PartitionScan {
     }
 
     @Nullable StoredRecord peek() {
-        return matches.peek();
+        return matches.isEmpty() ? null : matches.element().record();
     }
 
     StoredRecord take() {
-        return matches.remove();
+        return matches.remove().record();
     }
 
     /// Returns the size of the queued matches and of the fetched bytes that they refer to.
@@ -125,6 +146,17 @@ final class PartitionScan {
 
     /// Returns the position from which a later read finds every record that was not taken.
     long resumePosition() {
-        return matches.isEmpty() ? position : positionAt(matches.peek());
+        return matches.isEmpty() ? position : positionAt(peek());
+    }
+
+    /// Returns the number of offsets from [#resumePosition] to the end of the scan.
+    long remainingOffsets() {
+        return Math.max(
+                0, isBackward ? resumePosition() - startOffset : endOffset - resumePosition());
+    }
+
+    /// Covers the records before [#resumePosition], because a later read examines the others again.
+    Unmatched unmatched() {
+        return matches.isEmpty() ? unmatched : matches.element().before();
     }
 }

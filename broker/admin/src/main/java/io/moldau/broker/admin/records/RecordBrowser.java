@@ -1,7 +1,8 @@
 package io.moldau.broker.admin.records;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.moldau.broker.admin.cluster.ApiCall;
-import io.moldau.broker.admin.json.JsonType;
 import io.moldau.broker.admin.model.RecordModel.ExportFormat;
 import io.moldau.broker.admin.model.RecordModel.ExportRequest;
 import io.moldau.broker.admin.model.RecordModel.ReadRecordsRequest;
@@ -10,7 +11,12 @@ import io.moldau.broker.admin.model.RecordModel.RecordQuery;
 import io.moldau.broker.admin.model.RecordModel.StopReason;
 import io.moldau.broker.admin.route.ApiException;
 import io.moldau.broker.admin.route.Download;
+import io.moldau.broker.records.file.RecordCsv;
+import io.moldau.broker.records.filter.RecordSelector;
+import io.moldau.env.Clock;
 import io.moldau.metadata.TopicImage;
+import java.net.URLEncoder;
+import java.time.Instant;
 import java.util.HashMap;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
@@ -28,42 +34,69 @@ public final class RecordBrowser {
     /// A read that waits for records has no permit.
     private final ReadLimiter limiter;
 
-    public RecordBrowser(ReadLimiter limiter) {
+    private final RecordCodecs codecs;
+    private final Clock clock;
+
+    public RecordBrowser(ReadLimiter limiter, RecordCodecs codecs, Clock clock) {
         this.limiter = limiter;
+        this.codecs = codecs;
+        this.clock = clock;
     }
 
     public RecordPage read(ApiCall call, ReadRecordsRequest request) {
-        int limit = ApiException.inRange(request.query().limit(), "limit", 50, 1, LIMIT_MAX);
+        var query = request.query();
+        int limit = ApiException.inRange(query.limit(), "limit", 50, 1, LIMIT_MAX);
         int truncateBytes =
                 ApiException.inRange(
                         request.truncateBytes(), "truncateBytes", 16 << 10, 0, Integer.MAX_VALUE);
         int waitMs = ApiException.inRange(request.waitMs(), "waitMs", 0, 0, WAIT_MS_MAX);
+        var topic = call.topic(request.topic());
+        var selector = selector(query);
+        var selection =
+                new RecordSelection(
+                        topic.name(),
+                        selector,
+                        codecs.decoders(query, !selector.selectsAll()),
+                        false);
         try {
-            var read = awaitRecords(call, call.topic(request.topic()), request.query(), waitMs);
-            return limiter.run(() -> read.run(limit, truncateBytes));
+            var read = awaitRecords(call, topic, query, selection, waitMs);
+            var result =
+                    limiter.run(() ->
+                            read.run(limit, truncateBytes, RecordRenderer.model(truncateBytes)));
+            return new RecordPage(
+                    result.records(),
+                    result.stoppedBy(),
+                    result.cursor(),
+                    result.tailCursor(),
+                    result.scannedRecords(),
+                    result.scannedBytes(),
+                    result.notices(),
+                    result.unmatched());
         } catch (InterruptedException _) {
             throw ReadLimiter.interrupted();
         }
     }
 
+    private RecordSelector selector(RecordQuery query) {
+        return new RecordSelector(
+                query.search(),
+                query.searchIn(),
+                query.filter(),
+                Instant.ofEpochMilli(clock.wallMs()));
+    }
+
     private static RecordRead awaitRecords(
-            ApiCall call, TopicImage topic, RecordQuery query, int waitMs)
+            ApiCall call,
+            TopicImage topic,
+            RecordQuery query,
+            RecordSelection selection,
+            int waitMs)
             throws InterruptedException {
         long deadlineNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(waitMs);
-        var read = new RecordRead(call, topic, query);
+        var read = new RecordRead(call, topic, query, selection, null);
         while (read.isAtTail() && System.nanoTime() - deadlineNanos < 0) {
             Thread.sleep(POLL_INTERVAL_MS);
-            var resumed =
-                    new RecordQuery(
-                            query.partition(),
-                            null,
-                            null,
-                            null,
-                            read.cursor(),
-                            query.search(),
-                            query.searchIn(),
-                            null);
-            read = new RecordRead(call, topic, resumed);
+            read = new RecordRead(call, topic, query.continuedAt(read.cursor()), selection, null);
         }
         return read;
     }
@@ -72,8 +105,16 @@ public final class RecordBrowser {
     public Download export(ApiCall call, ExportRequest request) {
         int limit = ApiException.inRange(request.query().limit(), "limit", LIMIT_MAX, 1, LIMIT_MAX);
         var format = Objects.requireNonNullElse(request.format(), ExportFormat.JSONL);
-        var read = new RecordRead(call, call.topic(request.topic()), request.query());
-        var page = limiter.run(() -> read.run(limit, Integer.MAX_VALUE));
+        var topic = call.topic(request.topic());
+        var selection =
+                new RecordSelection(
+                        topic.name(),
+                        selector(request.query()),
+                        codecs.decoders(request.query(), true),
+                        request.committedOnly());
+        var read = new RecordRead(call, topic, request.query(), selection, request.until());
+        var page =
+                limiter.run(() -> read.run(limit, Integer.MAX_VALUE, RecordRenderer.lines(format)));
         if (!page.notices().isEmpty()) {
             // A file has no place for a notice, and must not look complete.
             throw ApiException.of(
@@ -81,9 +122,10 @@ public final class RecordBrowser {
                     "The records cannot be exported. " + page.notices().getFirst());
         }
         boolean isPartial =
-                page.stoppedBy() != StopReason.END
-                        && (page.stoppedBy() != StopReason.LIMIT
-                                || request.query().limit() == null);
+                page.unmatched().undecided() > 0
+                        || (page.stoppedBy() != StopReason.END
+                                && (page.stoppedBy() != StopReason.LIMIT
+                                        || request.query().limit() == null));
         var headers = new HashMap<String, String>();
         // The name of a topic contains no character that needs quoting.
         headers.put(
@@ -92,17 +134,24 @@ public final class RecordBrowser {
                         .formatted(
                                 request.topic(),
                                 isPartial ? "-partial" : "",
-                                JsonType.nameOf(format)));
+                                format == ExportFormat.CSV ? "csv" : "jsonl"));
+        headers.put(
+                "X-Moldau-Until", Objects.requireNonNullElse(request.until(), page.tailCursor()));
+        headers.put("X-Moldau-Records", Integer.toString(page.records().size()));
+        headers.put("X-Moldau-Remaining-Offsets", Long.toString(page.remainingOffsets()));
+        if (page.unmatched().undecided() > 0) {
+            headers.put("X-Moldau-Undecided-Records", Long.toString(page.unmatched().undecided()));
+            headers.put(
+                    "X-Moldau-Undecided-Reason",
+                    URLEncoder.encode(page.unmatched().undecidedReason(), UTF_8)
+                            .replace("+", "%20"));
+        }
         if (page.stoppedBy() != StopReason.END) {
             headers.put(CURSOR_HEADER, page.cursor());
         }
-        return switch (format) {
-            case JSONL ->
-                    new Download(
-                            "application/jsonl", RecordExport.jsonLines(page.records()), headers);
-            case CSV ->
-                    new Download(
-                            "text/csv; charset=utf-8", RecordExport.csv(page.records()), headers);
-        };
+        var lines = String.join("", page.records());
+        return format == ExportFormat.CSV
+                ? new Download("text/csv; charset=utf-8", RecordCsv.HEADER + lines, headers)
+                : new Download("application/jsonl", lines, headers);
     }
 }

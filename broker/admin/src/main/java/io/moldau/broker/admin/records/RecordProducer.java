@@ -7,6 +7,7 @@ import io.moldau.broker.admin.model.RecordModel.NewData;
 import io.moldau.broker.admin.model.RecordModel.ProduceRecordRequest;
 import io.moldau.broker.admin.model.RecordModel.Produced;
 import io.moldau.broker.admin.route.ApiException;
+import io.moldau.broker.records.codec.RecordPart;
 import io.moldau.env.Clock;
 import io.moldau.metadata.TopicImage;
 import java.util.Base64;
@@ -24,7 +25,7 @@ import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.jspecify.annotations.Nullable;
 
 /// Produces single records with `acks=all`.
-public record RecordProducer(Clock clock) {
+public record RecordProducer(Clock clock, RecordCodecs codecs) {
     /// The last version that names topics.
     private static final int PRODUCE_VERSION = 12;
 
@@ -41,10 +42,19 @@ public record RecordProducer(Clock clock) {
                 new ProducerRecord<>(
                         request.topic(),
                         null,
-                        bytes(request.key()),
-                        bytes(request.value()),
+                        encode(RecordPart.KEY, request.topic(), request.key()),
+                        encode(RecordPart.VALUE, request.topic(), request.value()),
                         List.of(headers));
         return send(call, request.topic(), request.partition(), record, clock.wallMs());
+    }
+
+    private byte @Nullable [] encode(RecordPart part, String topic, @Nullable NewData data) {
+        return data == null
+                        || data.encoding() == null
+                        || data.text() == null
+                        || data.base64() != null
+                ? bytes(data)
+                : codecs.encoder(part, topic, data.encoding()).encodeText(data.text());
     }
 
     private static byte @Nullable [] bytes(@Nullable NewData data) {
@@ -53,6 +63,9 @@ public record RecordProducer(Clock clock) {
         }
         if ((data.text() == null) == (data.base64() == null)) {
             throw ApiException.invalid("A key or value must have either 'text' or 'base64'.");
+        }
+        if (data.encoding() != null) {
+            throw ApiException.invalid("Only the 'text' of a key or value can have an 'encoding'.");
         }
         try {
             return data.text() != null

@@ -3,13 +3,11 @@ package io.moldau.broker.admin.records;
 import io.moldau.broker.admin.cluster.ApiCall;
 import io.moldau.broker.admin.cluster.LogOffsets;
 import io.moldau.broker.admin.model.RecordModel.ReadFrom;
-import io.moldau.broker.admin.model.RecordModel.RecordData;
-import io.moldau.broker.admin.model.RecordModel.RecordPage;
 import io.moldau.broker.admin.model.RecordModel.RecordQuery;
 import io.moldau.broker.admin.model.RecordModel.StopReason;
-import io.moldau.broker.admin.model.RecordModel.TopicRecord;
+import io.moldau.broker.admin.model.RecordModel.Unmatched;
 import io.moldau.broker.admin.route.ApiException;
-import io.moldau.broker.text.ControlCharacters;
+import io.moldau.broker.records.filter.UnmatchedRecords;
 import io.moldau.metadata.TopicImage;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -41,7 +39,7 @@ final class RecordRead {
     private static final long SCAN_NANOS_MAX = TimeUnit.SECONDS.toNanos(5);
     private static final int NOTICES_MAX = 20;
 
-    private final RecordSearch search;
+    private final RecordSelection selection;
     private final int scope;
     private final boolean isBackward;
     private final List<TopicPartition> partitions;
@@ -52,17 +50,41 @@ final class RecordRead {
 
     private final List<Long> initialPositions = new ArrayList<>();
     private final List<String> notices = new ArrayList<>();
+    private long omittedNotices;
     private long scannedRecords;
     private long scannedBytes;
 
+    /// @param remainingOffsets the number of offsets from the cursor to the end of the read
+    record Result<T>(
+            List<T> records,
+            StopReason stoppedBy,
+            String cursor,
+            String tailCursor,
+            long scannedRecords,
+            long scannedBytes,
+            List<String> notices,
+            Unmatched unmatched,
+            long remainingOffsets) {}
+
     /// Looks up the offsets at which the read starts.
-    RecordRead(ApiCall call, TopicImage topic, RecordQuery query) {
-        search = new RecordSearch(query.search(), query.searchIn());
+    ///
+    /// @param until the cursor at which a forward read ends; null for the end of the partitions
+    RecordRead(
+            ApiCall call,
+            TopicImage topic,
+            RecordQuery query,
+            RecordSelection selection,
+            @Nullable String until) {
+        this.selection = selection;
         scope = Objects.hash(topic.id(), Objects.requireNonNullElse(query.partition(), -1));
         partitions = select(topic, query.partition());
         var cursor = query.cursor() == null ? null : RecordCursor.decode(query.cursor(), scope);
         var from = Objects.requireNonNullElse(query.from(), ReadFrom.NEWEST);
         isBackward = cursor == null ? from == ReadFrom.NEWEST : cursor.isBackward();
+        if (until != null && isBackward) {
+            throw ApiException.invalid("'until' needs a forward read, such as from=oldest.");
+        }
+        var last = until == null ? null : RecordCursor.decode(until, scope);
         var byTime =
                 cursor == null && from == ReadFrom.TIME
                         ? LogOffsets.since(call, partitions, query.timestampMs())
@@ -94,7 +116,9 @@ final class RecordRead {
             } else {
                 var fetcher = new PartitionFetcher(call, partition, this::notice);
                 long first = position == RecordCursor.UNKNOWN ? end : position;
-                scans.put(place, new PartitionScan(fetcher, isBackward, start, end, first));
+                long stop = last == null ? RecordCursor.UNKNOWN : positionIn(last, place);
+                stop = stop == RecordCursor.UNKNOWN ? end : Math.min(stop, end);
+                scans.put(place, new PartitionScan(fetcher, isBackward, start, stop, first));
             }
         }
         if (scans.isEmpty()) {
@@ -130,8 +154,13 @@ final class RecordRead {
     }
 
     private void notice(String message) {
-        if (notices.size() < NOTICES_MAX && !notices.contains(message)) {
+        if (notices.contains(message)) {
+            return;
+        }
+        if (notices.size() < NOTICES_MAX) {
             notices.add(message);
+        } else {
+            omittedNotices++;
         }
     }
 
@@ -147,7 +176,8 @@ final class RecordRead {
         return new RecordCursor(isBackward, positions).encode(scope);
     }
 
-    RecordPage run(int limit, int truncateBytes) {
+    /// @param truncateBytes the limit that `renderer` applies to keys and values
+    <T> Result<T> run(int limit, int truncateBytes, RecordRenderer<T> renderer) {
         long deadlineNanos = System.nanoTime() + SCAN_NANOS_MAX;
         Comparator<PartitionScan> oldestFirst =
                 Comparator.comparingLong((PartitionScan scan) -> scan.peek().record().timestamp())
@@ -157,7 +187,7 @@ final class RecordRead {
                 scans.values().stream()
                         .filter(PartitionScan::needsAdvance)
                         .collect(Collectors.toCollection(ArrayDeque::new));
-        var records = new ArrayList<TopicRecord>();
+        var records = new ArrayList<T>();
         StopReason scanLimit = null;
         long returnedBytes = 0;
         while (records.size() < limit) {
@@ -166,11 +196,19 @@ final class RecordRead {
                 scan = unknown.remove();
                 scanLimit = advance(scan, limit - records.size(), deadlineNanos);
             } else if (!ready.isEmpty()) {
+                // Decoding the matches that were found has a time limit of its own.
+                if (!records.isEmpty() && System.nanoTime() - deadlineNanos >= SCAN_NANOS_MAX) {
+                    scanLimit = StopReason.TIME;
+                    break;
+                }
                 var record = ready.element().peek();
                 // The first size avoids converting a record that cannot fit.
-                long bytes = truncatedBytes(record, truncateBytes);
-                var model = bytes > RETURNED_BYTES_MAX ? null : record.toModel(truncateBytes);
-                bytes += model == null ? 0 : escapeBytes(model);
+                long bytes = record.truncatedBytes(truncateBytes);
+                var rendered =
+                        bytes > RETURNED_BYTES_MAX
+                                ? null
+                                : renderer.render(record, selection.view(record));
+                bytes = rendered == null ? bytes : rendered.bytes();
                 if (bytes > RETURNED_BYTES_MAX) {
                     notice(
                             "Offset %s of partition %s is omitted: the record exceeds %s MiB as JSON."
@@ -181,7 +219,7 @@ final class RecordRead {
                 } else if (returnedBytes + bytes > RETURNED_BYTES_MAX) {
                     break;
                 } else {
-                    records.add(model);
+                    records.add(rendered.value());
                     returnedBytes += bytes;
                 }
                 scan = ready.remove();
@@ -208,39 +246,29 @@ final class RecordRead {
                 partitions.stream()
                         .map(name -> ends.offsets().getOrDefault(name, RecordCursor.UNKNOWN));
         var tailCursor = new RecordCursor(false, tail.toList()).encode(scope);
-        return new RecordPage(
-                records, reason, cursor(), tailCursor, scannedRecords, scannedBytes, notices);
-    }
-
-    private static long truncatedBytes(StoredRecord stored, int truncateBytes) {
-        var record = stored.record();
-        long omitted =
-                Math.max(0, (long) record.valueSize() - truncateBytes)
-                        + Math.max(0, (long) record.keySize() - truncateBytes);
-        return record.sizeInBytes() - omitted + stored.overheadBytes();
-    }
-
-    /// Returns the size that JSON adds to a record: a control character takes six bytes.
-    private static long escapeBytes(TopicRecord record) {
-        long bytes = escapeBytes(record.key()) + escapeBytes(record.value());
-        for (var header : record.headers()) {
-            bytes += escapeBytes(header.key()) + escapeBytes(header.value());
+        var unmatched =
+                scans.values().stream()
+                        .map(PartitionScan::unmatched)
+                        .reduce(UnmatchedRecords.NONE, UnmatchedRecords::plus);
+        if (omittedNotices > 0) {
+            notices.add("%s further notices are omitted.".formatted(omittedNotices));
         }
-        return bytes;
-    }
-
-    private static long escapeBytes(@Nullable RecordData data) {
-        return data == null || data.text() == null ? 0 : escapeBytes(data.text());
-    }
-
-    private static long escapeBytes(String text) {
-        return 5 * text.chars().filter(ControlCharacters::contains).count();
+        return new Result<>(
+                records,
+                reason,
+                cursor(),
+                tailCursor,
+                scannedRecords,
+                scannedBytes,
+                notices,
+                unmatched,
+                scans.values().stream().mapToLong(PartitionScan::remainingOffsets).sum());
     }
 
     /// Returns the limit that ends the scanning, or null.
     private @Nullable StopReason advance(PartitionScan scan, int matchesMax, long deadlineNanos) {
         try {
-            var step = scan.advance(search, matchesMax);
+            var step = scan.advance(selection::test, matchesMax, deadlineNanos);
             scannedRecords += step.records();
             scannedBytes += step.bytes();
             if (step.isThrottled()) {

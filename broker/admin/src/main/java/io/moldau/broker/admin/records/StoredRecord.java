@@ -2,14 +2,19 @@ package io.moldau.broker.admin.records;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.moldau.broker.admin.model.RecordModel.DecodedData;
 import io.moldau.broker.admin.model.RecordModel.RecordData;
 import io.moldau.broker.admin.model.RecordModel.RecordHeader;
 import io.moldau.broker.admin.model.RecordModel.TopicRecord;
 import io.moldau.broker.admin.model.RecordModel.TransactionOutcome;
+import io.moldau.broker.records.codec.Decoded;
+import io.moldau.broker.records.codec.RecordPart;
+import io.moldau.broker.records.codec.RecordView;
+import io.moldau.broker.records.codec.WireFormat;
+import io.moldau.broker.records.value.Bytes;
 import java.nio.ByteBuffer;
 import java.nio.CharBuffer;
 import java.util.ArrayList;
-import java.util.Base64;
 import org.apache.kafka.common.record.internal.Record;
 import org.apache.kafka.common.utils.Utils;
 import org.jspecify.annotations.Nullable;
@@ -19,11 +24,6 @@ import org.jspecify.annotations.Nullable;
 /// @param transaction null if the record is not transactional
 record StoredRecord(
         int partition, Record record, long producerId, @Nullable TransactionOutcome transaction) {
-    private static final int SCHEMA_PREFIX_BYTES = 5;
-
-    /// Registries count schema ids from 1. The bound rejects most other data that starts with 0.
-    private static final int SCHEMA_ID_MAX = 1 << 24;
-
     /// The approximate size of the objects or the JSON around a record's bytes, and around each
     /// header's.
     private static final int OVERHEAD_BYTES = 100;
@@ -36,35 +36,71 @@ record StoredRecord(
         return record.offset();
     }
 
-    /// @param truncateBytes the limit for the key, the value and each header's value
-    TopicRecord toModel(int truncateBytes) {
+    RecordView.Position position(String topic) {
+        return new RecordView.Position(topic, partition, offset(), record.timestamp());
+    }
+
+    RecordView view(String topic, RecordView.Decoders decoders) {
+        return new RecordView(
+                position(topic), record.key(), record.value(), record.headers(), decoders);
+    }
+
+    /// Returns the size of the record if its key and value are truncated.
+    long truncatedBytes(int truncateBytes) {
+        long omitted =
+                Math.max(0, (long) record.valueSize() - truncateBytes)
+                        + Math.max(0, (long) record.keySize() - truncateBytes);
+        return record.sizeInBytes() - omitted + overheadBytes();
+    }
+
+    /// @param truncateBytes the limit for the key, the value and each header's value, and for the
+    ///   characters of their decoded forms
+    TopicRecord toModel(RecordView view, int truncateBytes) {
         var headers = new ArrayList<RecordHeader>();
         for (var header : record.headers()) {
             var value = Utils.wrapNullable(header.value());
-            headers.add(new RecordHeader(header.key(), data(value, truncateBytes)));
+            headers.add(new RecordHeader(header.key(), data(value, null, truncateBytes)));
         }
         return new TopicRecord(
                 partition,
                 offset(),
                 record.timestamp(),
-                data(record.key(), truncateBytes),
-                data(record.value(), truncateBytes),
+                data(record.key(), view.decoded(RecordPart.KEY), truncateBytes),
+                data(record.value(), view.decoded(RecordPart.VALUE), truncateBytes),
                 headers,
                 transaction,
                 producerId < 0 ? null : producerId);
     }
 
-    private static @Nullable RecordData data(@Nullable ByteBuffer bytes, int truncateBytes) {
+    private static @Nullable RecordData data(
+            @Nullable ByteBuffer bytes, @Nullable Decoded decoded, int truncateBytes) {
         if (bytes == null) {
             return null;
         }
         int size = bytes.remaining();
         boolean isTruncated = size > truncateBytes;
         var shown = bytes.slice(bytes.position(), Math.min(size, truncateBytes));
-        var schemaId = schemaId(bytes);
+        var value = decoded instanceof Decoded.Value each ? each : null;
+        var schemaId = value == null ? WireFormat.unconfirmedId(bytes) : value.schemaId();
         var text = schemaId == null ? decode(shown.duplicate(), isTruncated) : null;
-        var base64 = text == null ? Base64.getEncoder().encodeToString(Utils.toArray(shown)) : null;
-        return new RecordData(text, base64, size, isTruncated, schemaId);
+        return new RecordData(
+                text,
+                text == null ? Bytes.toBase64(shown) : null,
+                size,
+                isTruncated,
+                schemaId,
+                value == null ? null : decodedData(value, truncateBytes),
+                decoded instanceof Decoded.Failed failed ? failed.message() : null);
+    }
+
+    private static DecodedData decodedData(Decoded.Value value, int truncateChars) {
+        var text = value.text();
+        int end = Math.min(text.length(), truncateChars);
+        if (end > 0 && Character.isHighSurrogate(text.charAt(end - 1))) {
+            end--;
+        }
+        return new DecodedData(
+                value.format(), value.isGuess(), text.substring(0, end), end < text.length());
     }
 
     /// Returns null unless the bytes are UTF-8. Truncated bytes may end within a character.
@@ -73,13 +109,5 @@ record StoredRecord(
         return UTF_8.newDecoder().decode(bytes, text, !isTruncated).isError()
                 ? null
                 : text.flip().toString();
-    }
-
-    private static @Nullable Integer schemaId(ByteBuffer bytes) {
-        if (bytes.remaining() < SCHEMA_PREFIX_BYTES || bytes.get(bytes.position()) != 0) {
-            return null;
-        }
-        int id = bytes.getInt(bytes.position() + 1);
-        return id > 0 && id < SCHEMA_ID_MAX ? id : null;
     }
 }

@@ -20,6 +20,7 @@ import io.moldau.broker.admin.model.SessionModel.LoginRequest;
 import io.moldau.broker.admin.records.DeadLetterLister;
 import io.moldau.broker.admin.records.ReadLimiter;
 import io.moldau.broker.admin.records.RecordBrowser;
+import io.moldau.broker.admin.records.RecordCodecs;
 import io.moldau.broker.admin.records.RecordProducer;
 import io.moldau.broker.admin.records.RecordResender;
 import io.moldau.broker.admin.records.Redriver;
@@ -31,6 +32,8 @@ import io.moldau.broker.admin.route.HttpApi;
 import io.moldau.broker.admin.route.OpenApi;
 import io.moldau.broker.admin.route.RequestBinding;
 import io.moldau.broker.config.BrokerConfig;
+import io.moldau.broker.records.registry.RegistryUnavailableException;
+import io.moldau.broker.records.value.CodecException;
 import io.moldau.env.Clock;
 import io.moldau.quorum.QuorumStatus;
 import java.io.IOException;
@@ -86,8 +89,9 @@ public final class ApiDispatcher implements HttpApi {
         UserResource.register(handlers);
         QuotaResource.register(handlers);
         var reads = new ReadLimiter();
-        var browser = new RecordBrowser(reads);
-        var producer = new RecordProducer(clock);
+        var codecs = new RecordCodecs(settings.get());
+        var browser = new RecordBrowser(reads, codecs, clock);
+        var producer = new RecordProducer(clock, codecs);
         var resender = new RecordResender(clock, reads);
         handlers.on(ApiRoutes.RECORDS, browser::read);
         handlers.on(ApiRoutes.EXPORT, browser::export);
@@ -115,7 +119,9 @@ public final class ApiDispatcher implements HttpApi {
         }
         try {
             return handle(exchange, peer, match);
-        } catch (InvalidJsonException invalid) {
+        } catch (RegistryUnavailableException unavailable) {
+            throw ApiException.of(Errors.BROKER_NOT_AVAILABLE, unavailable.getMessage());
+        } catch (InvalidJsonException | CodecException invalid) {
             throw ApiException.invalid(invalid.getMessage());
         }
     }

@@ -22,6 +22,7 @@ public final class SettingTable {
                             TlsSettings.ALL,
                             SaslSettings.ALL,
                             TokenSettings.ALL,
+                            SchemaRegistrySettings.ALL,
                             QuotaSettings.ALL,
                             LimitSettings.ALL,
                             MetricsSettings.ALL,

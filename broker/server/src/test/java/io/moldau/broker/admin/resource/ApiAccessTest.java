@@ -77,7 +77,7 @@ class ApiAccessTest {
     private static final String GROUP = "secret-group";
     private static final String BASIC_CHALLENGE = "Basic realm=\"Moldau\", charset=\"UTF-8\"";
     private static final RecordQuery ALL_RECORDS =
-            new RecordQuery(null, null, null, null, null, null, null, null);
+            new RecordQuery(null, null, null, null, null, null, null, null, null, null, null);
     private static final AclEntry ACL =
             acl("secret-user", AclOperation.READ, ResourceType.TOPIC, TOPIC);
 
@@ -109,7 +109,9 @@ class ApiAccessTest {
                     new Sample<>(
                             ApiRoutes.RECORDS,
                             new ReadRecordsRequest(TOPIC, ALL_RECORDS, null, null)),
-                    new Sample<>(ApiRoutes.EXPORT, new ExportRequest(TOPIC, ALL_RECORDS, null)),
+                    new Sample<>(
+                            ApiRoutes.EXPORT,
+                            new ExportRequest(TOPIC, ALL_RECORDS, null, null, false)),
                     new Sample<>(ApiRoutes.GROUPS, new GroupsRequest(FIRST_PAGE, null, null, null)),
                     new Sample<>(ApiRoutes.GROUP, new GroupRequest(GROUP)),
                     new Sample<>(ApiRoutes.GROUP_OFFSETS, new GroupListRequest(GROUP, FIRST_PAGE)),

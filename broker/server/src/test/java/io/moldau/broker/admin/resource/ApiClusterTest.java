@@ -67,7 +67,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ApiClusterTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final RecordQuery OLDEST =
-            new RecordQuery(null, ReadFrom.OLDEST, null, null, null, null, null, null);
+            new RecordQuery(
+                    null, ReadFrom.OLDEST, null, null, null, null, null, null, null, null, null);
 
     @TempDir static Path directory;
     private static ApiNodes nodes;
@@ -102,7 +103,7 @@ class ApiClusterTest {
             api.call(
                     ApiRoutes.PRODUCE,
                     new ProduceRecordRequest(
-                            topic, i % 3, null, new NewData("v" + i, null), List.of()));
+                            topic, i % 3, null, new NewData("v" + i, null, null), List.of()));
         }
     }
 
@@ -293,7 +294,11 @@ class ApiClusterTest {
             api.call(
                     ApiRoutes.PRODUCE,
                     new ProduceRecordRequest(
-                            "limited", 0, null, new NewData("x".repeat(100_000), null), List.of()));
+                            "limited",
+                            0,
+                            null,
+                            new NewData("x".repeat(100_000), null, null),
+                            List.of()));
         }
         api.call(
                 ApiRoutes.CREATE_ACL,
@@ -338,7 +343,11 @@ class ApiClusterTest {
         var page = read(api, "partial");
         assertThat(page.records()).hasSize(4);
         assertThat(page.notices()).hasSize(1);
-        assertThat(api.send(ApiRoutes.EXPORT, new ExportRequest("partial", OLDEST, null)).status())
+        assertThat(
+                        api.send(
+                                        ApiRoutes.EXPORT,
+                                        new ExportRequest("partial", OLDEST, null, null, false))
+                                .status())
                 .isEqualTo(503);
         await().atMost(TIMEOUT)
                 .untilAsserted(() ->

@@ -93,7 +93,8 @@ class ApiOperationsTest {
         var list =
                 headers.entrySet().stream()
                         .map(each ->
-                                new NewHeader(each.getKey(), new NewData(each.getValue(), null)))
+                                new NewHeader(
+                                        each.getKey(), new NewData(each.getValue(), null, null)))
                         .toList();
         api.call(ApiRoutes.PRODUCE, new ProduceRecordRequest(topic, 0, null, null, list));
     }

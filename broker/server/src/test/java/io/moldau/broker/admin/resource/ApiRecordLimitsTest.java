@@ -52,7 +52,7 @@ class ApiRecordLimitsTest {
     }
 
     private static RecordQuery from(ReadFrom from, int limit) {
-        return new RecordQuery(null, from, null, null, null, null, null, limit);
+        return new RecordQuery(null, from, null, null, null, null, null, limit, null, null, null);
     }
 
     private static RecordPage read(String topic, RecordQuery query) {
@@ -74,7 +74,10 @@ class ApiRecordLimitsTest {
                                     page.cursor(),
                                     null,
                                     null,
-                                    first.limit()));
+                                    first.limit(),
+                                    null,
+                                    null,
+                                    null));
             records.addAll(page.records());
         }
         return records;

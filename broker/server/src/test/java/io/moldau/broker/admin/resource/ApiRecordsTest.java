@@ -70,7 +70,7 @@ class ApiRecordsTest {
     }
 
     private static RecordQuery from(ReadFrom from, @Nullable String search, int limit) {
-        return new RecordQuery(null, from, null, null, null, search, null, limit);
+        return new RecordQuery(null, from, null, null, null, search, null, limit, null, null, null);
     }
 
     private static RecordPage read(String topic, RecordQuery query) {
@@ -92,7 +92,10 @@ class ApiRecordsTest {
                                     page.cursor(),
                                     first.search(),
                                     null,
-                                    first.limit()));
+                                    first.limit(),
+                                    null,
+                                    null,
+                                    null));
             records.addAll(page.records());
         }
         return records;
@@ -103,7 +106,7 @@ class ApiRecordsTest {
     }
 
     private static NewData text(String text) {
-        return new NewData(text, null);
+        return new NewData(text, null, null);
     }
 
     private static Produced produce(ApiTestClient client, String topic, String value) {
@@ -149,6 +152,9 @@ class ApiRecordsTest {
                                                         ReadFrom.TIME,
                                                         null,
                                                         startMs + 298,
+                                                        null,
+                                                        null,
+                                                        null,
                                                         null,
                                                         null,
                                                         null,
@@ -216,6 +222,9 @@ class ApiRecordsTest {
                         read("tail", from(ReadFrom.NEWEST, null, 1)).tailCursor(),
                         null,
                         null,
+                        null,
+                        null,
+                        null,
                         null);
         var waiting =
                 CompletableFuture.supplyAsync(
@@ -236,8 +245,8 @@ class ApiRecordsTest {
         api.createTopic("target", 4, 1, Map.of());
         var headers =
                 List.of(
-                        new NewHeader("schema", new NewData(null, "AAAAAAcB")),
-                        new NewHeader("binary", new NewData(null, "/w==")),
+                        new NewHeader("schema", new NewData(null, "AAAAAAcB", null)),
+                        new NewHeader("binary", new NewData(null, "/w==", null)),
                         new NewHeader("null", null));
         api.call(
                 ApiRoutes.PRODUCE,
@@ -246,13 +255,13 @@ class ApiRecordsTest {
         api.call(ApiRoutes.RESEND, new ResendRequest("source", 0, 0, "target", null));
 
         var record = read("target", from(ReadFrom.NEWEST, null, 1)).records().getFirst();
-        assertThat(record.key()).isEqualTo(new RecordData("", null, 0, false, null));
+        assertThat(record.key()).isEqualTo(new RecordData("", null, 0, false, null, null, null));
         assertThat(record.value()).isNull();
         assertThat(record.headers())
                 .extracting(header -> header.value())
                 .containsExactly(
-                        new RecordData(null, "AAAAAAcB", 6, false, 7),
-                        new RecordData(null, "/w==", 1, false, null),
+                        new RecordData(null, "AAAAAAcB", 6, false, 7, null, null),
+                        new RecordData(null, "/w==", 1, false, null, null, null),
                         null);
     }
 
@@ -308,27 +317,35 @@ class ApiRecordsTest {
                 api.send(
                         ApiRoutes.EXPORT,
                         new ExportRequest(
-                                "hostile", from(ReadFrom.OLDEST, null, 100), ExportFormat.CSV));
+                                "hostile",
+                                from(ReadFrom.OLDEST, null, 100),
+                                ExportFormat.CSV,
+                                null,
+                                false));
         var jsonLines =
                 api.send(
                         ApiRoutes.EXPORT,
                         new ExportRequest(
-                                "hostile", from(ReadFrom.OLDEST, null, 100), ExportFormat.JSONL));
+                                "hostile",
+                                from(ReadFrom.OLDEST, null, 100),
+                                ExportFormat.JSONL,
+                                null,
+                                false));
 
         var rows = csv.body().lines().skip(1).toList();
         assertThat(rows).noneMatch(row -> Pattern.compile("[,;][\" ]*[=+@-]").matcher(row).find());
         assertThat(rows)
-                .extracting(row -> row.replaceFirst(".*?Z,,(.*?),text,.*", "$1"))
+                .extracting(row -> row.replaceFirst(".*?Z,,(.*?),(text|escaped),.*", "$1"))
                 .containsExactly(
                         "\"'=1+1\"",
                         "\"' +A1\"",
                         "\"'-2\"",
                         "\"'@SUM(A1)\"",
                         "\"a;'=1\"",
-                        "\"\"\"x\"\",\ufffd\ufffd=1\"",
-                        "\"\ufffd=1\"",
+                        "\"\"\"x\"\",\\r\\n=1\"",
+                        "\"\\t=1\"",
                         "\"<script>1</script>\"",
-                        "\"\ufffd[2J\ufffd\ufffd\"");
+                        "\"\\u001b[2J\\u202e\\u0085\"");
         assertThat(
                         values(
                                 jsonLines

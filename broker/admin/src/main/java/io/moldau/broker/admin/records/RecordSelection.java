@@ -1,0 +1,32 @@
+package io.moldau.broker.admin.records;
+
+import io.moldau.broker.admin.model.RecordModel.TransactionOutcome;
+import io.moldau.broker.records.codec.RecordView;
+import io.moldau.broker.records.filter.RecordSelector;
+import io.moldau.broker.records.filter.Verdict;
+import io.moldau.broker.records.value.CodecException;
+
+/// Which records a read returns, and how it decodes them.
+///
+/// @param isCommittedOnly whether to omit the records of aborted and open transactions
+record RecordSelection(
+        String topic,
+        RecordSelector selector,
+        RecordView.Decoders decoders,
+        boolean isCommittedOnly) {
+    RecordView view(StoredRecord record) {
+        return record.view(topic, decoders);
+    }
+
+    Verdict test(StoredRecord record) {
+        if (isCommittedOnly && record.transaction() == TransactionOutcome.ABORTED) {
+            return Verdict.NO_MATCH;
+        }
+        var verdict = selector.selectsAll() ? Verdict.MATCH : selector.test(view(record));
+        return isCommittedOnly
+                        && record.transaction() == TransactionOutcome.PENDING
+                        && verdict instanceof Verdict.Match
+                ? new Verdict.Undecided(new CodecException("Its transaction is still open."))
+                : verdict;
+    }
+}

@@ -1,0 +1,89 @@
+package io.moldau.cli.records;
+
+import io.moldau.broker.records.codec.CodecOptions;
+import io.moldau.broker.records.codec.Encoder;
+import io.moldau.broker.records.codec.RecordPart;
+import io.moldau.broker.records.file.InputRecord;
+import io.moldau.broker.records.registry.SchemaRegistry;
+import io.moldau.cli.common.CliException;
+import java.util.Properties;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/// The options of `produce` that select the encoders.
+final class EncodingOptions {
+    @Mixin private FormatOptions formats;
+
+    @Option(
+            names = "--value-subject",
+            paramLabel = "NAME",
+            description = "encode with the latest schema of this subject (default: TOPIC-value)")
+    private String valueSubject;
+
+    @Option(
+            names = "--key-subject",
+            paramLabel = "NAME",
+            description = "the same for keys (default: TOPIC-key)")
+    private String keySubject;
+
+    @Option(
+            names = "--value-schema-id",
+            paramLabel = "ID",
+            description =
+                    "encode with this schema of the registry; with a schema file, write this id")
+    private Integer valueSchemaId;
+
+    @Option(names = "--key-schema-id", paramLabel = "ID", description = "the same for keys")
+    private Integer keySchemaId;
+
+    /// @param properties the client settings
+    InputRecord.Encoders encoders(String topic, Properties properties) {
+        try (var registry = formats.registry(properties)) {
+            return new InputRecord.Encoders(
+                    encoder(formats.of(RecordPart.KEY), registry, topic, keySchemaId, keySubject),
+                    encoder(
+                            formats.of(RecordPart.VALUE),
+                            registry,
+                            topic,
+                            valueSchemaId,
+                            valueSubject));
+        }
+    }
+
+    private static Encoder encoder(
+            CodecOptions options,
+            @Nullable SchemaRegistry registry,
+            String topic,
+            @Nullable Integer schemaId,
+            @Nullable String subject) {
+        if (!options.format().hasSchema()) {
+            require(
+                    schemaId == null && subject == null,
+                    "--PART-schema-id and --PART-subject need --PART-format avro, protobuf or json_schema.",
+                    options);
+            return Encoder.of(options, null);
+        }
+        require(
+                subject == null || (schemaId == null && options.schema() == null),
+                "--PART-subject cannot be combined with --PART-schema or --PART-schema-id.",
+                options);
+        if (options.schema() != null) {
+            require(
+                    options.hasPrefix() == (schemaId != null),
+                    "--PART-schema needs either --PART-schema-id, for the id that the registry has for it, or --no-schema-prefix.",
+                    options);
+            return Encoder.of(options, schemaId);
+        }
+        if (registry == null) {
+            throw FormatOptions.noSchema(options);
+        }
+        return Encoder.ofRegistry(options, registry, topic, schemaId, subject);
+    }
+
+    private static void require(boolean condition, String message, CodecOptions options) {
+        if (!condition) {
+            throw CliException.usage(message.replace("PART", options.part().label()));
+        }
+    }
+}

@@ -1,0 +1,110 @@
+package io.moldau.cli.records;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.moldau.broker.records.codec.Encoder;
+import io.moldau.broker.records.file.InputRecord;
+import io.moldau.broker.records.file.RecordReader;
+import io.moldau.broker.records.value.Bytes;
+import io.moldau.broker.records.value.CodecException;
+import java.io.BufferedInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
+
+/// Reads each line as a value, or as a key and a value. Without a format, the bytes are unchanged.
+final class LineRecordReader implements RecordReader {
+    private static final byte[] BYTE_ORDER_MARK = "\ufeff".getBytes(UTF_8);
+
+    private final InputStream in;
+    private final @Nullable String delimiter;
+    private final boolean emptyIsNull;
+    private final InputRecord.Encoders encoders;
+    private final ByteArrayOutputStream buffer = new ByteArrayOutputStream();
+    private long line;
+
+    /// @param delimiter follows the key; null if there is none
+    LineRecordReader(
+            InputStream in,
+            @Nullable String delimiter,
+            boolean emptyIsNull,
+            InputRecord.Encoders encoders) {
+        this.in = new BufferedInputStream(in, 1 << 16);
+        this.delimiter = delimiter;
+        this.emptyIsNull = emptyIsNull;
+        this.encoders = encoders;
+    }
+
+    @Override
+    public long line() {
+        return line;
+    }
+
+    @Override
+    public @Nullable InputRecord next() throws IOException {
+        byte[] value = readLine();
+        if (value == null) {
+            return null;
+        }
+        byte[] key = null;
+        if (delimiter != null) {
+            byte[] delimiterBytes = delimiter.getBytes(UTF_8);
+            int at = indexOf(value, delimiterBytes);
+            if (at < 0) {
+                throw new CodecException(
+                        "It has no key: it does not contain the delimiter %s."
+                                .formatted(delimiter));
+            }
+            key = encode(Arrays.copyOfRange(value, 0, at), encoders.key());
+            value = Arrays.copyOfRange(value, at + delimiterBytes.length, value.length);
+        }
+        return InputRecord.of(
+                key, emptyIsNull && value.length == 0 ? null : encode(value, encoders.value()));
+    }
+
+    private static byte[] encode(byte[] bytes, Encoder encoder) {
+        return encoder.hasFormat()
+                ? encoder.encodeText(Bytes.toText(ByteBuffer.wrap(bytes)))
+                : bytes;
+    }
+
+    /// @return -1 if the line does not contain the bytes
+    private static int indexOf(byte[] line, byte[] target) {
+        for (int i = 0; i <= line.length - target.length; i++) {
+            if (Arrays.equals(line, i, i + target.length, target, 0, target.length)) {
+                return i;
+            }
+        }
+        return -1;
+    }
+
+    /// Returns the line without its line feed, or null at the end of the input. Text that is
+    /// encoded also loses a carriage return and a byte order mark.
+    private byte @Nullable [] readLine() throws IOException {
+        buffer.reset();
+        int b = in.read();
+        if (b < 0) {
+            return null;
+        }
+        line++;
+        while (b >= 0 && b != '\n') {
+            buffer.write(b);
+            b = in.read();
+        }
+        var bytes = buffer.toByteArray();
+        boolean isFirstEncoded =
+                (delimiter == null ? encoders.value() : encoders.key()).hasFormat();
+        int start =
+                line == 1 && isFirstEncoded && indexOf(bytes, BYTE_ORDER_MARK) == 0
+                        ? BYTE_ORDER_MARK.length
+                        : 0;
+        int end =
+                encoders.value().hasFormat() && bytes.length > 0 && bytes[bytes.length - 1] == '\r'
+                        ? bytes.length - 1
+                        : bytes.length;
+        return end - start == bytes.length ? bytes : Arrays.copyOfRange(bytes, start, end);
+    }
+}

@@ -1,0 +1,260 @@
+package io.moldau.cli.records;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.moldau.broker.records.codec.Decoded;
+import io.moldau.broker.records.codec.Decoder;
+import io.moldau.broker.records.codec.RecordPart;
+import io.moldau.broker.records.codec.RecordView;
+import io.moldau.broker.records.file.RecordCsv;
+import io.moldau.broker.records.file.RecordJson;
+import io.moldau.broker.records.filter.RecordSelector;
+import io.moldau.broker.records.filter.Verdict;
+import io.moldau.broker.records.registry.RegistryUnavailableException;
+import io.moldau.broker.records.registry.SchemaRegistry;
+import io.moldau.broker.records.value.CodecException;
+import io.moldau.broker.records.value.ValueBudget;
+import io.moldau.cli.common.CliException;
+import io.moldau.cli.common.CliSession;
+import io.moldau.cli.common.ExitStatus;
+import io.moldau.cli.text.RecordFormat;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.ByteBuffer;
+import java.util.EnumSet;
+import java.util.HashSet;
+import java.util.Optional;
+import java.util.Set;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.jspecify.annotations.Nullable;
+
+/// Selects, decodes and prints the records of `consume`, and reports those that it cannot.
+final class RecordPrinter {
+    private static final int REPORTED_RECORDS_MAX = 10;
+
+    enum Format {
+        TABLE,
+        JSON,
+        CSV
+    }
+
+    private final CliSession session;
+    private final Format format;
+    private final RecordFormat text;
+    private final RecordSelector selector;
+    private final RecordView.Decoders decoders;
+
+    /// The parts that are printed in their decoded form.
+    private final Set<RecordPart> decodedParts = EnumSet.noneOf(RecordPart.class);
+
+    private final Set<String> reportedGuesses = new HashSet<>();
+    private RecordView.@Nullable Position current;
+    private long examined;
+    private long printed;
+    private long failed;
+    private long withoutField;
+    private @Nullable String missingField;
+
+    /// @param text the format of a record for [Format#TABLE]
+    RecordPrinter(
+            CliSession session,
+            Format format,
+            RecordFormat text,
+            RecordSelector selector,
+            FormatOptions formats,
+            @Nullable SchemaRegistry registry) {
+        this.session = session;
+        this.format = format;
+        this.text = text;
+        this.selector = selector;
+        decoders =
+                new RecordView.Decoders(
+                        decoder(RecordPart.KEY, formats, registry),
+                        decoder(RecordPart.VALUE, formats, registry));
+        for (var part : RecordPart.values()) {
+            // Another program gets the bytes unchanged, unless it asks for a format.
+            boolean isShown = text.hasField(part == RecordPart.KEY ? 'k' : 's');
+            if (format != Format.TABLE
+                    || (isShown && (formats.isSet(part) || session.terminal()))) {
+                decodedParts.add(part);
+            }
+        }
+    }
+
+    private Decoder decoder(
+            RecordPart part, FormatOptions formats, @Nullable SchemaRegistry registry) {
+        var options = formats.of(part);
+        if (options.needsRegistry() && registry == null) {
+            throw FormatOptions.noSchema(options);
+        }
+        return new Decoder(options, registry, this::onSlowRegistry);
+    }
+
+    private boolean onSlowRegistry() {
+        notice(
+                "The schema registry has not responded yet; waiting for up to %s s."
+                        .formatted(SchemaRegistry.TIMEOUT.toSeconds()));
+        return true;
+    }
+
+    void printHeader(OutputStream out) throws IOException {
+        if (format == Format.CSV) {
+            out.write(RecordCsv.HEADER.getBytes(UTF_8));
+        }
+    }
+
+    /// Returns false if the record is left out.
+    ///
+    /// @throws CliException if the registry is unavailable, so that no offset is committed for a
+    ///   record that could be decoded later
+    boolean print(ConsumerRecord<byte[], byte[]> record, OutputStream out) throws IOException {
+        examined++;
+        if (selector.selectsAll() && decodedParts.isEmpty()) {
+            text.write(record, out);
+            printed++;
+            return true;
+        }
+        current =
+                new RecordView.Position(
+                        record.topic(), record.partition(), record.offset(), record.timestamp());
+        var view =
+                new RecordView(
+                        current,
+                        wrap(record.key()),
+                        wrap(record.value()),
+                        record.headers().toArray(),
+                        decoders);
+        if (!isSelected(view)) {
+            return false;
+        }
+        boolean isDecoded = checkDecoded(view);
+        switch (format) {
+            case JSON -> RecordJson.write(view, null, out);
+            case CSV -> {
+                if (!fitsInRow(record)) {
+                    return false;
+                }
+                out.write(RecordCsv.row(view, null).getBytes(UTF_8));
+            }
+            case TABLE -> {
+                if (!isDecoded) {
+                    return false;
+                }
+                text.write(withDecodedParts(record, view), out);
+            }
+        }
+        printed++;
+        return true;
+    }
+
+    private boolean isSelected(RecordView view) {
+        var verdict = selector.test(view);
+        if (verdict instanceof Verdict.Undecided(var cause)) {
+            onFailure(cause);
+        } else if (verdict instanceof Verdict.MissingField(var message) && withoutField++ == 0) {
+            missingField = message;
+        }
+        return verdict instanceof Verdict.Match;
+    }
+
+    /// Returns false if a part does not have the format that the user selected.
+    private boolean checkDecoded(RecordView view) {
+        for (var part : decodedParts) {
+            if (view.decoded(part) instanceof Decoded.Failed(var cause, var isGuess)
+                    && (!isGuess || cause instanceof RegistryUnavailableException)) {
+                onFailure(cause);
+                return false;
+            }
+        }
+        return true;
+    }
+
+    private boolean fitsInRow(ConsumerRecord<byte[], byte[]> record) {
+        long bytes = (long) record.serializedKeySize() + record.serializedValueSize();
+        if (bytes > ValueBudget.BYTES_MAX) {
+            onFailure(
+                    new CodecException(
+                            "The record exceeds %s MiB, the limit for CSV; use --format json."
+                                    .formatted(ValueBudget.BYTES_MAX >> 20)));
+        }
+        return bytes <= ValueBudget.BYTES_MAX;
+    }
+
+    private ConsumerRecord<byte[], byte[]> withDecodedParts(
+            ConsumerRecord<byte[], byte[]> record, RecordView view) {
+        return new ConsumerRecord<>(
+                record.topic(),
+                record.partition(),
+                record.offset(),
+                record.timestamp(),
+                record.timestampType(),
+                record.serializedKeySize(),
+                record.serializedValueSize(),
+                shown(RecordPart.KEY, record.key(), view),
+                shown(RecordPart.VALUE, record.value(), view),
+                record.headers(),
+                Optional.empty());
+    }
+
+    private byte @Nullable [] shown(RecordPart part, byte @Nullable [] bytes, RecordView view) {
+        var decoded = decodedParts.contains(part) ? view.decoded(part) : null;
+        if (decoded instanceof Decoded.Value value) {
+            if (value.isGuess() && reportedGuesses.add(part.label() + value.format())) {
+                notice(
+                        "The %s is shown as %s, which is a guess; --%s-format selects the format."
+                                .formatted(part.label(), value.format().label(), part.label()));
+            }
+            return value.text().getBytes(UTF_8);
+        }
+        if (decoded instanceof Decoded.Failed failure
+                && reportedGuesses.size() < REPORTED_RECORDS_MAX
+                && reportedGuesses.add(failure.message())) {
+            notice(failure.message() + " Its bytes are printed.");
+        }
+        return bytes;
+    }
+
+    private void onFailure(CodecException cause) {
+        if (cause instanceof RegistryUnavailableException) {
+            throw CliException.failure(current.describe(cause.getMessage()));
+        }
+        if (++failed <= REPORTED_RECORDS_MAX) {
+            notice(cause.getMessage());
+        } else if (failed == REPORTED_RECORDS_MAX + 1) {
+            session.err().println("moldau: Further such records are only counted.");
+        }
+    }
+
+    private void notice(String message) {
+        session.err().println("moldau: " + current.describe(message));
+    }
+
+    long examined() {
+        return examined;
+    }
+
+    long printed() {
+        return printed;
+    }
+
+    /// Reports the records that were left out, and returns the exit status.
+    int finish() {
+        if (printed == 0 && withoutField > 0) {
+            session.err()
+                    .println(
+                            "moldau: No record matches, and %s of %s lack a field that the filter reads: %s"
+                                    .formatted(withoutField, examined, missingField));
+        }
+        if (failed > 0) {
+            session.err()
+                    .println(
+                            "moldau: %s of %s records could not be decoded or compared."
+                                    .formatted(failed, examined));
+        }
+        return failed > 0 ? ExitStatus.FAILURE : ExitStatus.OK;
+    }
+
+    private static @Nullable ByteBuffer wrap(byte @Nullable [] bytes) {
+        return bytes == null ? null : ByteBuffer.wrap(bytes);
+    }
+}

@@ -1,0 +1,61 @@
+package io.moldau.broker.config.definition;
+
+import static io.moldau.broker.config.definition.Setting.optionalString;
+import static io.moldau.broker.config.definition.Setting.password;
+
+import io.moldau.broker.text.CommaList;
+import java.util.List;
+import org.apache.kafka.common.config.ConfigDef.LambdaValidator;
+import org.apache.kafka.common.config.ConfigException;
+
+/// Defines the schema registry with which the console and the admin API decode records. None of the
+/// settings is dynamic, so no client can make a node call an address.
+public final class SchemaRegistrySettings {
+    public static final List<Setting> ALL =
+            List.of(
+                    optionalString(
+                                    "schema.registry.url",
+                                    "The URL of a schema registry with Confluent's API, or several separated by commas. The console and the admin API read schemas from it.")
+                            .withValidator(
+                                    LambdaValidator.with(
+                                            SchemaRegistrySettings::validateUrls,
+                                            () -> "HTTP or HTTPS URLs")),
+                    password(
+                            "schema.registry.basic.auth.user.info",
+                            "The login for the schema registry, as USER:PASSWORD."),
+                    password(
+                            "schema.registry.bearer.auth.token",
+                            "A token for the schema registry, instead of a login."),
+                    optionalString(
+                            "schema.registry.ssl.truststore.location",
+                            "The file with the certificates that sign the schema registry's. By default the JVM's are trusted."),
+                    optionalString(
+                            "schema.registry.ssl.truststore.type",
+                            "The format of that file: JKS (the default), PKCS12 or PEM."),
+                    password(
+                            "schema.registry.ssl.truststore.password",
+                            "The password of that file."),
+                    optionalString(
+                            "schema.registry.ssl.keystore.location",
+                            "The file with the key and the certificate with which a node authenticates to the schema registry."),
+                    optionalString(
+                            "schema.registry.ssl.keystore.type",
+                            "The format of that file: JKS (the default), PKCS12 or PEM."),
+                    password("schema.registry.ssl.keystore.password", "The password of that file."),
+                    password(
+                            "schema.registry.ssl.key.password",
+                            "The password of the key in that file."));
+
+    private SchemaRegistrySettings() {}
+
+    /// The message omits the value, which may contain a password.
+    private static void validateUrls(String name, Object value) {
+        if (value != null
+                && !CommaList.items(value.toString()).stream()
+                        .allMatch(url -> url.matches("(?i)https?://[^@?#\\s]+"))) {
+            throw new ConfigException(
+                    "%s must be a URL without a login, such as https://registry.example:8081"
+                            .formatted(name));
+        }
+    }
+}

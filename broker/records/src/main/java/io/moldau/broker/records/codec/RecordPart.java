@@ -1,0 +1,19 @@
+package io.moldau.broker.records.codec;
+
+import java.util.Locale;
+
+/// The parts of a record that have a format.
+public enum RecordPart {
+    KEY,
+    VALUE;
+
+    /// Returns `key` or `value`.
+    public String label() {
+        return name().toLowerCase(Locale.ROOT);
+    }
+
+    /// Returns the header in which Confluent's serializers can send the schema's GUID.
+    String schemaHeader() {
+        return this == KEY ? "__key_schema_id" : "__value_schema_id";
+    }
+}

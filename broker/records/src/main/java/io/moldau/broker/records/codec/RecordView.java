@@ -1,0 +1,66 @@
+package io.moldau.broker.records.codec;
+
+import java.nio.ByteBuffer;
+import org.apache.kafka.common.header.Header;
+import org.jspecify.annotations.Nullable;
+
+/// A record whose key and value are decoded when they are first needed.
+public final class RecordView {
+    /// @param timestampMs -1 if the record has none
+    public record Position(String topic, int partition, long offset, long timestampMs) {
+        /// Puts the position before a message about the record.
+        public String describe(String message) {
+            return "Offset %s of %s-%s: %s".formatted(offset, topic, partition, message);
+        }
+    }
+
+    public record Decoders(Decoder key, Decoder value) {}
+
+    private final Position position;
+    private final @Nullable ByteBuffer key;
+    private final @Nullable ByteBuffer value;
+    private final Header[] headers;
+    private final Decoders decoders;
+    private @Nullable Decoded decodedKey;
+    private @Nullable Decoded decodedValue;
+
+    public RecordView(
+            Position position,
+            @Nullable ByteBuffer key,
+            @Nullable ByteBuffer value,
+            Header[] headers,
+            Decoders decoders) {
+        this.position = position;
+        this.key = key;
+        this.value = value;
+        this.headers = headers;
+        this.decoders = decoders;
+    }
+
+    public Position position() {
+        return position;
+    }
+
+    public Header[] headers() {
+        return headers;
+    }
+
+    /// The caller must not move the buffer's position.
+    public @Nullable ByteBuffer bytes(RecordPart part) {
+        return part == RecordPart.KEY ? key : value;
+    }
+
+    /// Returns null if the part is null.
+    public @Nullable Decoded decoded(RecordPart part) {
+        if (part == RecordPart.KEY) {
+            if (decodedKey == null && key != null) {
+                decodedKey = decoders.key().decode(key, headers);
+            }
+            return decodedKey;
+        }
+        if (decodedValue == null && value != null) {
+            decodedValue = decoders.value().decode(value, headers);
+        }
+        return decodedValue;
+    }
+}

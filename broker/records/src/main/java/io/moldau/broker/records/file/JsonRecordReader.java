@@ -1,0 +1,207 @@
+package io.moldau.broker.records.file;
+
+import static io.moldau.broker.records.file.InputFields.in;
+import static io.moldau.broker.records.value.CodecException.quote;
+
+import io.moldau.broker.records.codec.Encoder;
+import io.moldau.broker.records.value.Bytes;
+import io.moldau.broker.records.value.CodecException;
+import io.moldau.broker.records.value.JsonValues;
+import io.moldau.broker.text.Json;
+import io.moldau.env.TextFile;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.Reader;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Pattern;
+import org.apache.kafka.common.header.Header;
+import org.apache.kafka.common.header.internals.RecordHeader;
+import org.jspecify.annotations.Nullable;
+
+/// Reads JSON Lines: what [RecordJson] writes, and the records of the admin API.
+public final class JsonRecordReader implements RecordReader {
+    private static final Pattern FIELD =
+            Pattern.compile(
+                    "topic|partition|offset|timestamp|headers|transaction|(key|value)(Base64|Format|Guessed|SchemaId|Decoded|Error)?");
+    private static final Pattern HEADER_FIELD = Pattern.compile("name|value|valueBase64");
+
+    private final Reader text;
+    private final InputRecord.Encoders encoders;
+    private final char[] buffer = new char[8_192];
+    private int position;
+    private int limit;
+    private long line;
+
+    public JsonRecordReader(InputStream in, InputRecord.Encoders encoders) throws IOException {
+        this.text = TextFile.markingMalformed(in);
+        this.encoders = encoders;
+    }
+
+    @Override
+    public long line() {
+        return line;
+    }
+
+    @Override
+    public @Nullable InputRecord next() throws IOException {
+        String json;
+        do {
+            json = readLine();
+        } while (json != null && json.isBlank());
+        if (json == null) {
+            return null;
+        }
+        if (!JsonValues.startsWithAny(json, "{") || !json.stripTrailing().endsWith("}")) {
+            throw new CodecException(
+                    "The line is not a whole JSON object. Write one record per line; jq -c converts indented JSON, and jq -c '.[]' an array.");
+        }
+        var parsed = (Map<?, ?>) JsonValues.parse(InputFields.requireDecodable(json));
+        return record(
+                parsed.containsKey("timestampMs") && parsed.containsKey("producerId")
+                        ? ofApiRecord(parsed)
+                        : parsed);
+    }
+
+    private InputRecord record(Map<?, ?> fields) {
+        requireKnown(
+                fields,
+                FIELD,
+                "A record has value, and optionally key, headers, timestamp and partition. To send each line as a value, omit --format json.");
+        if (!fields.containsKey("value")
+                && !fields.containsKey("valueBase64")
+                && !fields.containsKey("valueDecoded")) {
+            throw new CodecException(
+                    "The record has no value. For a tombstone, write \"value\": null.");
+        }
+        return new InputRecord(
+                InputFields.partition(fields.get("partition")),
+                InputFields.timestampMs(fields.get("timestamp"), fields.containsKey("offset")),
+                in("key", () -> encode(fields, "key", encoders.key())),
+                in("value", () -> encode(fields, "value", encoders.value())),
+                encoders.valid(in("headers", () -> headers(fields.get("headers")))),
+                InputFields.isUncommitted(fields.get("transaction")));
+    }
+
+    /// Without a format, a record keeps its bytes, and its decoded form is ignored.
+    private static byte @Nullable [] encode(Map<?, ?> fields, String name, Encoder encoder) {
+        boolean isDecoded = fields.containsKey(name + "Decoded");
+        if (isDecoded && encoder.hasFormat()) {
+            return encoder.encodeValue(fields.get(name + "Decoded"));
+        }
+        if (isDecoded && !fields.containsKey(name) && !fields.containsKey(name + "Base64")) {
+            throw new CodecException("Set --%s-format to encode %sDecoded.".formatted(name, name));
+        }
+        var bytes = bytes(fields, name);
+        if (bytes == null || !encoder.hasFormat()) {
+            return bytes;
+        }
+        if (fields.get(name) == null) {
+            throw new CodecException(
+                    "It has only bytes, which cannot be encoded again. Omit --%s-format to send them as they are."
+                            .formatted(name));
+        }
+        return encoder.encodeText(Bytes.toText(ByteBuffer.wrap(bytes)));
+    }
+
+    /// A field that is not a string stands for its JSON text.
+    private static byte @Nullable [] bytes(Map<?, ?> fields, String name) {
+        var plain = fields.get(name);
+        var base64 = fields.get(name + "Base64");
+        if (base64 == null) {
+            return plain == null
+                    ? null
+                    : Bytes.fromText(plain instanceof String text ? text : Json.of(plain));
+        }
+        if (plain != null || !(base64 instanceof String text)) {
+            throw new CodecException(
+                    "Set either %s, or %sBase64 to a string.".formatted(name, name));
+        }
+        return Bytes.fromBase64(text);
+    }
+
+    private static List<Header> headers(@Nullable Object field) {
+        var advice = "Write them as [{\"name\": \"a\", \"value\": \"1\"}].";
+        if (field != null && !(field instanceof List)) {
+            throw new CodecException(advice);
+        }
+        var headers = new ArrayList<Header>();
+        for (var each : field == null ? List.of() : (List<?>) field) {
+            if (!(each instanceof Map<?, ?> header && header.get("name") instanceof String name)) {
+                throw new CodecException(advice);
+            }
+            requireKnown(header, HEADER_FIELD, advice);
+            headers.add(new RecordHeader(name, bytes(header, "value")));
+        }
+        return headers;
+    }
+
+    private static void requireKnown(Map<?, ?> fields, Pattern known, String advice) {
+        for (var name : fields.keySet()) {
+            if (!known.matcher(name.toString()).matches()) {
+                throw new CodecException(
+                        "The field %s is unknown. %s".formatted(quote(name), advice));
+            }
+        }
+    }
+
+    /// Converts a `TopicRecord` of the admin API.
+    private static Map<?, ?> ofApiRecord(Map<?, ?> record) {
+        var fields = new HashMap<Object, Object>(record);
+        fields.remove("producerId");
+        fields.put("timestamp", fields.remove("timestampMs"));
+        putApiData(fields, "key", record.get("key"));
+        putApiData(fields, "value", record.get("value"));
+        if (record.get("headers") instanceof List<?> headers) {
+            var converted = new ArrayList<Map<Object, Object>>();
+            for (var each : headers) {
+                converted.add(new HashMap<>());
+                if (each instanceof Map<?, ?> header) {
+                    converted.getLast().put("name", header.get("key"));
+                    putApiData(converted.getLast(), "value", header.get("value"));
+                }
+            }
+            fields.put("headers", converted);
+        }
+        return fields;
+    }
+
+    private static void putApiData(Map<Object, Object> fields, String name, @Nullable Object data) {
+        if (data instanceof Map<?, ?> content && Boolean.FALSE.equals(content.get("truncated"))) {
+            fields.put(name, content.get("text"));
+            fields.put(name + "Base64", content.get("base64"));
+        } else if (data != null) {
+            throw new CodecException("The record is truncated. Export it to get all of its bytes.");
+        }
+    }
+
+    private @Nullable String readLine() throws IOException {
+        line++;
+        var result = new StringBuilder();
+        while (true) {
+            if (position == limit) {
+                position = 0;
+                limit = Math.max(0, text.read(buffer));
+                if (limit == 0) {
+                    return result.isEmpty() ? null : result.toString();
+                }
+            }
+            int start = position;
+            while (position < limit && buffer[position] != '\n') {
+                position++;
+            }
+            if (result.length() + position - start > InputFields.RECORD_CHARS_MAX) {
+                throw new CodecException(
+                        "The line exceeds %s MiB.".formatted(InputFields.RECORD_CHARS_MAX >> 20));
+            }
+            result.append(buffer, start, position - start);
+            if (position < limit) {
+                position++;
+                return result.toString();
+            }
+        }
+    }
+}

@@ -1,0 +1,40 @@
+package io.moldau.broker.records.schema;
+
+import io.moldau.broker.admin.model.RecordModel.DataFormat;
+import io.moldau.broker.records.value.Bytes;
+import io.moldau.broker.records.value.JsonValues;
+import io.moldau.broker.text.Json;
+import java.nio.ByteBuffer;
+import org.jspecify.annotations.Nullable;
+
+/// JSON text with a JSON Schema. Like Confluent's deserializer, decoding does not validate.
+final class JsonSchema implements SingleTypeSchema {
+    private final SchemaSource source;
+
+    /// Created for the first value that is encoded.
+    private @Nullable JsonSchemaValidator validator;
+
+    JsonSchema(SchemaSource source) {
+        this.source = source;
+    }
+
+    @Override
+    public DataFormat format() {
+        return DataFormat.JSON_SCHEMA;
+    }
+
+    @Override
+    public @Nullable Object decode(ByteBuffer payload) {
+        return JsonValues.parse(Bytes.toText(payload));
+    }
+
+    @Override
+    public synchronized byte[] encode(@Nullable Object value) {
+        if (validator == null) {
+            validator = new JsonSchemaValidator(source);
+        }
+        var text = Json.of(value);
+        validator.validate(text);
+        return Bytes.fromText(text);
+    }
+}

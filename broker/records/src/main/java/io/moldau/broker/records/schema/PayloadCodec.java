@@ -1,0 +1,18 @@
+package io.moldau.broker.records.schema;
+
+import java.nio.ByteBuffer;
+import org.jspecify.annotations.Nullable;
+
+/// Converts the payloads of one type. Its methods throw
+/// [io.moldau.broker.records.value.CodecException] for data that does not match it. Thread-safe.
+public interface PayloadCodec {
+    /// Decodes all remaining bytes.
+    @Nullable Object decode(ByteBuffer payload);
+
+    byte[] encode(@Nullable Object value);
+
+    /// Returns the bytes that [Schema#readType] consumes for this type.
+    default byte[] selector() {
+        return new byte[0];
+    }
+}

@@ -1,0 +1,194 @@
+package io.moldau.broker.records.schema;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.CodedInputStream;
+import com.google.protobuf.Descriptors.Descriptor;
+import com.google.protobuf.Descriptors.EnumValueDescriptor;
+import com.google.protobuf.Descriptors.FieldDescriptor;
+import com.google.protobuf.DynamicMessage;
+import com.google.protobuf.Message;
+import com.google.protobuf.TypeRegistry;
+import com.google.protobuf.WireFormat;
+import com.google.protobuf.util.JsonFormat;
+import io.moldau.broker.records.value.Bytes;
+import io.moldau.broker.records.value.JsonValues;
+import io.moldau.broker.records.value.ValueBudget;
+import java.io.IOException;
+import java.math.BigInteger;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/// Reads one Protobuf payload into a value.
+///
+/// The value follows Protobuf's JSON mapping, with the field names of the schema and with the
+/// fields that have their default. 64-bit integers are numbers, so that filters can compare them.
+final class ProtobufReader {
+    /// Lists the numbers of the fields that the type lacks.
+    private static final String UNKNOWN_FIELDS = "@unknownFields";
+
+    private static final String ANY = "google.protobuf.Any";
+    private static final String WRAPPERS = "google/protobuf/wrappers.proto";
+    private static final Set<String> SPECIAL_FILES =
+            Set.of(
+                    "google/protobuf/timestamp.proto",
+                    "google/protobuf/duration.proto",
+                    "google/protobuf/field_mask.proto",
+                    "google/protobuf/struct.proto");
+
+    private final TypeRegistry types;
+    private final ValueBudget parsed = new ValueBudget();
+    private final ValueBudget converted = new ValueBudget();
+
+    ProtobufReader(TypeRegistry types) {
+        this.types = types;
+    }
+
+    @Nullable Object read(Descriptor type, byte[] payload, int depth) throws IOException {
+        count(type, CodedInputStream.newInstance(payload), depth);
+        return message(DynamicMessage.parseFrom(type, payload), depth);
+    }
+
+    /// Counts the elements before they are parsed: two bytes can become an object of hundreds.
+    ///
+    /// @param type null for an unknown group
+    private void count(@Nullable Descriptor type, CodedInputStream in, int depth)
+            throws IOException {
+        for (int tag = in.readTag(); tag != 0; tag = in.readTag()) {
+            parsed.addElement(depth);
+            var field =
+                    type == null ? null : type.findFieldByNumber(WireFormat.getTagFieldNumber(tag));
+            var nested =
+                    field != null && field.getJavaType() == FieldDescriptor.JavaType.MESSAGE
+                            ? field.getMessageType()
+                            : null;
+            int wireType = WireFormat.getTagWireType(tag);
+            if (wireType == WireFormat.WIRETYPE_END_GROUP) {
+                return;
+            } else if (wireType == WireFormat.WIRETYPE_START_GROUP) {
+                count(nested, in, depth + 1);
+            } else if (wireType == WireFormat.WIRETYPE_LENGTH_DELIMITED
+                    && field != null
+                    && (nested != null || field.isPackable())) {
+                int outer = in.pushLimit(in.readRawVarint32());
+                if (nested == null) {
+                    countPacked(field, in, depth);
+                } else {
+                    count(nested, in, depth + 1);
+                }
+                in.popLimit(outer);
+            } else {
+                in.skipField(tag);
+            }
+        }
+    }
+
+    private void countPacked(FieldDescriptor field, CodedInputStream in, int depth)
+            throws IOException {
+        while (!in.isAtEnd()) {
+            parsed.addElement(depth);
+            in.skipField(field.getNumber() << 3 | field.getLiteType().getWireType());
+        }
+    }
+
+    private @Nullable Object message(Message message, int depth) throws IOException {
+        var type = message.getDescriptorForType();
+        if (type.getFile().getName().equals(WRAPPERS)) {
+            var field = type.findFieldByNumber(1);
+            return single(field, message.getField(field), depth);
+        }
+        if (SPECIAL_FILES.contains(type.getFile().getName())) {
+            return JsonValues.parse(
+                    JsonFormat.printer().omittingInsignificantWhitespace().print(message));
+        }
+        var any = type.getFullName().equals(ANY) ? unpack(message, depth) : null;
+        if (any != null) {
+            return any;
+        }
+        var fields = new LinkedHashMap<String, Object>();
+        for (var field : type.getFields()) {
+            if (!field.hasPresence() || message.hasField(field)) {
+                fields.put(
+                        converted.addText(field.getName()),
+                        field(field, message.getField(field), depth + 1));
+            }
+        }
+        var unknown = message.getUnknownFields().asMap().keySet();
+        if (!unknown.isEmpty()) {
+            fields.put(UNKNOWN_FIELDS, unknown.stream().map(Integer::longValue).toList());
+        }
+        return fields;
+    }
+
+    /// Returns null if the schema lacks the packed type.
+    private @Nullable Map<Object, Object> unpack(Message any, int depth) throws IOException {
+        var url = (String) any.getField(any.getDescriptorForType().findFieldByNumber(1));
+        var type = types.find(url.substring(url.lastIndexOf('/') + 1));
+        if (type == null) {
+            return null;
+        }
+        var bytes = (ByteString) any.getField(any.getDescriptorForType().findFieldByNumber(2));
+        parsed.addBytes(bytes.size()); // Each level of nested types copies its bytes.
+        var value = read(type, bytes.toByteArray(), depth + 1);
+        var fields = new LinkedHashMap<Object, Object>();
+        fields.put("@type", url);
+        if (value instanceof Map<?, ?> map
+                && !SPECIAL_FILES.contains(type.getFile().getName())
+                && !type.getFullName().equals(ANY)) {
+            fields.putAll(map);
+        } else {
+            fields.put("value", value);
+        }
+        return fields;
+    }
+
+    private @Nullable Object field(FieldDescriptor field, Object value, int depth)
+            throws IOException {
+        if (!field.isRepeated()) {
+            return single(field, value, depth);
+        }
+        converted.addElement(depth);
+        if (field.isMapField()) {
+            var keyField = field.getMessageType().findFieldByNumber(1);
+            var valueField = field.getMessageType().findFieldByNumber(2);
+            var map = new LinkedHashMap<String, Object>();
+            for (var element : (List<?>) value) {
+                var entry = (Message) element;
+                map.put(
+                        String.valueOf(single(keyField, entry.getField(keyField), depth)),
+                        single(valueField, entry.getField(valueField), depth));
+            }
+            return map;
+        }
+        var list = new ArrayList<Object>();
+        for (var element : (List<?>) value) {
+            list.add(single(field, element, depth));
+        }
+        return list;
+    }
+
+    private @Nullable Object single(FieldDescriptor field, Object value, int depth)
+            throws IOException {
+        converted.addElement(depth);
+        return switch (field.getType()) {
+            case INT32, SINT32, SFIXED32 -> ((Integer) value).longValue();
+            case UINT32, FIXED32 -> Integer.toUnsignedLong((Integer) value);
+            case INT64, SINT64, SFIXED64, BOOL -> value;
+            case UINT64, FIXED64 ->
+                    (Long) value >= 0 ? value : new BigInteger(Long.toUnsignedString((Long) value));
+            case FLOAT, DOUBLE -> JsonValues.ofFloating((Number) value);
+            case STRING -> converted.addText((String) value);
+            case BYTES -> Bytes.toBase64(((ByteString) value).asReadOnlyByteBuffer());
+            case ENUM -> {
+                var constant = (EnumValueDescriptor) value;
+                yield constant.getIndex() < 0
+                        ? (Object) (long) constant.getNumber()
+                        : converted.addText(constant.getName());
+            }
+            case MESSAGE, GROUP -> message((Message) value, depth);
+        };
+    }
+}

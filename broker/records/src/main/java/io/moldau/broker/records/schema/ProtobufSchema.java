@@ -1,0 +1,165 @@
+package io.moldau.broker.records.schema;
+
+import static io.moldau.broker.records.value.CodecException.quote;
+
+import com.google.protobuf.Descriptors.Descriptor;
+import com.google.protobuf.Descriptors.FileDescriptor;
+import com.google.protobuf.DynamicMessage;
+import com.google.protobuf.TypeRegistry;
+import com.google.protobuf.util.JsonFormat;
+import io.moldau.broker.admin.model.RecordModel.DataFormat;
+import io.moldau.broker.records.value.Bytes;
+import io.moldau.broker.records.value.CodecException;
+import io.moldau.broker.records.value.UntypedText;
+import io.moldau.broker.text.Json;
+import java.io.IOException;
+import java.nio.BufferUnderflowException;
+import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.apache.kafka.common.utils.internals.ByteUtils;
+import org.jspecify.annotations.Nullable;
+
+/// The message types of a `.proto` file.
+///
+/// The wire format selects one by its path of indexes, from the top level through the nested types:
+/// a count and the indexes, as zigzag varints. A count of 0 means the first type of the file.
+record ProtobufSchema(FileDescriptor file, TypeRegistry types) implements Schema {
+    static Schema parse(SchemaSource source) {
+        return of(ProtoFiles.link(source));
+    }
+
+    static Schema of(FileDescriptor file) {
+        return new ProtobufSchema(
+                file, TypeRegistry.newBuilder().add(file.getMessageTypes()).build());
+    }
+
+    @Override
+    public DataFormat format() {
+        return DataFormat.PROTOBUF;
+    }
+
+    @Override
+    public PayloadCodec readType(ByteBuffer afterId) {
+        try {
+            int count = ByteUtils.readVarint(afterId);
+            var type = file.getMessageTypes().get(count == 0 ? 0 : ByteUtils.readVarint(afterId));
+            for (int i = 1; i < count; i++) {
+                type = nested(type, ByteUtils.readVarint(afterId));
+            }
+            if (count >= 0) {
+                return new MessageCodec(type, types);
+            }
+        } catch (IndexOutOfBoundsException
+                | BufferUnderflowException
+                | IllegalArgumentException _) {
+            // Reported below.
+        }
+        throw new CodecException(
+                "The message indexes after the schema id select no type of the Protobuf schema.");
+    }
+
+    /// Some serializers do not count the types that the compiler generates for maps.
+    private static Descriptor nested(Descriptor parent, int index) {
+        var type = parent.getNestedTypes().get(index);
+        return type.getOptions().getMapEntry()
+                ? parent.getNestedTypes().stream()
+                        .filter(each -> !each.getOptions().getMapEntry())
+                        .toList()
+                        .get(index)
+                : type;
+    }
+
+    @Override
+    public PayloadCodec type(@Nullable String name) {
+        var all = file.getMessageTypes().stream().flatMap(ProtobufSchema::withNested).toList();
+        var exact = all.stream().filter(type -> type.getFullName().equals(name)).toList();
+        var matches =
+                name == null
+                        ? file.getMessageTypes()
+                        : exact.isEmpty()
+                                ? all.stream()
+                                        .filter(type -> type.getFullName().endsWith("." + name))
+                                        .toList()
+                                : exact;
+        if (matches.size() != 1) {
+            throw new CodecException(
+                    "%s Select one of these message types: %s."
+                            .formatted(
+                                    name == null
+                                            ? "The Protobuf schema does not have exactly one message type."
+                                            : "%s does not name exactly one message type."
+                                                    .formatted(quote(name)),
+                                    String.join(
+                                            ", ",
+                                            all.stream()
+                                                    .map(Descriptor::getFullName)
+                                                    .limit(50)
+                                                    .toList())));
+        }
+        return new MessageCodec(matches.getFirst(), types);
+    }
+
+    private static Stream<Descriptor> withNested(Descriptor type) {
+        return type.getOptions().getMapEntry()
+                ? Stream.empty()
+                : Stream.concat(
+                        Stream.of(type),
+                        type.getNestedTypes().stream().flatMap(ProtobufSchema::withNested));
+    }
+
+    private record MessageCodec(Descriptor type, TypeRegistry types) implements PayloadCodec {
+        @Override
+        public @Nullable Object decode(ByteBuffer payload) {
+            try {
+                return new ProtobufReader(types).read(type, Bytes.toArray(payload), 0);
+            } catch (CodecException described) {
+                throw described;
+            } catch (IOException | RuntimeException malformed) {
+                throw CodecException.of(
+                        "The Protobuf data is truncated, or is not a " + type.getFullName(),
+                        malformed);
+            }
+        }
+
+        @Override
+        public byte[] encode(@Nullable Object value) {
+            try {
+                var message = DynamicMessage.newBuilder(type);
+                JsonFormat.parser()
+                        .usingTypeRegistry(types)
+                        .merge(Json.of(withoutEmptyCells(value)), message);
+                return message.build().toByteArray();
+            } catch (IOException | RuntimeException invalid) {
+                throw CodecException.of("The value is not a " + type.getFullName(), invalid);
+            }
+        }
+
+        private static @Nullable Object withoutEmptyCells(@Nullable Object value) {
+            if (!(value instanceof Map<?, ?> row)) {
+                return value;
+            }
+            var fields = new LinkedHashMap<Object, Object>(row);
+            fields.values().removeIf(new UntypedText("")::equals);
+            return fields;
+        }
+
+        @Override
+        public byte[] selector() {
+            var indexes = new ArrayDeque<Integer>();
+            for (var each = type; each != null; each = each.getContainingType()) {
+                indexes.addFirst(each.getIndex());
+            }
+            if (List.copyOf(indexes).equals(List.of(0))) {
+                return new byte[1];
+            }
+            var bytes = ByteBuffer.allocate(5 * (1 + indexes.size()));
+            ByteUtils.writeVarint(indexes.size(), bytes);
+            indexes.forEach(index -> ByteUtils.writeVarint(index, bytes));
+            return Bytes.toArray(bytes.flip());
+        }
+    }
+}

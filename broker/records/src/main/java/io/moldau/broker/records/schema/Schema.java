@@ -1,0 +1,19 @@
+package io.moldau.broker.records.schema;
+
+import io.moldau.broker.admin.model.RecordModel.DataFormat;
+import java.nio.ByteBuffer;
+import org.jspecify.annotations.Nullable;
+
+/// A parsed schema. A Protobuf schema has several message types, and the others have one.
+/// Thread-safe.
+public interface Schema {
+    DataFormat format();
+
+    /// Returns the type that the wire format selects, and consumes the bytes that select it.
+    ///
+    /// @param afterId the bytes that follow the schema id
+    PayloadCodec readType(ByteBuffer afterId);
+
+    /// @param name null if the schema has only one type at its top level
+    PayloadCodec type(@Nullable String name);
+}

@@ -1,0 +1,64 @@
+package io.moldau.broker.records.value;
+
+import java.math.BigDecimal;
+import java.util.regex.Pattern;
+
+/// Parses numbers strictly: no separators, no type suffixes, and no silent rounding of an integer.
+public final class Numbers {
+    private static final Pattern DECIMAL =
+            Pattern.compile(
+                    "[+-]?([0-9]{1,400}(\\.[0-9]{0,400})?|\\.[0-9]{1,400})([eE][+-]?[0-9]{1,3})?");
+    private static final Pattern NOT_FINITE = Pattern.compile("NaN|-?Infinity");
+
+    private Numbers() {}
+
+    public static BigDecimal parseDecimal(String text) {
+        if (!DECIMAL.matcher(text.strip()).matches()) {
+            throw new CodecException(
+                    "%s is not a number; write it like -1234.5, without separators."
+                            .formatted(CodecException.quote(text)));
+        }
+        return new BigDecimal(text.strip());
+    }
+
+    /// Parses a signed integer of `bits` bits.
+    public static long parseInteger(String text, int bits) {
+        var number = parseDecimal(text);
+        // 1.000 may mean a thousand, and a spreadsheet shortens long integers to 1.23457E+17.
+        if (text.chars().anyMatch(c -> c == '.' || c == 'e' || c == 'E')
+                || number.toBigInteger().bitLength() >= bits) {
+            throw new CodecException(
+                    "%s is not an integer of %s bits.".formatted(CodecException.quote(text), bits));
+        }
+        return number.longValue();
+    }
+
+    public static double parseDouble(String text) {
+        return isNotFinite(text)
+                ? Double.parseDouble(text)
+                : inRange(Double.parseDouble(text), text);
+    }
+
+    public static float parseFloat(String text) {
+        return isNotFinite(text)
+                ? Float.parseFloat(text)
+                : (float) inRange(Float.parseFloat(text), text);
+    }
+
+    /// Rejects text that is neither such a name nor a decimal number.
+    private static boolean isNotFinite(String text) {
+        if (NOT_FINITE.matcher(text.strip()).matches()) {
+            return true;
+        }
+        var _ = parseDecimal(text);
+        return false;
+    }
+
+    private static double inRange(double number, String text) {
+        if (Double.isInfinite(number)) {
+            throw new CodecException(
+                    "%s is too large for its type.".formatted(CodecException.quote(text)));
+        }
+        return number;
+    }
+}

@@ -1,0 +1,147 @@
+package io.moldau.broker.records.schema;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.moldau.broker.admin.model.RecordModel.DataFormat;
+import io.moldau.broker.records.value.CodecException;
+import io.moldau.broker.records.value.JsonValues;
+import io.moldau.broker.text.Json;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.HexFormat;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import org.apache.avro.generic.GenericDatumReader;
+import org.apache.avro.generic.GenericRecord;
+import org.apache.avro.io.DecoderFactory;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class AvroSchemaTest {
+    private static final String ORDER =
+            """
+            {"type": "record", "name": "Order", "fields": [
+              {"name": "id", "type": "long"},
+              {"name": "note", "type": ["null", "string"], "default": null},
+              {"name": "ref", "type": ["null", "int", "long", "string"], "default": null},
+              {"name": "status", "type": {"type": "enum", "name": "Status", "symbols": ["NEW", "FAILED"]}, "default": "NEW"},
+              {"name": "price", "type": {"type": "bytes", "logicalType": "decimal", "precision": 6, "scale": 2}, "default": "\\u0000"},
+              {"name": "at", "type": {"type": "long", "logicalType": "timestamp-micros"}, "default": 0},
+              {"name": "day", "type": {"type": "int", "logicalType": "date"}, "default": 0},
+              {"name": "tags", "type": {"type": "map", "values": {"type": "array", "items": "float"}}, "default": {}},
+              {"name": "hash", "type": {"type": "fixed", "name": "Hash", "size": 2}, "default": "ab"}]}
+            """;
+    private static final String VALUE =
+            """
+            {"id":9007199254740993,"note":"n","ref":{"long":5},"status":"FAILED","price":-12.50,\
+            "at":"1969-12-31T23:59:59.999999Z","day":"2026-01-31","tags":{"a":[0.1,"NaN"]},"hash":"AP8="}\
+            """;
+
+    private static PayloadCodec avro(String schema) {
+        return new SchemaSource(DataFormat.AVRO, quoted(schema), new LinkedHashMap<>())
+                .parse()
+                .type(null);
+    }
+
+    private static String quoted(String text) {
+        return text.replace('\'', '"');
+    }
+
+    private static byte[] encode(String json) {
+        return avro(ORDER).encode(JsonValues.parse(quoted(json)));
+    }
+
+    @Test
+    void decodesWhatItEncodes() {
+        assertThat(Json.of(avro(ORDER).decode(ByteBuffer.wrap(encode(VALUE))))).isEqualTo(VALUE);
+    }
+
+    @Test
+    void avrosOwnReaderGetsTheValuesAndDefaults() throws IOException {
+        var record =
+                new GenericDatumReader<GenericRecord>(
+                                new org.apache.avro.Schema.Parser().parse(ORDER))
+                        .read(
+                                null,
+                                DecoderFactory.get()
+                                        .binaryDecoder(
+                                                encode(
+                                                        "{'id': 1, 'note': {'string': 'n'}, 'ref': 'r', 'price': 2.55, 'at': '1970-01-01T01:00:01+01:00'}"),
+                                                null));
+
+        assertThat(record.toString())
+                .isEqualTo(
+                        quoted(
+                                "{'id': 1, 'note': 'n', 'ref': 'r', 'status': 'NEW', 'price': '\\u0000ÿ', 'at': 1000000, 'day': 0, 'tags': {}, 'hash': [97, 98]}"));
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            quoteCharacter = '`',
+            value = {
+                "{} | Field 'id': It is missing",
+                "{'id': '1'} | The type is long, but the value is the string '1'",
+                "{'id': 1.5} | not an integer",
+                "{'id': 1, 'nte': 'x'} | Field 'nte': The schema has no such field",
+                "{'id': 1, 'ref': 5} | fits the branches [int, long]",
+                "{'id': 1, 'status': 'new'} | not one of",
+                "{'id': 1, 'price': 0.001} | does not fit a decimal",
+                "{'id': 1, 'at': '2026-01-31T12:00:00'} | not a valid timestamp-micros",
+                "{'id': 1, 'tags': {'a': [1, true]}} | Field 'tags.a.1'"
+            })
+    void namesTheFieldThatDoesNotFit(String json, String message) {
+        assertThatThrownBy(() -> encode(json)).hasMessageContaining(message);
+    }
+
+    @Test
+    void reportsEveryTruncation() {
+        var codec = avro(ORDER);
+        var bytes = encode(VALUE);
+        for (int size = 0; size < bytes.length; size++) {
+            var truncated = ByteBuffer.wrap(Arrays.copyOf(bytes, size));
+            assertThatThrownBy(() -> codec.decode(truncated))
+                    .as("%s bytes", size)
+                    .isInstanceOf(CodecException.class);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            quoteCharacter = '`',
+            value = {
+                "{'type': 'record', 'name': 'R', 'fields': [{'name': 'r', 'type': 'R'}]} | 00 | 100 levels of nesting",
+                "{'type': 'array', 'items': 'null'} | 80dac409 | 200000 elements",
+                "'string' | feffffff0f | ends early",
+                "'int' | 0202 | 1 bytes follow",
+                "['null', 'int'] | 08 | no index 4"
+            })
+    void boundsHostileData(String schema, String hex, String message) {
+        assertThatThrownBy(() -> avro(schema).decode(ByteBuffer.wrap(HexFormat.of().parseHex(hex))))
+                .hasMessageContaining(message);
+    }
+
+    @Test
+    void decodesARecursiveTypeFromAReference() {
+        var references =
+                new LinkedHashMap<>(
+                        Map.of(
+                                "a.Node",
+                                quoted(
+                                        "{'type': 'record', 'name': 'a.Node', 'fields': [{'name': 'next', 'type': ['null', 'Node']}]}")));
+        var codec =
+                new SchemaSource(
+                                DataFormat.AVRO,
+                                quoted("{'type': 'array', 'items': 'a.Node'}"),
+                                references)
+                        .parse()
+                        .type(null);
+
+        assertThat(Json.of(codec.decode(ByteBuffer.wrap(new byte[] {2, 2, 0, 0}))))
+                .isEqualTo(quoted("[{'next':{'next':null}}]"));
+    }
+}

@@ -1,0 +1,155 @@
+package io.moldau.broker.records.schema;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.google.protobuf.DescriptorProtos.FileDescriptorSet;
+import com.google.type.Money;
+import com.google.type.MoneyProto;
+import io.moldau.broker.admin.model.RecordModel.DataFormat;
+import io.moldau.broker.records.value.JsonValues;
+import io.moldau.broker.text.Json;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HexFormat;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class ProtobufSchemaTest {
+    private static final String CUSTOMER =
+            "syntax = 'proto3'; package shop; message Customer { string name = 1; }";
+    private static final String ORDER =
+            """
+            syntax = "proto3";
+            package shop;
+            import "common/customer.proto";
+            import "confluent/meta.proto";
+            import "google/protobuf/any.proto";
+            import "google/protobuf/timestamp.proto";
+            import "google/protobuf/wrappers.proto";
+            message Empty {}
+            message Order {
+              map<string, Line> lines = 1;
+              message Line { sint32 count = 1; }
+              enum Status { NEW = 0; FAILED = 1; }
+              uint64 order_id = 2 [(confluent.field_meta) = { doc: "x" }];
+              Status status = 3;
+              optional string note = 4;
+              oneof payer { Customer customer = 5; bytes token = 6; }
+              google.protobuf.Timestamp at = 7;
+              google.protobuf.Int64Value limit = 8;
+              repeated Order parts = 9;
+              google.protobuf.Any extra = 10;
+              repeated int32 codes = 11;
+            }
+            """;
+
+    private static Schema parse(String text, Map<String, String> references) {
+        return new SchemaSource(DataFormat.PROTOBUF, text, new LinkedHashMap<>(references)).parse();
+    }
+
+    private static Schema schema() {
+        return parse(ORDER, Map.of("common/customer.proto", CUSTOMER));
+    }
+
+    private static String decode(PayloadCodec type, String hex) {
+        return Json.of(type.decode(ByteBuffer.wrap(HexFormat.of().parseHex(hex))));
+    }
+
+    @Test
+    void decodesWhatItEncodes() {
+        var json =
+                """
+                {"lines":{"a":{"count":-1}},"order_id":18446744073709551615,"status":"NEW","note":"",\
+                "at":"2026-01-31T12:00:00Z","limit":9007199254740993,"parts":[],\
+                "extra":{"@type":"x/shop.Customer","name":"b"},"codes":[1,300],"customer":{"name":"c"}}\
+                """;
+        var type = schema().type("Order");
+
+        assertThat(Json.of(type.decode(ByteBuffer.wrap(type.encode(JsonValues.parse(json))))))
+                .isEqualTo(json);
+    }
+
+    @Test
+    void messageIndexesSelectTheType() {
+        assertThat(schema().type("Empty").selector()).containsExactly(0);
+        assertThat(schema().type("shop.Order").selector()).containsExactly(2, 2);
+        assertThat(schema().type("Order.Line").selector()).containsExactly(4, 2, 0);
+        assertThat(decode(schema().readType(ByteBuffer.wrap(new byte[] {4, 2, 0})), "0803"))
+                .isEqualTo("{\"count\":-2}");
+        assertThatThrownBy(() -> schema().readType(ByteBuffer.wrap(new byte[] {2, 8})))
+                .hasMessageContaining("select no type");
+    }
+
+    @Test
+    void doesNotChooseAmongSeveralTypes() {
+        assertThatThrownBy(() -> schema().type(null))
+                .hasMessageContaining("shop.Empty, shop.Order, shop.Order.Line");
+    }
+
+    @Test
+    void showsThatFieldsAreUnknown() {
+        assertThat(decode(schema().type("Empty"), "0803")).isEqualTo("{\"@unknownFields\":[1]}");
+    }
+
+    @Test
+    void boundsHostileData() {
+        var type = schema().type("Order");
+
+        assertThatThrownBy(() -> decode(type, "4a00".repeat(500_000)))
+                .hasMessageContaining("200000 elements");
+        assertThatThrownBy(() -> decode(type, "7b".repeat(500_000)))
+                .hasMessageContaining("100 levels");
+        assertThatThrownBy(() -> decode(type, "22ffffffff07")).hasMessageContaining("is truncated");
+    }
+
+    @Test
+    void namesAMissingImportAndACycle() {
+        assertThatThrownBy(() -> parse(ORDER, Map.of()))
+                .hasMessageContaining("common/customer.proto");
+        assertThatThrownBy(() -> parse("import 'a.proto';", Map.of("a.proto", "import 'a.proto';")))
+                .hasMessageContaining("imports itself");
+    }
+
+    @Test
+    void findsTheImportsOfAFile(@TempDir Path root) throws IOException {
+        Files.writeString(
+                Files.createDirectory(root.resolve("common")).resolve("customer.proto"), CUSTOMER);
+        var file =
+                Files.writeString(
+                        Files.createDirectory(root.resolve("shop")).resolve("order.proto"),
+                        "\ufeff" + ORDER);
+
+        assertThat(
+                        decode(
+                                SchemaFiles.read(file, DataFormat.PROTOBUF, null).type("Order"),
+                                "2a030a0163"))
+                .contains("\"customer\":{\"name\":\"c\"}");
+    }
+
+    @Test
+    void encodesLikeAGeneratedClassWithADescriptorSet(@TempDir Path root) throws IOException {
+        var set =
+                FileDescriptorSet.newBuilder()
+                        .addFile(MoneyProto.getDescriptor().toProto())
+                        .build();
+        var type =
+                SchemaFiles.read(
+                                Files.write(root.resolve("money.desc"), set.toByteArray()),
+                                DataFormat.PROTOBUF,
+                                "google.type.Money")
+                        .type("google.type.Money");
+
+        assertThat(type.encode(JsonValues.parse("{\"currency_code\": \"EUR\", \"units\": 3}")))
+                .isEqualTo(
+                        Money.newBuilder()
+                                .setCurrencyCode("EUR")
+                                .setUnits(3)
+                                .build()
+                                .toByteArray());
+    }
+}
