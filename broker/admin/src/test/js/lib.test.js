@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { test } from "node:test";
-import { urlOf } from "../../main/resources/io/moldau/broker/admin/console/lib/api.js";
+import { encode } from "../../main/resources/io/moldau/broker/admin/console/lib/api.js";
 import { bytes, count, duration, localTime } from "../../main/resources/io/moldau/broker/admin/console/lib/format.js";
 import { hexDump, isJson, jsonTokens } from "../../main/resources/io/moldau/broker/admin/console/lib/payload.js";
 import { moldau, quote } from "../../main/resources/io/moldau/broker/admin/console/lib/shell.js";
@@ -67,6 +67,6 @@ test("a typed time is one instant or is rejected", () => {
 });
 
 test("a name that is not a safe path segment is sent in the query", () => {
-  assert.equal(urlOf("GET /groups/{group}", { group: ".." }), "api/v1/groups/-?group=..");
-  assert.equal(urlOf("GET /groups/{group}", { group: "a.b" }), "api/v1/groups/a.b");
+  assert.equal(encode("GET /groups/{group}", { group: ".." }).url, "api/v1/groups/-?group=..");
+  assert.equal(encode("GET /groups/{group}", { group: "a.b" }).url, "api/v1/groups/a.b");
 });

@@ -161,14 +161,17 @@ step("records are produced, resent and tailed", async () => {
   await press("Produce");
   await fill({ Key: "k 1", Value: '{"n":1}', Headers: "trace=abc" });
   await inspect("produce");
-  await submit("Produce", `printf '%s\\n' '{"n":1}' | moldau produce drafts -k 'k 1' -H trace=abc`);
+  await submit(
+    "Produce",
+    `'{"key":"k 1","value":"{\\"n\\":1}","headers":[{"name":"trace","value":"abc"}]}' | moldau produce drafts --format json`,
+  );
   const record = await expand("k 1");
   await press("Resend", record);
   await submit("Resend", "moldau consume drafts");
   await listsRecords(2);
   await press("Edit a copy");
   await fill({ "Value encoding": "null" });
-  await submit("Produce", "-H trace=abc -Z");
+  await submit("Produce", '"value":null,"headers":[{"name":"trace","value":"abc"}]');
   await listsRecords(3);
   await records.first().getByText("null").waitFor();
   await press("Pause");
@@ -290,7 +293,7 @@ step("untrusted records stay text on the screen and in exports", async () => {
     "تم استلام الطلب",
     "\\u001b[2J",
     "\\u202e",
-    "Schema 7",
+    "seems to name schema 7",
     "Aborted",
     "Pending",
     "empty",
@@ -308,12 +311,12 @@ step("untrusted records stay text on the screen and in exports", async () => {
   const large = await expand("large-value");
   await press("Load up to 1 MiB", large);
   await shows("the-end");
-  const lines = (await exported("jsonl"))
+  const lines = (await exported("json"))
     .trim()
     .split("\n")
     .map((line) => JSON.parse(line));
-  assert.equal(lines[0].value.text, MARKUP);
-  assert.equal(lines[0].offset, "0");
+  assert.equal(lines[0].value, MARKUP);
+  assert.equal(lines[0].offset, 0);
   const csv = await exported("csv");
   assert.match(csv, /SUM\(A1\)/);
   assert.doesNotMatch(csv, /(^|,)"?=SUM|[^\P{Cc}\r\n\t]/mu);

@@ -29,7 +29,7 @@ export function setSessionToken(session) {
  * @param {Route} route
  * @param {object} request
  */
-function encode(route, request) {
+export function encode(route, request) {
   const [method = "", template = ""] = route.split(" ");
   const fields = new Map(Object.entries(request).filter(([, value]) => value !== null && value !== undefined));
   const query = new URLSearchParams();
@@ -57,16 +57,6 @@ function encode(route, request) {
 }
 
 /**
- * Returns the URL of a download.
- * @template {Route} R
- * @param {R} route
- * @param {Api.Routes[R]["request"]} request
- */
-export function urlOf(route, request) {
-  return encode(route, request).url;
-}
-
-/**
  * Sends a request.
  * @template {Route} R
  * @param {R} route
@@ -75,6 +65,17 @@ export function urlOf(route, request) {
  * @returns {Promise<Api.Routes[R]["response"]>}
  */
 export async function call(route, request, signal = null) {
+  return (await send(route, request, signal)).json();
+}
+
+/**
+ * Sends a request, and returns the response if it is successful.
+ * @template {Route} R
+ * @param {R} route
+ * @param {Api.Routes[R]["request"]} request
+ * @param {AbortSignal | null} signal
+ */
+export async function send(route, request, signal) {
   const { method, url, body } = encode(route, request);
   const headers = new Headers({ Accept: "application/json", "X-Requested-With": "moldau-console" });
   if (method !== "GET") {
@@ -85,7 +86,7 @@ export async function call(route, request, signal = null) {
     throw new ApiError(0, "This node is not responding. If it has stopped, open the console of another node.");
   });
   if (response.ok) {
-    return response.json();
+    return response;
   }
   const isJson = response.headers.get("Content-Type")?.startsWith("application/json");
   const error = isJson ? await response.json() : { message: await response.text() };

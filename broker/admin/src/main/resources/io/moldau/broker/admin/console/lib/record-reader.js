@@ -7,6 +7,7 @@ const TAIL_RECORDS_MAX = 200;
 const TAIL_WAIT_MS = 5000;
 const TAIL_PAUSE_MS = 300;
 const TAIL_RETRY_MS = 2000;
+const NOTICES_MAX = 40;
 
 /** A search pauses after this many bytes, until the user continues it. */
 const SEARCH_BYTES_MAX = 256 << 20;
@@ -19,6 +20,8 @@ const SEARCH_BYTES_MAX = 256 << 20;
  * @property {number} scannedRecords
  * @property {number} scannedBytes
  * @property {string[]} notices
+ * @property {Api.Unmatched} unmatched
+ * @property {boolean} hasSkipped whether the tail has left out records to keep up
  * @property {import("./api.js").ApiError | null} error
  */
 
@@ -30,6 +33,8 @@ const INITIAL = {
   scannedRecords: 0,
   scannedBytes: 0,
   notices: [],
+  unmatched: { withoutField: 0, missingField: null, undecided: 0, undecidedReason: null },
+  hasSkipped: false,
   error: null,
 };
 
@@ -59,7 +64,13 @@ export function useRecordReader(query, live, revision) {
       atEnd: page.stoppedBy === "end",
       scannedRecords: old.scannedRecords + page.scannedRecords,
       scannedBytes: old.scannedBytes + page.scannedBytes,
-      notices: page.notices,
+      notices: [...new Set([...old.notices, ...page.notices])].slice(-NOTICES_MAX),
+      unmatched: {
+        withoutField: old.unmatched.withoutField + page.unmatched.withoutField,
+        missingField: old.unmatched.missingField ?? page.unmatched.missingField,
+        undecided: old.unmatched.undecided + page.unmatched.undecided,
+        undecidedReason: old.unmatched.undecidedReason ?? page.unmatched.undecidedReason,
+      },
       error: null,
     }));
 
@@ -90,6 +101,9 @@ export function useRecordReader(query, live, revision) {
     signal.throwIfAborted();
     // A topic that is faster than the tail is read from its end again.
     cursor.current = isFirst || page.stoppedBy === "limit" ? page.tailCursor : page.cursor;
+    if (!isFirst && page.stoppedBy === "limit") {
+      setState((old) => ({ ...old, hasSkipped: true }));
+    }
     const newestFirst = isFirst ? page.records : page.records.toReversed();
     add(page, (shown) => [...newestFirst, ...shown].slice(0, TAIL_RECORDS_MAX));
   };

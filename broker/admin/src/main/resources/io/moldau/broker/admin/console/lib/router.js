@@ -13,10 +13,35 @@ export function navigate(...segments) {
 
 function currentSegments() {
   try {
-    return location.hash.slice(2).split("/").map(decodeURIComponent);
+    return location.hash.replace(/\?.*/, "").slice(2).split("/").map(decodeURIComponent);
   } catch {
     return ["malformed"];
   }
+}
+
+/** Returns the parameters that follow the segments. */
+export function currentParameters() {
+  return Object.fromEntries(new URLSearchParams(location.hash.replace(/^[^?]*/, "")));
+}
+
+/**
+ * Stores the state of a screen in its location, without an entry in the browser's history.
+ * @param {Record<string, string>} parameters those that are empty are omitted
+ */
+export function replaceParameters(parameters) {
+  const query = new URLSearchParams(Object.entries(parameters).filter(([, value]) => value !== ""));
+  history.replaceState(null, "", location.hash.replace(/\?.*/, "") + (query.size > 0 ? `?${query}` : ""));
+}
+
+/** Returns a number that changes when the user follows a link or enters another location. */
+export function useNavigationCount() {
+  const [count, setCount] = useState(0);
+  useEffect(() => {
+    const update = () => setCount((old) => old + 1);
+    addEventListener("hashchange", update);
+    return () => removeEventListener("hashchange", update);
+  }, []);
+  return count;
 }
 
 /** Returns the decoded segments of the current location. */

@@ -5,14 +5,22 @@ import { call, toApiError } from "../lib/api.js";
 import { bdi, button, dd, div, dl, dt, li, pre, span, strong } from "../lib/dom.js";
 import { bytes, count, isoTime, localTime } from "../lib/format.js";
 import { bytesOf, hex, hexDump, isJson, jsonTokens, textOf } from "../lib/payload.js";
+import { FORMATS, hasSchema } from "../lib/record-commands.js";
 import { segmented } from "../ui/fields.js";
 import { openDialog } from "../ui/overlays.js";
-import { action, badge, CopyButton, errorNotice } from "../ui/parts.js";
+import { action, badge, CopyButton, errorNotice, notice } from "../ui/parts.js";
 import { escaped, muted, text } from "../ui/text.js";
-import { ProduceDialog } from "./record-dialogs.js";
+import { ProduceDialog } from "./produce-dialog.js";
 import { ResendDialog } from "./resend-dialog.js";
 
-/** @typedef {{topic: string, record: Api.TopicRecord, onProduced: () => void}} RecordProps */
+/** @typedef {object} RecordProps
+ * @property {string} topic
+ * @property {Api.TopicRecord} record
+ * @property {Pick<import("../lib/record-commands.js").Query, "keyFormat" | "valueFormat">} formats
+ * @property {boolean} open
+ * @property {() => void} onToggle
+ * @property {() => void} onProduced
+ */
 
 const PREVIEW_CHARACTERS = 240;
 const PREVIEW_BYTES = 32;
@@ -28,21 +36,38 @@ function colored(tokens) {
     : tokens.map((token) => (token.kind === "syntax" ? token.text : bdi(`json-${token.kind}`, escaped(token.text))));
 }
 
+/**
+ * A detected format has a question mark.
+ * @param {Api.DecodedData} decoded
+ */
+function formatBadge({ format, guessed }) {
+  return span(
+    { title: guessed ? "This format is a guess. You can select another one above the list." : undefined },
+    badge(FORMATS[format] + (guessed ? "?" : ""), "info"),
+  );
+}
+
+/** @param {string} content */
+function previewText(content) {
+  return content.length <= 4 * PREVIEW_CHARACTERS && isJson(content)
+    ? colored(jsonTokens(content, false))
+    : bdi(null, escaped(content.slice(0, PREVIEW_CHARACTERS)));
+}
+
 /** @param {Api.RecordData | null} data */
 function preview(data) {
-  if (data === null || data.sizeBytes === 0) {
+  if (data?.decoded && data.decoded.text !== "") {
+    return [data.decoded.guessed && [formatBadge(data.decoded), " "], previewText(data.decoded.text)];
+  }
+  if (data === null || (data.sizeBytes === 0 && data.error === null)) {
     return span("absent", data === null ? "null" : "empty");
   }
-  if (data.text === null) {
-    return [
-      badge(data.schemaId === null ? "Binary" : `Schema ${data.schemaId}`),
-      " ",
-      hex(bytesOf(data).subarray(0, PREVIEW_BYTES)),
-    ];
+  if (data.error !== null) {
+    return [badge("Not decoded", "warning"), " ", escaped(data.error)];
   }
-  return data.text.length <= 4 * PREVIEW_CHARACTERS && isJson(data.text)
-    ? colored(jsonTokens(data.text, false))
-    : bdi(null, escaped(data.text.slice(0, PREVIEW_CHARACTERS)));
+  return data.text === null
+    ? [badge("Binary"), " ", hex(bytesOf(data).subarray(0, PREVIEW_BYTES))]
+    : previewText(data.text);
 }
 
 /** @param {{name: string, data: Api.RecordData | null}} props */
@@ -60,8 +85,18 @@ function Payload({ name, data }) {
   if (data.text !== null && isJson(content)) {
     formats.unshift(["json", "JSON"]);
   }
-  const format = selected || (data.text === null ? "hex" : (formats[0]?.[0] ?? "text"));
+  const { decoded } = data;
+  if (decoded && decoded.format !== "json" && decoded.format !== "text") {
+    formats.unshift(["decoded", "Decoded"]);
+  }
+  const initial = data.text === null && formats[0]?.[0] !== "decoded" ? "hex" : (formats[0]?.[0] ?? "text");
+  const format = formats.some(([each]) => each === selected) ? selected : initial;
+  const shown = format === "decoded" && decoded ? decoded : { text: content, truncated: data.truncated };
   const views = {
+    decoded: () =>
+      hasSchema(decoded?.format) && !shown.truncated
+        ? colored(jsonTokens(shown.text, true))
+        : escaped(shown.text, true),
     json: () => colored(jsonTokens(content, true)),
     text: () => escaped(content, true),
     hex: () => hexDump(bytesOf(data)),
@@ -72,14 +107,16 @@ function Payload({ name, data }) {
       "payload-header",
       strong(null, name),
       muted(bytes(data.sizeBytes)),
-      data.schemaId !== null && badge(`Schema ${data.schemaId}`, "info"),
-      data.truncated && badge("Truncated", "warning"),
+      decoded && formatBadge(decoded),
+      decoded && data.schemaId !== null && badge(`Schema ${data.schemaId}`),
+      shown.truncated && badge("Truncated", "warning"),
       segmented(`Format of the ${name.toLowerCase()}`, { value: format, onValue: setSelected }, formats),
       h(CopyButton, {
-        value: format === "hex" ? hex(bytesOf(data)) : content,
+        value: format === "hex" ? hex(bytesOf(data)) : shown.text,
         label: `Copy the ${name.toLowerCase()}`,
       }),
     ),
+    data.error !== null && notice("warning", escaped(data.error)),
     pre(
       { class: format, dir: format === "text" ? "auto" : "ltr", tabIndex: 0 },
       views[/** @type {keyof typeof views} */ (format)](),
@@ -88,12 +125,12 @@ function Payload({ name, data }) {
 }
 
 /** @param {RecordProps} props */
-function RecordDetail({ topic, record: listed, onProduced }) {
+function RecordDetail({ topic, record: listed, formats, onProduced }) {
   const [record, setRecord] = useState(listed);
   const [error, setError] = useState(/** @type {import("../lib/api.js").ApiError | null} */ (null));
   const { partition, offset } = record;
   const isTruncated = [record.key, record.value, ...record.headers.map((header) => header.value)].some(
-    (data) => data?.truncated,
+    (data) => data?.truncated || data?.decoded?.truncated,
   );
   const loadMore = () =>
     call("GET /topics/{topic}/records", {
@@ -102,6 +139,7 @@ function RecordDetail({ topic, record: listed, onProduced }) {
       from: "offset",
       offset,
       limit: 1,
+      ...formats,
       truncateBytes: FULL_BYTES,
     }).then(
       (page) => setRecord(page.records.find((each) => each.offset === offset) ?? { ...record }),
@@ -156,12 +194,11 @@ function RecordDetail({ topic, record: listed, onProduced }) {
 
 /** @param {RecordProps} props */
 export function RecordRow(props) {
-  const [open, setOpen] = useState(false);
-  const { record } = props;
+  const { record, open, onToggle } = props;
   return li(
     `record ${record.transaction ?? ""}`,
     button(
-      { type: "button", class: "record-line", "aria-expanded": open, onClick: () => setOpen(!open) },
+      { type: "button", class: "record-line", "aria-expanded": open, onClick: onToggle },
       span("record-partition", span("visually-hidden", "Partition "), record.partition),
       span("record-offset", span("visually-hidden", "offset "), count(record.offset)),
       span("record-time", localTime(record.timestampMs)),

@@ -1,20 +1,22 @@
 import { Fragment, h } from "preact";
-import { useState } from "preact/hooks";
+import { useEffect, useState } from "preact/hooks";
+import { call } from "../lib/api.js";
 import { a, button, div, form, input, p, span, ul } from "../lib/dom.js";
 import { bytes, compact, count, isoTime, localTime, plural } from "../lib/format.js";
 import { useApi, useDebounced, useFields } from "../lib/hooks.js";
+import { consumeCommand, FORMATS } from "../lib/record-commands.js";
 import { useRecordReader } from "../lib/record-reader.js";
-import { href } from "../lib/router.js";
-import { moldau } from "../lib/shell.js";
+import { currentParameters, href, replaceParameters, useNavigationCount } from "../lib/router.js";
 import { filterSelect, optionalNumber, searchBox, segmented } from "../ui/fields.js";
 import { openDialog } from "../ui/overlays.js";
 import { action, commandLine, emptyState, errorNotice, notice, PageHeader, placeholder } from "../ui/parts.js";
 import { serverList } from "../ui/table.js";
 import { escaped, text } from "../ui/text.js";
-import { ExportDialog, ProduceDialog } from "./record-dialogs.js";
+import { ExportDialog } from "./export-dialog.js";
+import { ProduceDialog } from "./produce-dialog.js";
 import { RecordRow } from "./record-row.js";
 
-/** @typedef {Api.Routes["GET /topics/{topic}/export"]["request"]} Query */
+/** @typedef {import("../lib/record-commands.js").Query} Query */
 
 /** @type {import("../ui/fields.js").Choices} */
 const STARTS = [
@@ -35,18 +37,82 @@ const SCOPES = [
 
 const HOUR_MS = 3_600_000;
 
+const DEFAULTS = {
+  start: "newest",
+  partition: "",
+  offset: "0",
+  time: "",
+  search: "",
+  scope: "all",
+  filter: "",
+  keyFormat: "auto",
+  valueFormat: "auto",
+  open: "",
+};
+
+/** @param {number} ms */
+function timeField(ms) {
+  return localTime(ms).slice(0, 19).replace(" ", "T");
+}
+
+/** The location has the time in UTC, so that a link means the same in every zone. */
+function fieldsOfLocation() {
+  const parameters = currentParameters();
+  const timeMs = Date.parse(parameters.time ?? "");
+  const time = timeField(Number.isNaN(timeMs) ? Date.now() - HOUR_MS : timeMs);
+  return /** @type {typeof DEFAULTS} */ ({ ...DEFAULTS, ...parameters, time });
+}
+
+/** @param {typeof DEFAULTS} fields */
+function storeInLocation(fields) {
+  const all = { ...fields, time: fields.start === "time" ? isoTime(Date.parse(fields.time) || 0) : "" };
+  const names = /** @type {(keyof typeof DEFAULTS)[]} */ (Object.keys(DEFAULTS));
+  replaceParameters(Object.fromEntries(names.map((name) => [name, all[name] === DEFAULTS[name] ? "" : all[name]])));
+}
+
+/** @param {Api.TopicRecord} record */
+function idOf({ partition, offset }) {
+  return `${partition}@${offset}`;
+}
+
+/** @param {ReturnType<typeof useRecordReader>} reader */
+function warnings({ notices, unmatched, hasSkipped, records }) {
+  const messages = [
+    ...notices,
+    unmatched.undecided > 0 &&
+      `${plural(unmatched.undecided, "record")} could not be compared. ${unmatched.undecidedReason}`,
+    unmatched.withoutField > 0 &&
+      records.length === 0 &&
+      `A field that the filter reads is missing in ${plural(unmatched.withoutField, "record")}: ${unmatched.missingField}`,
+    hasSkipped && "The topic is faster than this page, which has skipped records.",
+  ].filter((message) => typeof message === "string");
+  return (
+    messages.length > 0 &&
+    notice(
+      "warning",
+      messages.map((message) => p(null, escaped(message))),
+    )
+  );
+}
+
 /**
+ * Loads the record that a link names, which need not be on the first page.
  * @param {Query} query
- * @param {boolean} live
+ * @param {string} id
  */
-function consumeCommand({ topic, partition, from, offset, timestampMs }, live) {
-  const starts = { newest: "-50", oldest: "beginning", offset, time: `@${isoTime(timestampMs ?? 0)}` };
-  return moldau("consume", [topic], {
-    "-p": partition,
-    "-o": live ? "end" : starts[from ?? "newest"],
-    "-e": !live,
-    "--format": "json",
-  });
+function useLinkedRecord({ topic, keyFormat = null, valueFormat = null }, id) {
+  const [record, setRecord] = useState(/** @type {Api.TopicRecord | null | undefined} */ (undefined));
+  const [partition, offset] = /^(\d+)@(\d+)$/.exec(id)?.slice(1) ?? [];
+  useEffect(() => {
+    if (offset !== undefined) {
+      const request = { topic, partition: Number(partition), offset, limit: 1, keyFormat, valueFormat };
+      call("GET /topics/{topic}/records", { ...request, from: "offset" }).then(
+        (page) => setRecord(page.records.find((each) => idOf(each) === id) ?? null),
+        () => setRecord(null),
+      );
+    }
+  }, [keyFormat, valueFormat]);
+  return record;
 }
 
 /**
@@ -79,21 +145,22 @@ function progress(reader, live, isSearch) {
 
 /** @param {{topic: Api.TopicSummary}} props */
 export function RecordBrowser({ topic }) {
-  const [fields, bind] = useFields({
-    start: "newest",
-    partition: "",
-    offset: "0",
-    time: localTime(Date.now() - HOUR_MS)
-      .slice(0, 19)
-      .replace(" ", "T"),
-    search: "",
-    scope: "all",
-  });
+  return h(RecordList, { topic, key: useNavigationCount() });
+}
+
+/** @param {{topic: Api.TopicSummary}} props */
+function RecordList({ topic }) {
+  const [initial] = useState(fieldsOfLocation);
+  const [fields, bind] = useFields(initial);
+  const [filter, setFilter] = useState(initial.filter);
   const [revision, setRevision] = useState(0);
   const search = useDebounced(fields.search, 400);
   const offset = useDebounced(fields.offset, 400);
   const live = fields.start === "live";
   const from = /** @type {NonNullable<Query["from"]>} */ (live ? "newest" : fields.start);
+  /** @param {string} format */
+  const selected = (format) => (format === "auto" ? null : /** @type {Api.DecodedData["format"]} */ (format));
+  const formats = { keyFormat: selected(fields.keyFormat), valueFormat: selected(fields.valueFormat) };
   /** @type {Query} */
   const query = {
     topic: topic.name,
@@ -103,11 +170,36 @@ export function RecordBrowser({ topic }) {
     timestampMs: from === "time" ? Date.parse(fields.time) || 0 : null,
     search: search || null,
     searchIn: search ? /** @type {NonNullable<Query["searchIn"]>} */ (fields.scope) : null,
+    filter: filter.trim() || null,
+    ...formats,
   };
+  const isSearch = Boolean(query.search || query.filter);
+  const stored = { ...fields, search, offset, filter };
+  useEffect(() => storeInLocation(stored), [JSON.stringify(stored)]);
   const reader = useRecordReader(query, live, revision);
   const reload = () => setRevision((old) => old + 1);
   const onProduced = () => !live && reload();
-  /** @param {"offset" | "time"} name */
+  const linked = useLinkedRecord(query, initial.open);
+  const isLinkedOpen = fields.open !== "" && fields.open === initial.open;
+  const isListed = reader.records.some((record) => idOf(record) === fields.open);
+  /** @param {Api.TopicRecord} record */
+  const row = (record) => {
+    const open = idOf(record) === fields.open;
+    const onToggle = () => bind("open").onValue(open ? "" : idOf(record));
+    const key = `${idOf(record)} ${JSON.stringify(formats)} ${revision}`;
+    return h(RecordRow, { key, topic: topic.name, record, formats, open, onToggle, onProduced });
+  };
+  /**
+   * @param {"keyFormat" | "valueFormat"} name
+   * @param {string} label
+   */
+  const formatSelect = (name, label) =>
+    filterSelect(
+      `${label} format`,
+      bind(name),
+      Object.entries(FORMATS).map(([format, title]) => [format, `${label}: ${title}`]),
+    );
+  /** @param {"offset" | "time" | "filter"} name */
   const position = (name) => ({
     value: fields[name],
     onInput: (/** @type {Event} */ event) =>
@@ -116,6 +208,7 @@ export function RecordBrowser({ topic }) {
   /** @param {Event} event */
   const onSubmit = (event) => {
     event.preventDefault();
+    setFilter(fields.filter);
     reload();
   };
 
@@ -124,7 +217,7 @@ export function RecordBrowser({ topic }) {
     { length: topic.partitions },
     (_, i) => /** @type {const} */ ([String(i), `Partition ${i}`]),
   );
-  const nothing = search
+  const nothing = isSearch
     ? emptyState("No record matches the search")
     : emptyState(
         live ? "Waiting for records" : "No records here",
@@ -150,7 +243,7 @@ export function RecordBrowser({ topic }) {
       div(
         "actions",
         button({ type: "submit", class: "button" }, "Refresh"),
-        action("Export", () => openDialog(ExportDialog, { query, command: consumeCommand(query, false) }), {
+        action("Export", () => openDialog(ExportDialog, { query }), {
           icon: "download",
         }),
         action("Produce", () => openDialog(ProduceDialog, { topic: topic.name, onProduced }), {
@@ -158,30 +251,47 @@ export function RecordBrowser({ topic }) {
           style: "primary",
         }),
       ),
+      div(
+        "toolbar-row",
+        input({
+          type: "text",
+          class: "mono",
+          dir: "ltr",
+          spellcheck: false,
+          autocapitalize: "off",
+          "aria-label": "Filter expression",
+          placeholder: 'Filter, such as value.total > 100 && headers.source == "web"',
+          onChange: () => setFilter(fields.filter),
+          ...position("filter"),
+        }),
+        formatSelect("keyFormat", "Key"),
+        formatSelect("valueFormat", "Value"),
+      ),
     ),
     errorNotice(reader.error),
-    reader.notices.length > 0 &&
-      notice(
-        "warning",
-        reader.notices.map((each) => p(null, escaped(each))),
-      ),
-    live && div("progress", progress(reader, live, search !== "")),
+    warnings(reader),
+    isLinkedOpen &&
+      linked === null &&
+      !isListed &&
+      notice("warning", `The linked record ${fields.open} cannot be read. It may have been deleted.`),
+    isLinkedOpen && linked && !isListed && ul({ class: "records", "aria-label": "Linked record" }, row(linked)),
+    live && div("progress", progress(reader, live, isSearch)),
     reader.records.length > 0
       ? [
           div(
             { class: "record-columns", "aria-hidden": "true" },
             ["Partition", "Offset", "Time", "Key", "Value"].map((label) => span(null, label)),
           ),
-          ul(
-            { class: "records", "aria-label": "Records" },
-            reader.records.map((record) =>
-              h(RecordRow, { key: `${record.partition}@${record.offset}`, topic: topic.name, record, onProduced }),
-            ),
-          ),
+          ul({ class: "records", "aria-label": "Records" }, reader.records.map(row)),
         ]
       : !reader.error && (reader.running && !live ? placeholder() : nothing),
-    !live && div("progress", progress(reader, live, search !== "")),
-    commandLine(consumeCommand(query, live)),
+    !live && div("progress", progress(reader, live, isSearch)),
+    commandLine(
+      consumeCommand(query, {
+        live,
+        uncommitted: reader.records.some(({ transaction }) => transaction === "aborted" || transaction === "pending"),
+      }),
+    ),
   );
 }
 

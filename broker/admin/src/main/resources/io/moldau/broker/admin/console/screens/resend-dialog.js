@@ -57,7 +57,7 @@ function resendCommand(from, toTopic, toPartition) {
     "-c": 1,
     "--format": "json",
   });
-  return `${read} | ${moldau("produce", [toTopic], { "-p": toPartition, "--format": "json" })}`;
+  return `${read} | ${moldau("produce", [toTopic], { "-p": toPartition, "--format": "json", "--new-timestamps": true })}`;
 }
 
 /**
