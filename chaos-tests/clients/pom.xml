@@ -34,6 +34,7 @@
         <module>kafka-tools-2.8.2</module>
         <module>strimzi-oauth</module>
         <module>monitoring-agents</module>
+        <module>schema-registry</module>
       </modules>
     </profile>
   </profiles>
