@@ -386,7 +386,8 @@ class RecordFormatsTest {
     void noClientCanChangeTheRegistry() {
         var result = moldau("configs set broker 1 schema.registry.url=http://127.0.0.1:1");
 
-        assertThat(result.text()).contains("schema.registry.url cannot be changed while the broker runs");
+        assertThat(result.text())
+                .contains("schema.registry.url cannot be changed while the broker runs");
         assertThat(result.status()).isOne();
     }
 }
