@@ -35,13 +35,14 @@ public final class AuditLogReader {
         this.admins = admins;
     }
 
-    /// A node writes its lines in order, so all earlier ones precede that of a marker request.
+    /// A node writes its lines in order, so all earlier ones precede that of a marker request. That
+    /// request must succeed, because the lines of failed requests are rate-limited.
     public List<JsonNode> next() throws IOException {
         for (var admin : admins) {
             var marker = "marker-" + markers++ + "-end";
             var response =
                     admin.send(
-                            ApiRoutes.DELETE_ACL,
+                            ApiRoutes.CREATE_ACL,
                             new AccessModel.AclEntry(
                                     "User:none",
                                     "*",
@@ -50,7 +51,7 @@ public final class AuditLogReader {
                                     ResourceType.TOPIC,
                                     marker,
                                     PatternType.LITERAL));
-            assertThat(response.status()).as(response.body()).isIn(200, 404);
+            assertThat(response.status()).as(response.body()).isEqualTo(200);
             await().atMost(Duration.ofSeconds(60))
                     .pollInterval(Duration.ofMillis(2))
                     .until(() -> Files.readString(file).contains(marker));
