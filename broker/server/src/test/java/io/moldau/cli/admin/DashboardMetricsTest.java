@@ -3,7 +3,9 @@ package io.moldau.cli.admin;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.cli.MonitoredNodeFixture;
+import io.moldau.env.Clock;
 import java.nio.file.Path;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
@@ -13,8 +15,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// The metrics that dashboards and alerts query are exported by a node that has a topic and a
-/// group.
+/// The metrics that dashboards and alerts query are exported by a node that has a topic, a group
+/// and an audit log.
 class DashboardMetricsTest {
     /// The metrics in Strimzi's dashboards for Kafka, KRaft and kafka_exporter, and in Grafana
     /// dashboard 7589.
@@ -67,7 +69,11 @@ class DashboardMetricsTest {
 
     @BeforeAll
     static void start() throws Exception {
-        node = new MonitoredNodeFixture(directory);
+        node =
+                new MonitoredNodeFixture(
+                        directory,
+                        Clock.system(),
+                        Map.of("audit.log.file", directory.resolve("audit.jsonl").toString()));
         node.run("topics", "create", "orders", "-p", "1");
         node.produce("orders", 0, false);
         node.commit("billing", "orders", 5);
