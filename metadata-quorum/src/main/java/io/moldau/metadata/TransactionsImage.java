@@ -126,6 +126,13 @@ public final class TransactionsImage {
                 && transaction.expected().contains(partition);
     }
 
+    /// Returns true if the partition belongs to an open or expected transaction, or lacks a marker.
+    public boolean involve(PartitionId partition) {
+        return activeIds.stream().anyMatch(id -> byId.get(id).partitions().contains(partition))
+                || decided.values().stream()
+                        .anyMatch(ended -> ended.pendingMarkers().contains(partition));
+    }
+
     /// Returns the partitions for which open transactions have pending offsets of the group.
     public Set<PartitionId> unstablePartitions(String group) {
         if (!idsByGroup.containsKey(group)) {

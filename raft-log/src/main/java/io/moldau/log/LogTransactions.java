@@ -42,6 +42,11 @@ public final class LogTransactions {
         return states().openEpoch(producerId);
     }
 
+    /// Returns the epoch of the producer's last batch or marker, or -1 if it has none.
+    public short epochOf(long producerId) {
+        return states().epoch(producerId);
+    }
+
     /// Returns the coordinator epoch of the producer's last marker, or -1 if it has none.
     public int coordinatorEpochOf(long producerId) {
         return states().coordinatorEpoch(producerId);

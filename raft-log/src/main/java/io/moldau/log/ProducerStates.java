@@ -174,6 +174,12 @@ final class ProducerStates {
         return entry == null || entry.currentTxnFirstOffset < 0 ? -1 : entry.epoch;
     }
 
+    /// See [LogTransactions#epochOf].
+    short epoch(long producerId) {
+        var entry = entries.get(producerId);
+        return entry == null ? -1 : entry.epoch;
+    }
+
     /// Returns the coordinator epoch of the producer's last marker, or -1 if it has none.
     int coordinatorEpoch(long producerId) {
         var entry = entries.get(producerId);

@@ -18,6 +18,7 @@ import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ListShareGroupOffsetsSpec;
 import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.KafkaFuture;
@@ -100,11 +101,21 @@ final class ShareWorkload {
                     admin.listShareGroupOffsets(Map.of(GROUP, new ListShareGroupOffsetsSpec()));
             var offsets = join(listed.partitionsToOffsetInfo(GROUP));
             return context.keys().partitions().stream()
-                    .map(offsets::get)
-                    .allMatch(info -> info != null && info.lag().equals(Optional.of(0L)));
+                    .allMatch(partition ->
+                            offsets.get(partition) == null
+                                    ? isEmpty(admin, partition)
+                                    : offsets.get(partition).lag().equals(Optional.of(0L)));
         } catch (CompletionException _) {
             return false;
         }
+    }
+
+    /// A partition that never had a record has no start offset.
+    private static boolean isEmpty(Admin admin, TopicPartition partition) {
+        return join(admin.listOffsets(Map.of(partition, OffsetSpec.latest()))
+                                .partitionResult(partition))
+                        .offset()
+                == 0;
     }
 
     /// Reads the topics and the dead letters, and reports each violation as a problem. The members

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
+import java.util.stream.IntStream;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.message.AlterConfigsRequestData;
@@ -25,6 +26,7 @@ import org.apache.kafka.common.message.FindCoordinatorRequestData;
 import org.apache.kafka.common.message.FindCoordinatorResponseData;
 import org.apache.kafka.common.message.InitProducerIdRequestData;
 import org.apache.kafka.common.message.InitProducerIdResponseData;
+import org.apache.kafka.common.message.JoinGroupRequestData;
 import org.apache.kafka.common.message.LeaveGroupRequestData;
 import org.apache.kafka.common.message.LeaveGroupRequestData.MemberIdentity;
 import org.apache.kafka.common.message.ListGroupsRequestData;
@@ -35,6 +37,7 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.FindCoordinatorRequest.CoordinatorType;
+import org.apache.kafka.common.utils.Utils;
 
 /// The admin connections to a running cluster whose responses are compared. Not thread-safe.
 final class ComparedCluster implements AutoCloseable {
@@ -319,6 +322,22 @@ final class ComparedCluster implements AutoCloseable {
     void deleteGroups(List<String> onWire) {
         var request = new DeleteGroupsRequestData().setGroupsNames(onWire);
         connections.forEach(node -> node.sendAndReceive(ApiKeys.DELETE_GROUPS, request, (short) 1));
+    }
+
+    /// Waits until the coordinator shows a group that a rejected request has created. Kafka does so
+    /// only after its next write to the group's partition, which this method causes by creating and
+    /// deleting another group.
+    void awaitCreatedGroup(String groupOnWire) {
+        int partition = Utils.abs(groupOnWire.hashCode()) % COORDINATORS;
+        var other =
+                IntStream.iterate(0, i -> i + 1)
+                        .mapToObj(i -> markerTopic + "-" + i)
+                        .filter(id -> Utils.abs(id.hashCode()) % COORDINATORS == partition)
+                        .findFirst()
+                        .orElseThrow();
+        var join = new JoinGroupRequestData().setGroupId(other).setSessionTimeoutMs(60_000);
+        sendToCoordinator(CoordinatorType.GROUP, other, ApiKeys.JOIN_GROUP, join, (short) 3);
+        deleteGroups(List.of(other));
     }
 
     /// Waits until a partition's records up to `end` can be read from all its replicas.

@@ -2,7 +2,6 @@ package io.moldau.chaos.differential;
 
 import static io.moldau.chaos.differential.DifferenceConditions.fact;
 import static io.moldau.chaos.differential.IntendedDifferences.ANY;
-import static io.moldau.chaos.differential.IntendedDifferences.EMPTY_GROUP;
 import static io.moldau.chaos.differential.IntendedDifferences.ERROR;
 import static io.moldau.chaos.differential.IntendedDifferences.MEMBER;
 import static io.moldau.chaos.differential.IntendedDifferences.NOTHING;
@@ -12,33 +11,44 @@ import static io.moldau.chaos.differential.IntendedDifferences.byDesign;
 import static io.moldau.chaos.differential.IntendedDifferences.safer;
 
 import java.util.List;
+import java.util.function.Predicate;
 
 /// The entries of [IntendedDifferences] that concern classic and consumer groups.
 final class ConsumerGroupDifferences {
+    private static final Predicate<ResponseDifference> IS_UNUSED =
+            fact("(no offsets for the empty group id)");
+
     private ConsumerGroupDifferences() {}
 
     static List<IntendedDifferences.Entry> all() {
         return List.of(
                 byDesign(
-                                "A group that has neither members nor offsets is deleted immediately. Kafka keeps it for several minutes.")
-                        .rule("DescribeGroups", ERROR, "NONE", "GROUP_ID_NOT_FOUND")
-                        .when(DifferenceConditions::concernsUnusedGroup)
-                        .rule("DescribeGroups", ".*group_state", "Empty", "Dead")
-                        .when(DifferenceConditions::concernsUnusedGroup)
-                        .rule("DescribeGroups", ".*operations", NUMBER, "-2147483648")
-                        .when(DifferenceConditions::concernsUnusedGroup)
+                                "The group with the empty id, for which old clients commit, is deleted with its last offset, because the metadata stores no such group. Kafka keeps it for several minutes.")
+                        .rule(
+                                "DescribeGroups",
+                                "groups\\[]\\.error_code",
+                                "NONE",
+                                "GROUP_ID_NOT_FOUND")
+                        .when(IS_UNUSED)
+                        .rule("DescribeGroups", "groups\\[]\\.group_state", "Empty", "Dead")
+                        .when(IS_UNUSED)
+                        .rule("DescribeGroups", "groups\\[]\\..*operations", NUMBER, "-2147483648")
+                        .when(IS_UNUSED)
                         .rule(
                                 "OffsetCommit",
+                                "group_id=,",
                                 ERROR,
                                 "UNKNOWN_MEMBER_ID",
-                                "(ILLEGAL_GENERATION|GROUP_ID_NOT_FOUND)")
-                        .when(DifferenceConditions::concernsUnusedGroup)
-                        .rule("ListGroups", "groups\\[.*", EMPTY_GROUP, NOTHING)
-                        .when(DifferenceConditions::concernsUnusedGroup)
-                        .rule("DeleteGroups|OffsetDelete", ERROR, "NONE", "GROUP_ID_NOT_FOUND")
-                        .when(DifferenceConditions::concernsUnusedGroup)
-                        .rule("OffsetDelete", "topics\\[.*", SOMETHING, NOTHING)
-                        .when(DifferenceConditions::concernsUnusedGroup),
+                                "ILLEGAL_GENERATION|GROUP_ID_NOT_FOUND")
+                        .when(IS_UNUSED)
+                        .rule("ListGroups", "groups\\[]", SOMETHING, NOTHING)
+                        .when(IS_UNUSED)
+                        .rule(
+                                "DeleteGroups",
+                                "results\\[]\\.error_code",
+                                "NONE",
+                                "GROUP_ID_NOT_FOUND")
+                        .when(IS_UNUSED),
                 byDesign(
                                 "After the leader of a classic group has left, Moldau and Kafka may choose different members as the new leader.")
                         .rule("JoinGroup", "leader", MEMBER, MEMBER)

@@ -1,13 +1,10 @@
 package io.moldau.chaos.differential;
 
 import java.util.function.Predicate;
-import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 
 /// The conditions of [IntendedDifferences] that relate several fields, or refer to [RequestFacts].
 final class DifferenceConditions {
-    private static final Pattern GROUP_ELEMENT = Pattern.compile("^(?:groups|results)\\[([^]#]*)");
-
     private static final int OFFSET_METADATA_CHARS_MAX = 4096;
 
     private DifferenceConditions() {}
@@ -84,12 +81,5 @@ final class DifferenceConditions {
                         .filter(path -> path.contains(".records["))
                         .count()
                 <= 1;
-    }
-
-    /// Returns true if the group had neither members nor offsets in Kafka.
-    static boolean concernsUnusedGroup(ResponseDifference difference) {
-        var element = GROUP_ELEMENT.matcher(difference.field());
-        var group = element.find() ? element.group(1) : difference.request().get("group_id");
-        return difference.request().containsKey("(unused group %s)".formatted(group));
     }
 }

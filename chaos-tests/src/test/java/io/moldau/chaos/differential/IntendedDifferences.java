@@ -25,8 +25,9 @@ final class IntendedDifferences {
             [apis.md](apis.md#unsupported-apis) lists the unsupported APIs.
 
             Where Kafka's result depends on chance, Moldau always returns one of the possible results: it names a
-            broker as the controller, a share fetch can acquire the records that it releases, and the records of a
-            closed share session are available when the response is sent.
+            broker as the controller, a share fetch can acquire the records that it releases, the records of a
+            closed share session are available when the response is sent, and a group that a rejected request
+            creates is listed at once.
 
             Each difference is kept for one of two reasons:
 
@@ -49,10 +50,6 @@ final class IntendedDifferences {
     static final String SENTENCE = "\\(a sentence\\)";
 
     private static final String TWO_MECHANISMS = "mechanism=(-?\\d+)\\b.*mechanism=(?!\\1\\b)";
-
-    /// Matches a listed group that has no members. Older versions of the response omit the state.
-    static final String EMPTY_GROUP =
-            "\\(there\\)((?!group_state=).)*|\\(there\\).*group_state=Empty.*";
 
     /// One documented difference, and the rules that match it.
     ///
@@ -138,9 +135,6 @@ final class IntendedDifferences {
 
     private static final List<Entry> GENERAL =
             List.of(
-                    byDesign(
-                                    "A `read_uncommitted` fetch does not load a partition's producer state from the disk. After a restart, it returns the high watermark as the last stable offset until another request has loaded that state.")
-                            .withoutRule("Fetch"),
                     safer(
                                     "A follower returns OFFSET_NOT_AVAILABLE, with its offsets, for a fetch outside its own range, so that the consumer asks the leader. Kafka returns OFFSET_OUT_OF_RANGE, which resets the consumer's position.")
                             .rule("Fetch", ERROR, "OFFSET_OUT_OF_RANGE", "OFFSET_NOT_AVAILABLE")

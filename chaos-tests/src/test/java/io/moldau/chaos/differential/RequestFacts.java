@@ -9,13 +9,13 @@ import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.HeartbeatRequestData;
 import org.apache.kafka.common.message.JoinGroupRequestData;
 import org.apache.kafka.common.message.ListGroupsRequestData;
-import org.apache.kafka.common.message.ListGroupsResponseData;
 import org.apache.kafka.common.message.OffsetFetchRequestData;
 import org.apache.kafka.common.message.OffsetFetchResponseData;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.SyncGroupRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.requests.FindCoordinatorRequest.CoordinatorType;
 
 /// Adds the circumstances of a request to its fields, so that a rule of [IntendedDifferences]
 /// applies only in the case that it describes. The name of a fact is in parentheses.
@@ -29,8 +29,8 @@ record RequestFacts(
                     ApiKeys.DELETE_GROUPS,
                     ApiKeys.DESCRIBE_GROUPS,
                     ApiKeys.LIST_GROUPS,
-                    ApiKeys.OFFSET_COMMIT,
-                    ApiKeys.OFFSET_DELETE);
+                    ApiKeys.OFFSET_COMMIT);
+
     private static final Pattern FETCH_ERROR =
             Pattern.compile(
                     "(responses\\[(?:\\(id of )?(\\w+)[^]]*]\\.partitions\\[(\\d+)]\\.)error_code");
@@ -44,14 +44,9 @@ record RequestFacts(
     void addBefore(RequestStep step, ApiMessage request) {
         state.pastEvents().forEach(event -> add(event, true));
         add("(token)", step.user().equals(RequestStep.TOKEN));
-        if (step.key() == ApiKeys.PRODUCE) {
-            state.withOnlyRejectedBatches(step.client())
-                    .forEach(partition ->
-                            add(
-                                    "responses[%s].partition_responses[%s].(only rejected batches)"
-                                            .formatted(partition.topic(), partition.index()),
-                                    true));
-        }
+        add(
+                "(no offsets for the empty group id)",
+                GROUP_LOOKUPS.contains(step.key()) && !hasOffsets(""));
         if (step.key() == ApiKeys.LIST_OFFSETS) {
             state.logStartOffsets()
                     .forEach((partition, offset) ->
@@ -73,27 +68,16 @@ record RequestFacts(
         }
     }
 
-    /// Names the groups that have neither members nor offsets.
-    void addUnusedGroups(ApiKeys key) {
-        var request = new ListGroupsRequestData().setStatesFilter(List.of("Empty"));
-        for (int node = 0; node < cluster.ports().size() && GROUP_LOOKUPS.contains(key); node++) {
-            var listed =
-                    (ListGroupsResponseData)
-                            cluster.sendAndReceive(node, ApiKeys.LIST_GROUPS, request, (short) 4);
-            for (var group : listed.groups()) {
-                var id = group.groupId();
-                add(
-                        "(unused group %s)".formatted(names.withoutPrefix(id)),
-                        !names.belongsToOtherSequence(id) && !hasOffsets(node, id));
-            }
-        }
-    }
-
-    private boolean hasOffsets(int node, String group) {
+    private boolean hasOffsets(String group) {
         var request = new OffsetFetchRequestData().setGroupId(group).setTopics(null);
         var response =
                 (OffsetFetchResponseData)
-                        cluster.sendAndReceive(node, ApiKeys.OFFSET_FETCH, request, (short) 7);
+                        cluster.sendToCoordinator(
+                                CoordinatorType.GROUP,
+                                group,
+                                ApiKeys.OFFSET_FETCH,
+                                request,
+                                (short) 7);
         return !response.topics().isEmpty();
     }
 

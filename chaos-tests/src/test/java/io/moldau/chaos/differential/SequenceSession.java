@@ -11,7 +11,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
-import java.util.function.IntFunction;
 import java.util.stream.Stream;
 import org.apache.kafka.common.message.ApiVersionsRequestData;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData;
@@ -36,9 +35,6 @@ import org.apache.kafka.common.requests.ResponseHeader;
 final class SequenceSession implements AutoCloseable {
     private static final int TIMEOUT_MS = 20_000;
     private static final int PEER_POLL_MS = 50;
-
-    /// The first version of Produce that adds its partitions to the transaction.
-    private static final short IMPLICIT_ADD_VERSION = 12;
 
     /// The requests whose changes take some time to propagate to all nodes.
     private static final Set<ApiKeys> METADATA_CHANGES =
@@ -67,6 +63,12 @@ final class SequenceSession implements AutoCloseable {
             Set.of(
                     Errors.COORDINATOR_LOAD_IN_PROGRESS.name(),
                     Errors.CONCURRENT_TRANSACTIONS.name());
+
+    /// A request can get these errors after it has created its group.
+    private static final Set<String> ERRORS_AFTER_GROUP_CREATION =
+            Set.of(
+                    Errors.INCONSISTENT_GROUP_PROTOCOL.name(),
+                    Errors.OFFSET_METADATA_TOO_LARGE.name());
 
     private static final long RETRY_NS = TimeUnit.MILLISECONDS.toNanos(5);
 
@@ -100,10 +102,7 @@ final class SequenceSession implements AutoCloseable {
         this.state = new SequenceState(names, times);
         this.streamsFacts = new StreamsFacts(cluster, names, state.streams());
         this.connections = new ClientConnections(cluster, state);
-        this.transactions =
-                new TransactionTracker(
-                        cluster,
-                        (topic, index) -> state.leader(names.withoutPrefix(topic), index) - 1);
+        this.transactions = new TransactionTracker(cluster);
         cluster.saslPorts()
                 .forEach(port ->
                         names.register(
@@ -153,20 +152,8 @@ final class SequenceSession implements AutoCloseable {
         var facts = new RequestFacts(cluster, names, state, requestFields);
         facts.addBefore(step, request);
         facts.add("(aborted epoch)", transactions.repeatsAbort(request));
-        facts.add("(group not added)", transactions.commitsWithoutAddedGroup(request));
-        if (isReference) {
-            facts.addUnusedGroups(step.key());
-        }
         transactions.beforeSending(request);
         var response = sendWithRetries(step, key, request, body);
-        if (isReference) {
-            response =
-                    TransactionRouting.coordinatorResponse(
-                            step.key(),
-                            response,
-                            cluster.ports().size(),
-                            sender(step, key, request, body));
-        }
         boolean succeeded = response.containsValue(Errors.NONE.name());
         if (succeeded
                 && request instanceof ConsumerGroupHeartbeatRequestData join
@@ -210,37 +197,21 @@ final class SequenceSession implements AutoCloseable {
                 && !response.containsValue(Errors.MEMBER_ID_REQUIRED.name())) {
             divergence = Optional.of("rejected JoinGroup for an empty consumer group");
         }
-        if (request instanceof ProduceRequestData produce
-                && produce.transactionalId() != null
-                && step.version() >= IMPLICIT_ADD_VERSION
-                && response.containsValue(Errors.NOT_LEADER_OR_FOLLOWER.name())) {
-            divergence = Optional.of("transactional batch sent to a follower");
-        }
         awaitEffects(step, request, succeeded);
+        if (requestFields.containsKey("group_id")
+                && response.values().stream().anyMatch(ERRORS_AFTER_GROUP_CREATION::contains)) {
+            cluster.awaitCreatedGroup(names.onWire(requestFields.get("group_id")));
+        }
         var targets = targets(step);
         if (succeeded && request instanceof StreamsGroupHeartbeatRequestData heartbeat) {
-            streamsFacts.onHeartbeat(step.client(), thread.assigned(), heartbeat, targets, facts);
+            streamsFacts.onHeartbeat(step.client(), heartbeat, targets, facts);
         } else if (!succeeded
                 && state.streams().hasHadMembers()
                 && (step.key() == ApiKeys.OFFSET_COMMIT
                         || step.key() == ApiKeys.TXN_OFFSET_COMMIT)) {
             streamsFacts.onRejectedCommit(facts);
         }
-        if (StreamsClients.changesRole(thread, targets)) {
-            requestFields.put("(role change)", "true");
-        }
-
         return new RecordedExchange(step, requestFields, response, targets, divergence);
-    }
-
-    private IntFunction<Map<String, String>> sender(
-            RequestStep step, ClientConnections.Key key, ApiMessage request, ByteBuffer body) {
-        return node ->
-                sendWithRetries(
-                        step,
-                        new ClientConnections.Key(key.client(), key.user(), node),
-                        request,
-                        body);
     }
 
     private Map<String, String> sendWithRetries(

@@ -55,7 +55,7 @@ final class SequenceState {
 
     private final Map<About.Partition, Long> logStartOffsets = new HashMap<>();
     private final List<Token> tokens = new ArrayList<>();
-    private final Set<About.Partition> withRejectedBatch = new HashSet<>();
+
     private final Set<String> pastEvents = new HashSet<>();
     private final Map<String, Set<String>> groupLeaders = new HashMap<>();
     private final ConsumerMembers consumers;
@@ -124,15 +124,6 @@ final class SequenceState {
     /// Returns the [RequestFacts] that hold for the rest of the sequence.
     Set<String> pastEvents() {
         return pastEvents;
-    }
-
-    /// Returns the partitions that have rejected a transactional batch, and have accepted none in
-    /// the client's current epoch.
-    List<About.Partition> withOnlyRejectedBatches(String client) {
-        var accepted = producer(client).nextSequences().keySet();
-        return withRejectedBatch.stream()
-                .filter(each -> !accepted.contains(each.topic() + "-" + each.index()))
-                .toList();
     }
 
     boolean hasHadSeveralLeaders(String group) {
@@ -295,9 +286,6 @@ final class SequenceState {
         for (var topic : request.topicData()) {
             for (var data : topic.partitionData()) {
                 var partition = partition(topic.name(), topic.topicId(), data.index());
-                if (!offsets.containsKey(partition) && request.transactionalId() != null) {
-                    withRejectedBatch.add(partition);
-                }
                 if (offsets.containsKey(partition)) {
                     var batch = ((MemoryRecords) data.records()).batches().iterator().next();
                     appended.put(partition, offsets.get(partition) + batch.lastOffset() + 1);

@@ -36,9 +36,11 @@ final class ShareProgress {
     /// @param first the offset at which the group started
     /// @param counts the delivery count of each delivered offset
     /// @param finished the offsets that were accepted or rejected
-    private record Deliveries(long first, Map<Long, Integer> counts, Set<Long> finished) {
-        static Deliveries from(long first) {
-            return new Deliveries(first, new HashMap<>(), new HashSet<>());
+    /// @param isReset whether an admin client has set `first`
+    private record Deliveries(
+            long first, Map<Long, Integer> counts, Set<Long> finished, boolean isReset) {
+        static Deliveries from(long first, boolean isReset) {
+            return new Deliveries(first, new HashMap<>(), new HashSet<>(), isReset);
         }
     }
 
@@ -108,7 +110,7 @@ final class ShareProgress {
             if (partition.errorCode() == 0) {
                 partitions.put(
                         new PartitionId(topic.topicId(), partition.partitionIndex()),
-                        Deliveries.from(0));
+                        Deliveries.from(0, true));
             }
         }
     }
@@ -136,7 +138,7 @@ final class ShareProgress {
                 ranges.isEmpty()
                         ? endOffsets.getOrDefault(id, 0L)
                         : ranges.getFirst().firstOffset();
-        var deliveries = partitions.computeIfAbsent(id, _ -> Deliveries.from(first));
+        var deliveries = partitions.computeIfAbsent(id, _ -> Deliveries.from(first, false));
         if (response.acknowledgeErrorCode() == 0) {
             for (var batch :
                     request.topics()
@@ -188,6 +190,9 @@ final class ShareProgress {
         long start = described.startOffset();
         if (deliveries == null || start == -1) {
             return start == -1 && described.lag() == -1 && (deliveries == null || end == 0);
+        }
+        if (end == 0) {
+            return deliveries.isReset() && start == 0 && described.lag() <= 0;
         }
         LongPredicate isUnacknowledged = offset -> !deliveries.finished().contains(offset);
         var isUnfinished =

@@ -49,15 +49,10 @@ final class StreamsClients {
     private boolean isCreatingTopics;
 
     private boolean hasBeenEmpty;
-    private boolean hasShutdownInFirstJoin;
-
-    /// Whether the group existed before the current request.
-    private boolean groupExists;
 
     /// The epochs that members had before they joined again, by member id.
     private final Map<String, Integer> epochsBeforeRejoin = new HashMap<>();
 
-    private boolean hasFailedCreation;
     private OptionalLong firstDescriptionRequestNs = OptionalLong.empty();
     private boolean requestsDescription;
 
@@ -94,23 +89,17 @@ final class StreamsClients {
             ComparedCluster cluster,
             Map<String, String> fields) {
 
-        if (hasShutdownInFirstJoin) {
-            fields.put("(shutdown in the first join)", "true");
-        }
         if (request instanceof StreamsGroupHeartbeatRequestData heartbeat
                 && Objects.equals(
                         epochsBeforeRejoin.get(heartbeat.memberId()), heartbeat.memberEpoch())) {
             fields.put("(epoch before a rejoin)", "true");
-        }
-        if (hasFailedCreation) {
-            fields.put("(failed creation)", "true");
         }
         if (!hasHadMembers() || !(step.about() instanceof RequestStep.About.Group)) {
             return;
         }
         var group = describe(cluster);
         fields.put("(streams group)", group.groupState());
-        groupExists = group.errorCode() == Errors.NONE.code();
+
         assignmentEpoch = group.assignmentEpoch();
         if (request instanceof StreamsGroupHeartbeatRequestData heartbeat
                 && Objects.equals(
@@ -141,14 +130,10 @@ final class StreamsClients {
         if (requestsDescription && firstDescriptionRequestNs.isEmpty()) {
             firstDescriptionRequestNs = OptionalLong.of(System.nanoTime());
         }
-        hasFailedCreation |=
-                response.status() != null
-                        && response.status().stream()
-                                .anyMatch(status -> status.statusDetail().contains("failed"));
         if (response.errorCode() == Errors.NONE.code()) {
             var instanceId =
                     request.memberEpoch() == 0 ? request.instanceId() : before.instanceId();
-            hasShutdownInFirstJoin |= !groupExists && request.shutdownApplication();
+
             if (request.memberEpoch() == 0
                     && before.hasJoined()
                     && before.epoch() != response.memberEpoch()) {
@@ -243,24 +228,6 @@ final class StreamsClients {
                                 .map(partition -> role + ids.subtopologyId() + "_" + partition));
     }
 
-    /// Returns true if the member's target has one of the given tasks in the other role.
-    static boolean changesRole(Member member, DescribedTargetAssignment targets) {
-        var target = targets.partitions().getOrDefault(member.id(), Set.of());
-        return Stream.of(member.assigned(), member.owned())
-                .anyMatch(tasks ->
-                        containsAny(target, "standby ", tasks.active())
-                                || containsAny(target, "active ", tasks.standby()));
-    }
-
-    private static boolean containsAny(Set<String> target, String role, List<TaskIds> tasks) {
-        return tasks.stream()
-                .anyMatch(ids ->
-                        ids.partitions().stream()
-                                .anyMatch(partition ->
-                                        target.contains(
-                                                role + ids.subtopologyId() + "_" + partition)));
-    }
-
     /// Returns true if the broker has started to create internal topics, which Kafka completes
     /// after the response.
     private static boolean createsTopics(StreamsGroupHeartbeatResponseData response) {
@@ -295,7 +262,7 @@ final class StreamsClients {
                             cluster.sendAndReceive(ApiKeys.METADATA, request, (short) 12);
             isCreated = response.topics().stream().allMatch(topic -> topic.errorCode() == 0);
         }
-        hasFailedCreation |= !isCreated;
+
         cluster.awaitMetadataPropagation();
         return true;
     }

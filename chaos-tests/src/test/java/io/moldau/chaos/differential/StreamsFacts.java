@@ -35,11 +35,8 @@ final class StreamsFacts {
     }
 
     /// Must be called after each accepted heartbeat.
-    ///
-    /// @param before the member's assignment before the heartbeat
     void onHeartbeat(
             String client,
-            StreamsClients.Tasks before,
             StreamsGroupHeartbeatRequestData request,
             DescribedTargetAssignment targets,
             RequestFacts facts) {
@@ -47,8 +44,6 @@ final class StreamsFacts {
         var active = taskNames(member.assigned().active());
         var standby = taskNames(member.assigned().standby());
         var held = activeTasks.computeIfAbsent(member.id(), _ -> new HashSet<>());
-        var revoking = new HashSet<>(held);
-        revoking.removeAll(taskNames(before.active()));
         if (request.activeTasks() != null) {
             held.retainAll(taskNames(request.activeTasks()));
             facts.add(
@@ -66,9 +61,6 @@ final class StreamsFacts {
                                 .allMatch(task ->
                                         target.contains("standby " + task)
                                                 || target.contains("active " + task)));
-        facts.add(
-                "(regains a task)",
-                revoking.stream().anyMatch(task -> target.contains("active " + task)));
         if (request.topology() != null) {
             facts.add("(equivalent topology)", !topologies.add(topologyOf(facts.fields())));
         }

@@ -31,18 +31,6 @@ final class StreamsGroupDifferences {
 
     static List<IntendedDifferences.Entry> all() {
         return List.of(
-                byDesign(
-                                "After the creation of an internal topic has failed, the next heartbeat tries again. Kafka does not retry that topic for some time.")
-                        .rule(
-                                HEARTBEAT,
-                                "\\(failed creation\\).*=>.*status\\[3\\]",
-                                TASKS
-                                        + "|status\\[3\\]|member_epoch|partitions_by_user_endpoint.*|\\(target assignment\\)",
-                                ANY,
-                                ANY)
-                        .when(each -> !each.actualResponse().containsKey("status[3].status_code"))
-                        .when(StreamsGroupDifferences::isCloserToTarget)
-                        .thenDiverges(),
                 safer(
                                 "A member with an older topology epoch gets no endpoints and no topic names, because it was not authorized for the topics of the group's topology, and it neither creates them nor is asked for their description.")
                         .rule(
@@ -78,15 +66,6 @@ final class StreamsGroupDifferences {
                         .when(each ->
                                 StreamsFacts.withoutRepetitions(each.expected())
                                         .equals(each.actual())),
-                safer(
-                                "A request to shut the application down is kept if it is part of the join that creates the group. Kafka loses it.")
-                        .rule(
-                                HEARTBEAT,
-                                "\\(shutdown in the first join\\)",
-                                "status\\[4\\]",
-                                NOTHING,
-                                SOMETHING)
-                        .thenDiverges(),
                 safer(
                                 "After a stream thread has joined again, its earlier epoch is fenced, so that a delayed heartbeat cannot confirm a revocation. Kafka accepts it as the previous epoch.")
                         .rule(
@@ -135,28 +114,6 @@ final class StreamsGroupDifferences {
                 byDesign(
                                 "A stateful task moves to a member that reports task offsets only after a warm-up. Kafka 4.4.0 assigns no warm-up tasks.")
                         .withoutRule(HEARTBEAT),
-                byDesign(
-                                "A task changes its role on a member, such as from standby to active, in one response. Kafka revokes the task first.")
-                        .rule(
-                                HEARTBEAT,
-                                "\\(role change\\)",
-                                TASKS + "|member_epoch|partitions_by_user_endpoint.*",
-                                ANY,
-                                ANY)
-                        .when(StreamsGroupDifferences::isCloserToTarget)
-                        .thenDiverges(),
-                byDesign(
-                                "A member gets a task back with the heartbeat that reports its revocation. Kafka may return it one heartbeat later.")
-                        .rule(
-                                HEARTBEAT,
-                                "\\(regains a task\\)",
-                                "partitions_by_user_endpoint.*active_partitions.*",
-                                NOTHING,
-                                SOMETHING)
-                        .thenDiverges()
-                        .rule(HEARTBEAT, "\\(regains a task\\)", TASKS, ANY, ANY)
-                        .when(StreamsGroupDifferences::isCloserToTarget)
-                        .thenDiverges(),
                 safer(
                                 "A heartbeat that reports other tasks than the assigned ones gets the assignment again, because the member may have missed it.")
                         .rule(HEARTBEAT, "=> .*active_tasks=null", TASKS, "null|" + NOTHING, ANY)

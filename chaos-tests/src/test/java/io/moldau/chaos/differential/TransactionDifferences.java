@@ -11,11 +11,6 @@ import java.util.List;
 
 /// The entries of [IntendedDifferences] that concern transactions.
 final class TransactionDifferences {
-    private static final String COORDINATOR_REQUESTS =
-            "AddOffsetsToTxn|AddPartitionsToTxn|EndTxn|InitProducerId";
-
-    private static final int IMPLICIT_ADD_VERSION = 5;
-
     private TransactionDifferences() {}
 
     static List<IntendedDifferences.Entry> all() {
@@ -46,23 +41,6 @@ final class TransactionDifferences {
                                 "INVALID_PRODUCER_EPOCH|PRODUCER_FENCED",
                                 "NONE")
                         .when(fact("(aborted epoch)")),
-                byDesign(
-                                "Before transaction version 2, each group must be added to the transaction. Kafka only checks that the group's partition of `__consumer_offsets` was added.")
-                        .rule(
-                                "TxnOffsetCommit",
-                                ERROR,
-                                "NONE",
-                                "INVALID_TXN_STATE|TRANSACTION_ABORTABLE")
-                        .thenDiverges()
-                        .when(each -> each.version() < IMPLICIT_ADD_VERSION)
-                        .when(fact("(group not added)"))
-                        .rule(
-                                "TxnOffsetCommit",
-                                "^v[34] ",
-                                ERROR,
-                                "FENCED_INSTANCE_ID|ILLEGAL_GENERATION|UNKNOWN_MEMBER_ID",
-                                "INVALID_TXN_STATE|TRANSACTION_ABORTABLE")
-                        .when(fact("(group not added)")),
                 safer(
                                 "Request versions that do not define TRANSACTION_ABORTABLE get INVALID_TXN_STATE. Kafka sometimes returns TRANSACTION_ABORTABLE in these versions too.")
                         .rule(
@@ -108,27 +86,8 @@ final class TransactionDifferences {
                                 "PRODUCER_FENCED")
                         .thenDiverges(),
                 byDesign(
-                                "Every node responds for every transactional id as Kafka's coordinator does. Kafka returns NOT_COORDINATOR on the other nodes.")
-                        .withoutRule(COORDINATOR_REQUESTS + "|DescribeTransactions"),
-                byDesign(
-                                "Since transaction version 2, a batch that is sent to a follower adds its partition to the transaction, although it is rejected: the follower first waits to see whether it becomes the leader.")
-                        .withoutRule("Produce"),
-                byDesign(
-                                "A partition keeps no state for a batch that it has rejected as outside a transaction. Before transaction version 2, the producer's first accepted batch may then have any sequence. Kafka rejects one above that of the rejected batch.")
-                        .rule(
-                                "Produce",
-                                "^v([3-9]|1[01]) .*sequence [1-9]\\d*, transactional",
-                                ERROR,
-                                "OUT_OF_ORDER_SEQUENCE_NUMBER",
-                                "NONE")
-                        .when(each ->
-                                each.request().containsKey(each.sibling("(only rejected batches)")))
-                        .thenDiverges(),
-                byDesign("A deleted topic is removed from open transactions.")
+                                "A deleted topic is removed from open transactions, so a new topic with its name gets no marker.")
                         .rule("DescribeTransactions", ".*topics\\[c\\]", SOMETHING, NOTHING)
-                        .when(fact("(deleted c)")),
-                byDesign(
-                                "No marker is written to a partition in which the transaction has no records, so later offsets are lower than in Kafka.")
-                        .withoutRule("EndTxn|InitProducerId"));
+                        .when(fact("(deleted c)")));
     }
 }

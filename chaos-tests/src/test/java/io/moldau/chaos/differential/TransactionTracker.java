@@ -9,20 +9,13 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
-import java.util.function.ToIntBiFunction;
-import org.apache.kafka.common.internals.Topic;
-import org.apache.kafka.common.message.AddOffsetsToTxnRequestData;
-import org.apache.kafka.common.message.AddPartitionsToTxnRequestData;
-import org.apache.kafka.common.message.CreateTopicsRequestData;
-import org.apache.kafka.common.message.DescribeProducersRequestData;
-import org.apache.kafka.common.message.DescribeProducersResponseData;
+import org.apache.kafka.common.message.DeleteTopicsRequestData;
 import org.apache.kafka.common.message.DescribeTransactionsRequestData;
 import org.apache.kafka.common.message.DescribeTransactionsResponseData;
 import org.apache.kafka.common.message.EndTxnRequestData;
 import org.apache.kafka.common.message.InitProducerIdRequestData;
 import org.apache.kafka.common.message.MetadataRequestData;
-import org.apache.kafka.common.message.ProduceRequestData;
-import org.apache.kafka.common.message.TxnOffsetCommitRequestData;
+import org.apache.kafka.common.message.MetadataResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
@@ -41,19 +34,15 @@ final class TransactionTracker {
     private static final long POLL_NS = TimeUnit.MILLISECONDS.toNanos(5);
 
     private final ComparedCluster cluster;
-    private final ToIntBiFunction<String, Integer> leaders;
 
-    /// The ids whose transactions include a partition in which they have no records.
-    private final Set<String> withEmptyPartition = new HashSet<>();
+    /// The deleted topics that the open transaction of each id still includes.
+    private final Map<String, Set<String>> deletedTopics = new HashMap<>();
 
     /// The timeouts of the transactional ids that were initialized, by their names on the wire.
     private final Map<String, Integer> timeoutsMs = new HashMap<>();
 
     /// The epoch of each id whose last transaction ended without an epoch bump.
     private final Map<String, Integer> version1EndEpochs = new HashMap<>();
-
-    /// The groups that each id has added since it last ended a transaction.
-    private final Map<String, Set<String>> addedGroups = new HashMap<>();
 
     private boolean mayBeEnding;
 
@@ -64,9 +53,7 @@ final class TransactionTracker {
     /// No transaction with a short timeout was open at this time.
     private long settledAtNs;
 
-    /// @param leaders the index of a partition's leader, by its topic's name on the wire
-    TransactionTracker(ComparedCluster cluster, ToIntBiFunction<String, Integer> leaders) {
-        this.leaders = leaders;
+    TransactionTracker(ComparedCluster cluster) {
         this.cluster = cluster;
     }
 
@@ -98,15 +85,6 @@ final class TransactionTracker {
                 && transaction.producerEpoch() == end.producerEpoch() + 1;
     }
 
-    boolean commitsWithoutAddedGroup(ApiMessage request) {
-        return request instanceof TxnOffsetCommitRequestData commit
-                && !groupsOf(commit.transactionalId()).contains(commit.groupId());
-    }
-
-    private Set<String> groupsOf(String id) {
-        return addedGroups.computeIfAbsent(id, _ -> new HashSet<>());
-    }
-
     /// Returns true if this is an EndTxn with another epoch than the producer's current one.
     boolean endsInOtherEpoch(ApiMessage request) {
         return request instanceof EndTxnRequestData end
@@ -115,15 +93,6 @@ final class TransactionTracker {
     }
 
     void onSuccess(ApiMessage request, short version) {
-        switch (request) {
-            case AddOffsetsToTxnRequestData add ->
-                    groupsOf(add.transactionalId()).add(add.groupId());
-            case TxnOffsetCommitRequestData commit ->
-                    groupsOf(commit.transactionalId()).add(commit.groupId());
-            case EndTxnRequestData end -> addedGroups.remove(end.transactionalId());
-            case InitProducerIdRequestData init -> addedGroups.remove(init.transactionalId());
-            default -> {}
-        }
         if (request instanceof EndTxnRequestData end) {
             if (version < EPOCH_BUMP_VERSION) {
                 version1EndEpochs.put(end.transactionalId(), (int) end.producerEpoch());
@@ -164,59 +133,44 @@ final class TransactionTracker {
         if (isLate()) {
             return Optional.of("slower than a transaction timeout");
         }
-        if (withEmptyPartition.stream().anyMatch(id -> !isOngoing(id))) {
-            return Optional.of("marker in a partition without records");
+        if (request instanceof DeleteTopicsRequestData) {
+            timeoutsMs
+                    .keySet()
+                    .forEach(id ->
+                            deletedTopics
+                                    .computeIfAbsent(id, _ -> new HashSet<>())
+                                    .addAll(deletedTopicsOf(id)));
         }
-        var id =
-                switch (request) {
-                    case ProduceRequestData produce -> produce.transactionalId();
-                    case AddPartitionsToTxnRequestData add -> add.v3AndBelowTransactionalId();
-                    default -> null;
-                };
-        if (request instanceof CreateTopicsRequestData || request instanceof MetadataRequestData) {
-            // Kafka keeps a deleted topic in the transaction, and writes a marker to its successor.
-            timeoutsMs.keySet().stream()
-                    .filter(open -> isOngoing(open) && hasEmptyPartition(describe(open)))
-                    .forEach(withEmptyPartition::add);
-        }
-        withEmptyPartition.remove(id);
-        if (timeoutsMs.containsKey(id) && hasEmptyPartition(describe(id))) {
-            withEmptyPartition.add(id);
+        // Kafka keeps a deleted topic in the transaction, and writes a marker to its successor.
+        for (var id : List.copyOf(deletedTopics.keySet())) {
+            if (!isOngoing(id) && deletedTopics.remove(id).stream().anyMatch(this::exists)) {
+                return Optional.of("marker in the successor of a deleted topic");
+            }
         }
         return Optional.empty();
     }
 
-    private boolean hasEmptyPartition(
-            DescribeTransactionsResponseData.TransactionState transaction) {
-        return transaction.topics().stream()
-                .filter(topic -> !Topic.isInternal(topic.topic()))
-                .anyMatch(topic ->
-                        topic.partitions().stream()
-                                .anyMatch(index ->
-                                        lacksRecords(
-                                                transaction.producerId(), topic.topic(), index)));
+    private List<String> deletedTopicsOf(String id) {
+        return describe(id).topics().stream()
+                .map(topic -> topic.topic())
+                .filter(topic -> !exists(topic))
+                .toList();
     }
 
-    private boolean lacksRecords(long producerId, String topic, int index) {
-        var request = new DescribeProducersRequestData();
-        request.topics()
-                .add(
-                        new DescribeProducersRequestData.TopicRequest()
-                                .setName(topic)
-                                .setPartitionIndexes(List.of(index)));
+    private boolean exists(String topic) {
+        cluster.awaitMetadataPropagation();
+        var request =
+                new MetadataRequestData()
+                        .setAllowAutoTopicCreation(false)
+                        .setTopics(
+                                List.of(
+                                        new MetadataRequestData.MetadataRequestTopic()
+                                                .setName(topic)));
         var response =
-                (DescribeProducersResponseData)
-                        cluster.sendAndReceive(
-                                leaders.applyAsInt(topic, index),
-                                ApiKeys.DESCRIBE_PRODUCERS,
-                                request,
-                                (short) 0);
-        var partition = response.topics().getFirst().partitions().getFirst();
-        return partition.errorCode() != Errors.UNKNOWN_TOPIC_OR_PARTITION.code()
-                && partition.activeProducers().stream()
-                        .noneMatch(producer ->
-                                producer.producerId() == producerId
-                                        && producer.currentTxnStartOffset() >= 0);
+                (MetadataResponseData)
+                        cluster.sendAndReceive(ApiKeys.METADATA, request, (short) 12);
+        return response.topics().iterator().next().errorCode()
+                != Errors.UNKNOWN_TOPIC_OR_PARTITION.code();
     }
 
     /// Whether a transaction that began after [#awaitSettled] may have timed out by now.

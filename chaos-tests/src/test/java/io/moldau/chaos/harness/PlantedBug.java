@@ -75,10 +75,8 @@ record PlantedBug(
                     new PlantedBug(
                             "lets consumers read beyond the high watermark",
                             PARTITION + "Partition.java",
-                            "log(), highWatermark(), leadership(), !replica.isLeader(),"
-                                    + " replica::mayReadAt);",
-                            "log(), log().logEndOffset(), leadership(), !replica.isLeader(),"
-                                    + " replica::mayReadAt);",
+                            "highWatermark(),\n                    transactionAppender.mayHave",
+                            "log.logEndOffset(),\n                    transactionAppender.mayHave",
                             List.of("isolate", "pause"),
                             List.of("inconsistent-offsets", "aborted-read", "unseen"),
                             List.of()),

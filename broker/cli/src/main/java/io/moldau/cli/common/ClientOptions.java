@@ -2,6 +2,7 @@ package io.moldau.cli.common;
 
 import io.moldau.broker.config.ConfigProviders;
 import io.moldau.broker.config.InvalidSettingException;
+import io.moldau.broker.share.OwnClients;
 import io.moldau.env.HostPort;
 import io.moldau.env.TextFile;
 import java.io.IOException;
@@ -63,7 +64,17 @@ public final class ClientOptions {
 
     /// Checks the connection and creates an admin client.
     public Admin admin() {
+        return connect(properties(Map.of()));
+    }
+
+    /// Like [#admin()], but as one of the [OwnClients] even if the user has set a client id.
+    public Admin ownAdmin() {
         var properties = properties(Map.of());
+        properties.put("client.id", OwnClients.COMMAND);
+        return connect(properties);
+    }
+
+    private Admin connect(Properties properties) {
         checkConnection(properties);
         return Admin.create(properties);
     }
@@ -73,7 +84,7 @@ public final class ClientOptions {
     /// @param defaults the command's defaults, which the file and the options override
     public Properties properties(Map<String, ?> defaults) {
         var properties = new Properties();
-        properties.put("client.id", "moldau-cli");
+        properties.put("client.id", OwnClients.COMMAND);
         properties.put("request.timeout.ms", Integer.toString(REQUEST_TIMEOUT_MS));
         properties.put("default.api.timeout.ms", Integer.toString(CALL_TIMEOUT_MS));
         properties.put("enable.metrics.push", "false");

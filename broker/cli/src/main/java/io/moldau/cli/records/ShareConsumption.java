@@ -36,7 +36,7 @@ record ShareConsumption(ClientOptions client, String group, String topic, CliSes
                                 "max.poll.records",
                                 Long.toString(Math.clamp(count, 1, RECORDS_PER_POLL))));
         properties.put("share.acknowledgement.mode", "explicit");
-        try (var admin = client.admin()) {
+        try (var admin = client.ownAdmin()) {
             var partitions = OffsetLookups.selectPartitions(admin, List.of(topic));
             try (var shutdown = new ConsumerShutdown();
                     var consumer = ByteClients.shareConsumer(properties)) {

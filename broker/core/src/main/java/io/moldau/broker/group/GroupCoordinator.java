@@ -327,12 +327,38 @@ public final class GroupCoordinator implements ImageListener, AutoCloseable {
             int generation,
             Function<CommitOffsets, MetadataCommand> toCommand) {
         return runForGroup(
-                commit.group(),
-                groupShard ->
-                        groupShard
-                                .offsetProcessor()
-                                .commitInTransaction(
-                                        commit, memberId, instanceId, generation, toCommand));
+                        commit.group(),
+                        groupShard ->
+                                groupShard
+                                        .offsetProcessor()
+                                        .commitInTransaction(
+                                                commit,
+                                                memberId,
+                                                instanceId,
+                                                generation,
+                                                toCommand))
+                .thenApply(outcome -> {
+                    // The group must outlast an abort, but a fenced producer creates none.
+                    if (outcome instanceof Outcome.Accepted) {
+                        retain(commit.group());
+                    }
+                    return outcome;
+                });
+    }
+
+    /// Starts to create an empty group, unless it is stored or another node coordinates it.
+    public void retain(String groupId) {
+        if (!store.image().hasGroup(groupId)) {
+            var _ =
+                    runInContext(
+                            groupId,
+                            context -> {
+                                var entry = context.runtime().get(groupId);
+                                GroupOffsetProcessor.retain(entry);
+                                context.runtime().unloadOrSchedule(entry);
+                                return CompletableFuture.completedFuture(null);
+                            });
+        }
     }
 
     /// @return the errors by topic, or a top-level error under the key `""`

@@ -3,6 +3,7 @@ package io.moldau.broker.group;
 import io.moldau.broker.coordinator.CommandWriter;
 import io.moldau.broker.coordinator.CoordinatorOwnership;
 import io.moldau.broker.coordinator.CoordinatorRuntime;
+import io.moldau.broker.group.classic.ClassicGroupEntry;
 import io.moldau.broker.group.common.Group;
 import io.moldau.broker.group.common.GroupContext;
 import io.moldau.broker.group.common.GroupEntry;
@@ -73,7 +74,15 @@ final class GroupOffsetProcessor {
             runtime.unloadOrSchedule(entry);
             return reject(entry, error);
         }
+        retain(entry);
         return commandWriter.submitWithoutHandoff(entry, withCoordinatorEpoch(entry, commit));
+    }
+
+    /// See [ClassicGroupEntry#retain]. A group that is not stored is loaded as a classic group.
+    static void retain(GroupEntry entry) {
+        if (entry instanceof ClassicGroupEntry classic) {
+            classic.retain();
+        }
     }
 
     /// See [GroupCoordinator#commitInTransaction].

@@ -49,6 +49,21 @@ public final class AppendJob {
             this.records = records;
         }
 
+        /// Returns an item whose records are not appended.
+        public Item unavailable(PartitionLookup.Unavailable reason) {
+            return new Item(reason, records);
+        }
+
+        /// Like [#unavailable], for a request whose transaction could not be verified. The
+        /// producer's later batches must not skip this one.
+        public Item unverified(Errors error, boolean transactionV2) {
+            if (isTransactional() && lookup instanceof PartitionLookup.Found(var partition)) {
+                partition.onUnverified(
+                        producer(), TransactionAppender.sequenceOf(records), transactionV2);
+            }
+            return unavailable(PartitionLookup.Unavailable.withError(error));
+        }
+
         public PartitionLookup lookup() {
             return lookup;
         }

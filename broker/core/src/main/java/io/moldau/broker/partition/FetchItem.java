@@ -145,11 +145,14 @@ public final class FetchItem {
     /// offset, whereas `OFFSET_NOT_AVAILABLE` sends it to the leader, which is authoritative.
     /// Kafka's followers check the range against their own log (KIP-392).
     ///
+    /// @param mayBeUnstable false if no transaction is open, so that the producer state need not be
+    ///   loaded
     /// @param isFollower whether this replica is a follower, whose high watermark may be stale
     /// @param others reports whether another replica can serve an offset
     void readFrom(
             PartitionLog log,
             long highWatermark,
+            boolean mayBeUnstable,
             PartitionImage leadership,
             boolean isFollower,
             OtherReplicas others) {
@@ -157,7 +160,7 @@ public final class FetchItem {
         this.error = Errors.NONE;
         this.highWatermark = highWatermark;
         this.lastStableOffset =
-                readCommitted || log.transactions().isLoaded()
+                readCommitted || mayBeUnstable
                         ? log.lastStableOffset(highWatermark)
                         : highWatermark;
         this.aborted = List.of();
@@ -312,8 +315,6 @@ public final class FetchItem {
         return highWatermark;
     }
 
-    /// Returns the last stable offset. A `read_uncommitted` fetch does not load the producer state,
-    /// and has the high watermark instead until something else has loaded it.
     public long lastStableOffset() {
         return lastStableOffset;
     }

@@ -178,6 +178,14 @@ public final class Partition implements MovableLog {
         appender.append(records, options, callback);
     }
 
+    /// Records a transactional batch that was rejected before it reached this partition. May be
+    /// called from any thread.
+    void onUnverified(ProducerEpoch producer, int sequence, boolean transactionV2) {
+        var _ =
+                shard().offer(() ->
+                        transactionAppender.onRejected(producer, sequence, transactionV2));
+    }
+
     /// Writes the marker of a transaction if it is missing. Calls `callback` once the marker is
     /// committed, or with an error if it cannot be committed now. Must run on the shard thread.
     public void writeMarker(DecidedTransaction decided, Consumer<AppendResult> callback) {
@@ -236,8 +244,14 @@ public final class Partition implements MovableLog {
             return;
         }
         try {
+            var log = log();
             item.readFrom(
-                    log(), highWatermark(), leadership(), !replica.isLeader(), replica::mayReadAt);
+                    log,
+                    highWatermark(),
+                    transactionAppender.mayHaveOpenTransaction(log),
+                    leadership(),
+                    !replica.isLeader(),
+                    replica::mayReadAt);
         } catch (KafkaStorageException e) {
             LOGGER.atDebug()
                     .addKeyValue("partition", this)

@@ -4,6 +4,8 @@ import io.moldau.broker.replica.Replica;
 import io.moldau.broker.replica.ReplicaContext;
 import io.moldau.log.AppendMode;
 import io.moldau.log.AppendResult;
+import io.moldau.log.LogTransactions;
+import io.moldau.log.PartitionLog;
 import io.moldau.log.batch.BatchLayout;
 import io.moldau.log.batch.TxnEndMarker;
 import io.moldau.metadata.ClusterImage;
@@ -37,6 +39,10 @@ final class TransactionAppender {
     private final Replica replica;
     private final Supplier<ClusterImage> image;
     private final PartitionId partition;
+    private final FirstSequences firstSequences = new FirstSequences();
+
+    /// The log end offset at which the metadata last had no transaction in this partition.
+    private long stableEndOffset = -1;
 
     /// @param image supplies an image that is at least as new as any response that this node has
     ///   sent
@@ -61,25 +67,50 @@ final class TransactionAppender {
                 BatchLayout.producerEpoch(records, position));
     }
 
+    static int sequenceOf(ByteBuffer records) {
+        return BatchLayout.baseSequence(records, records.position());
+    }
+
     /// Appends a transactional batch.
     ///
     /// @throws KafkaStorageException see [Replica#append]
     AppendResult append(ByteBuffer records, boolean transactionV2) {
         var producer = producerOf(records);
-        long producerId = producer.producerId();
-        short epoch = producer.epoch();
-        short openEpoch = replica.logHandle().log().transactions().openEpochOf(producerId);
-        if (openEpoch >= 0 && openEpoch == epoch) {
+        var log = replica.logHandle().log().transactions();
+        short openEpoch = log.openEpochOf(producer.producerId());
+        if (openEpoch >= 0 && openEpoch == producer.epoch()) {
             return replica.append(records, AppendMode.TRANSACTION);
         }
+        var result = appendFirst(records, producer, openEpoch, transactionV2);
+        if (!(result instanceof AppendResult.Rejected)) {
+            firstSequences.remove(producer);
+        } else if (!log.hasBatchesOf(producer.producerId())) {
+            onRejected(producer, sequenceOf(records), transactionV2);
+        }
+        return result;
+    }
+
+    /// Keeps the producer's first batch from skipping one that was rejected.
+    void onRejected(ProducerEpoch producer, int sequence, boolean transactionV2) {
+        firstSequences.limit(producer, sequence, transactionV2);
+    }
+
+    /// Appends the first batch of a transaction in this partition.
+    ///
+    /// @param openEpoch the epoch of the producer's transaction that is open in the log, or -1
+    private AppendResult appendFirst(
+            ByteBuffer records, ProducerEpoch producer, short openEpoch, boolean transactionV2) {
+        long producerId = producer.producerId();
+        short epoch = producer.epoch();
         var transactions = image.get().transactions();
         if (transactions.includes(producer, partition)) {
             if (openEpoch >= 0) {
                 endPrevious(new ProducerEpoch(producerId, openEpoch), transactions);
             }
-            if (transactionV2
-                    && BatchLayout.baseSequence(records, records.position()) != 0
-                    && !replica.logHandle().log().transactions().hasBatchesOf(producerId)) {
+            int sequence = sequenceOf(records);
+            boolean skipsBatch =
+                    transactionV2 ? sequence != 0 : !firstSequences.allows(producer, sequence);
+            if (skipsBatch && !replica.logHandle().log().transactions().hasBatchesOf(producerId)) {
                 return rejectSequenceGap(records);
             }
             return replica.append(records, AppendMode.TRANSACTION);
@@ -104,13 +135,31 @@ final class TransactionAppender {
         return isNotOpen(rejected)
                 ? LeaderAppender.rejected(
                         Errors.OUT_OF_ORDER_SEQUENCE_NUMBER,
-                        "the first batch of a transaction must have sequence 0")
+                        "the sequence of the transaction's first batch skips an earlier batch")
                 : rejected;
     }
 
     private static boolean isNotOpen(AppendResult result) {
         return result instanceof AppendResult.Rejected rejected
                 && rejected.error() == Errors.INVALID_TXN_STATE;
+    }
+
+    /// Returns false if the log is known to have no open transaction, although its producer state
+    /// is not loaded. Such a transaction would be in the metadata, or come from a cluster link.
+    boolean mayHaveOpenTransaction(PartitionLog log) {
+        if (log.transactions().isLoaded()) {
+            return true;
+        }
+        // Only an append opens a transaction, and only a truncation opens it again.
+        if (log.logEndOffset() != stableEndOffset) {
+            var current = image.get();
+            if (current.transactions().involve(partition)
+                    || current.links().isCopy(context.name().topic())) {
+                return true;
+            }
+            stableEndOffset = log.logEndOffset();
+        }
+        return false;
     }
 
     /// Ends the transactions that are open in the log but absent from the metadata. This happens if
@@ -166,7 +215,7 @@ final class TransactionAppender {
         var _ = replica.appendMarker(marker(previous, previous.epoch(), isCommit));
     }
 
-    /// Writes the marker of an ended transaction if the transaction is still open in this log.
+    /// Writes the marker of an ended transaction, unless the log shows that it has one.
     ///
     /// @return a rejection if the marker cannot be written; any other result means that the log
     ///   needs no further marker
@@ -175,10 +224,32 @@ final class TransactionAppender {
         var producer = decided.producer();
         var log = replica.logHandle().log();
         if (log.transactions().openEpochOf(producer.producerId()) != producer.epoch()) {
-            long end = log.logEndOffset();
-            return new AppendResult.Duplicate(end, end - 1, -1);
+            if (!needsMarkerWithoutRecords(decided, log.transactions())) {
+                long end = log.logEndOffset();
+                return new AppendResult.Duplicate(end, end - 1, -1);
+            }
+            if (!log.transactions().hasBatchesOf(producer.producerId())) {
+                // The log lets a producer that it knows only from a marker start with any sequence.
+                firstSequences.limit(
+                        new ProducerEpoch(producer.producerId(), decided.markerEpoch()), 0, false);
+            }
         }
         return replica.appendMarker(marker(producer, decided.markerEpoch(), decided.isCommit()));
+    }
+
+    /// As in Kafka, every partition of a transaction gets a marker. A marker that keeps the epoch
+    /// cannot be told from the previous one, so a new leader may repeat it. The offsets of a linked
+    /// topic must stay equal to those of the other cluster.
+    private boolean needsMarkerWithoutRecords(DecidedTransaction decided, LogTransactions log) {
+        var producer = decided.producer();
+        var current = image.get();
+        var topic = current.topic(partition.topicId());
+        return decided.pendingMarkers().contains(partition)
+                && log.openEpochOf(producer.producerId()) < 0
+                && log.epochOf(producer.producerId()) <= producer.epoch()
+                && topic != null
+                && !topic.internal()
+                && current.links().topic(topic.name()) == null;
     }
 
     /// A log that came from Kafka has markers with higher coordinator epochs, which would fence a

@@ -34,8 +34,9 @@ import org.slf4j.LoggerFactory;
 /// Submits the requests of transactional producers to the metadata quorum, which validates and
 /// applies them.
 ///
-/// Any node accepts any request. Each transactional id also has one responsible node, which aborts
-/// its transaction after the timeout and expires the id. Thread-safe.
+/// Any node can submit any command. Each transactional id has one responsible node, which serves
+/// its producer's requests, aborts its transaction after the timeout and expires the id.
+/// Thread-safe.
 public final class TransactionCoordinator implements ImageListener {
     private static final Logger LOGGER = LoggerFactory.getLogger(TransactionCoordinator.class);
 
@@ -116,6 +117,45 @@ public final class TransactionCoordinator implements ImageListener {
 
     public boolean isValidTimeout(int timeoutMs) {
         return timeoutMs > 0 && timeoutMs <= limits.get().timeoutMsMax();
+    }
+
+    /// Runs a client's request, or rejects it if another node is the id's coordinator. The client
+    /// may know a newer coordinator than this node does, so a rejection waits for the current
+    /// metadata.
+    public CompletableFuture<Outcome> asCoordinator(
+            String transactionalId, Supplier<CompletableFuture<Outcome>> request) {
+        if (!hasOtherCoordinator(transactionalId)) {
+            return request.get();
+        }
+        return barrier()
+                .thenCompose(_ ->
+                        hasOtherCoordinator(transactionalId)
+                                ? CompletableFuture.completedFuture(
+                                        new Outcome.Rejected(
+                                                Errors.NOT_COORDINATOR,
+                                                "Another node coordinates the transactional ID."))
+                                : request.get());
+    }
+
+    /// Returns true if another node leads the id's partition of `__transaction_state`. While it has
+    /// no leader, every node serves the id. An empty id is invalid on every node.
+    public boolean hasOtherCoordinator(String transactionalId) {
+        int leader =
+                CoordinatorPartition.ofTransactions(transactionalId, metadata.image())
+                        .map(CoordinatorPartition::node)
+                        .orElse(PartitionImage.NO_LEADER);
+        return leader != PartitionImage.NO_LEADER
+                && leader != replicaManager.nodeId()
+                && !transactionalId.isEmpty();
+    }
+
+    /// Returns true if the partition exists and this node is not its leader.
+    boolean isLedElsewhere(PartitionId partition) {
+        var topic = metadata.image().topic(partition.topicId());
+        return topic != null
+                && topic.hasPartition(partition.partition())
+                && topic.partitions().get(partition.partition()).leader()
+                        != replicaManager.nodeId();
     }
 
     /// Processes InitProducerId. Completes once the markers of the previous producer's transaction

@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import org.apache.kafka.common.protocol.Errors;
 
 /// Delays transactional batches until their partitions are part of the transaction. The requests of
@@ -23,11 +24,22 @@ public final class TxnPartitionVerifier {
     /// the verification.
     private record Verified<T>(CompletableFuture<T> response) {}
 
+    /// @param error `NONE` if the producer may write
+    /// @param ledElsewhere the partitions that were not added, because this node is not their
+    ///   leader. Their batches must be rejected, even if this node becomes the leader meanwhile
+    public record Result(Errors error, List<PartitionId> ledElsewhere) {
+        public static final Result VERIFIED = of(Errors.NONE);
+
+        static Result of(Errors error) {
+            return new Result(error, List.of());
+        }
+    }
+
     public TxnPartitionVerifier(TransactionCoordinator transactions) {
         this.transactions = transactions;
     }
 
-    /// Calls `action` with `NONE` once the producer may write, or with the error if it may not.
+    /// Calls `action` once it is known whether the producer may write.
     ///
     /// @param addsPartitions whether the partitions are added to the transaction implicitly;
     ///   otherwise the leader rejects each partition that has not been added
@@ -36,22 +48,22 @@ public final class TxnPartitionVerifier {
             ProducerEpoch producer,
             List<PartitionId> partitions,
             boolean addsPartitions,
-            Function<Errors, CompletableFuture<T>> action) {
+            Function<Result, CompletableFuture<T>> action) {
         var previous = lastWaiting.get(producer.producerId());
         if (previous == null && isVerified(transactionalId, producer, partitions)) {
-            return action.apply(Errors.NONE);
+            return action.apply(Result.VERIFIED);
         }
         var verified =
                 (previous == null ? CompletableFuture.completedFuture(null) : previous)
                         .handle((_, _) -> null)
                         .thenCompose(_ ->
                                 addOrVerify(transactionalId, producer, partitions, addsPartitions))
-                        .handle((error, failure) ->
+                        .handle((result, failure) ->
                                 new Verified<>(
                                         action.apply(
                                                 failure == null
-                                                        ? error
-                                                        : Errors.NOT_ENOUGH_REPLICAS)));
+                                                        ? result
+                                                        : Result.of(Errors.NOT_ENOUGH_REPLICAS))));
         lastWaiting.put(producer.producerId(), verified);
         var _ =
                 verified.whenComplete(
@@ -59,22 +71,28 @@ public final class TxnPartitionVerifier {
         return verified.thenCompose(Verified::response);
     }
 
-    private CompletableFuture<Errors> addOrVerify(
+    private CompletableFuture<Result> addOrVerify(
             String transactionalId,
             ProducerEpoch producer,
             List<PartitionId> partitions,
             boolean addsPartitions) {
         if (isVerified(transactionalId, producer, partitions)) {
-            return CompletableFuture.completedFuture(Errors.NONE);
+            return CompletableFuture.completedFuture(Result.VERIFIED);
         }
-        return addsPartitions
-                ? addPartitions(transactionalId, producer, partitions)
-                : transactions
+        if (!addsPartitions) {
+            return transactions
+                    .barrier()
+                    .thenApply(_ ->
+                            transactions.hasAnotherId(producer, transactionalId)
+                                    ? Result.of(Errors.INVALID_PRODUCER_ID_MAPPING)
+                                    : Result.VERIFIED);
+        }
+        // The client may know a newer leader than this node does.
+        return partitions.stream().anyMatch(transactions::isLedElsewhere)
+                ? transactions
                         .barrier()
-                        .thenApply(_ ->
-                                transactions.hasAnotherId(producer, transactionalId)
-                                        ? Errors.INVALID_PRODUCER_ID_MAPPING
-                                        : Errors.NONE);
+                        .thenCompose(_ -> addLedPartitions(transactionalId, producer, partitions))
+                : addLedPartitions(transactionalId, producer, partitions);
     }
 
     private boolean isVerified(
@@ -83,11 +101,19 @@ public final class TxnPartitionVerifier {
                 && !transactions.hasAnotherId(producer, transactionalId);
     }
 
-    private CompletableFuture<Errors> addPartitions(
+    private CompletableFuture<Result> addLedPartitions(
             String transactionalId, ProducerEpoch producer, List<PartitionId> partitions) {
-        return transactions
-                .addToTransaction(transactionalId, producer, partitions, List.of())
-                .thenApply(TxnPartitionVerifier::errorOf);
+        var isElsewhere =
+                partitions.stream()
+                        .collect(Collectors.partitioningBy(transactions::isLedElsewhere));
+        var led = isElsewhere.get(false);
+        var error =
+                led.isEmpty()
+                        ? CompletableFuture.completedFuture(Errors.NONE)
+                        : transactions
+                                .addToTransaction(transactionalId, producer, led, List.of())
+                                .thenApply(TxnPartitionVerifier::errorOf);
+        return error.thenApply(added -> new Result(added, isElsewhere.get(true)));
     }
 
     /// Converts the outcome to an error that producers expect in a Produce response.

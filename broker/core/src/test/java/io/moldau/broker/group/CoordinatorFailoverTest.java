@@ -131,7 +131,7 @@ class CoordinatorFailoverTest {
 
         // then
         assertThat(resultOf(sync).error()).isEqualTo(Errors.NOT_COORDINATOR);
-        assertThat(store.image().group("orders")).isNull();
+        assertThat(store.image().group("orders").members()).isEmpty();
     }
 
     /// Found by the simulation, seed 6071883: a node that was partitioned during the failover did

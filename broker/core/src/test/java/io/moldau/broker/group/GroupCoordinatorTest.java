@@ -220,6 +220,7 @@ class GroupCoordinatorTest {
     @Test
     void aCommitIsAcknowledgedOnceItIsApplied() {
         // given
+        resultOf(commit("simple", 41, "", -1));
         store.hold();
 
         // when

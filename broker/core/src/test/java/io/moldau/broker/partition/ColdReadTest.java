@@ -6,9 +6,17 @@ import static org.awaitility.Awaitility.await;
 import io.moldau.broker.disk.FaultyDisk;
 import io.moldau.broker.replication.ReplicationSettings;
 import io.moldau.log.AppendResult;
+import io.moldau.metadata.FeatureLevel;
+import io.moldau.metadata.MetadataCommand.AddPartitionsToTxn;
+import io.moldau.metadata.MetadataCommand.InitProducerId;
+import io.moldau.metadata.MetadataCommand.RaiseFeatureLevel;
+import io.moldau.metadata.PartitionId;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.common.compress.Compression;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -79,6 +87,34 @@ class ColdReadTest {
                         .onShard(partition ->
                                 partition.query(log -> log.transactions().isLoaded(), true));
         assertThat(isLoaded).isFalse();
+    }
+
+    @Test
+    void aReadUncommittedFetchSeesAnOpenTransactionAfterARestart() {
+        diskHasRead.complete(null);
+        cluster.apply(
+                new RaiseFeatureLevel(
+                        cluster.image().clusterId(), FeatureLevel.TRANSACTIONS.number()));
+        cluster.apply(new InitProducerId("open", 60_000, null, 0));
+        var producer = cluster.image().transactions().get("open").producer();
+        var partition = new PartitionId(cluster.node(1).partition().topicId(), 0);
+        cluster.apply(new AddPartitionsToTxn("open", producer, List.of(partition), List.of(), 0));
+        var batch =
+                MemoryRecords.withTransactionalRecords(
+                        Compression.NONE,
+                        producer.producerId(),
+                        producer.epoch(),
+                        0,
+                        new SimpleRecord(new byte[1]));
+        cluster.node(1).produce(true, 10_000, batch.buffer()).join();
+        cluster.node(1).close();
+        cluster.start(1);
+        await().until(() -> cluster.node(1).onShard(each -> each.replica().isLeader()));
+
+        var read = cluster.node(1).read(values.size() + 1);
+
+        assertThat(read.highWatermark()).isEqualTo(values.size() + 1);
+        assertThat(read.lastStableOffset()).isEqualTo(values.size());
     }
 
     @Test

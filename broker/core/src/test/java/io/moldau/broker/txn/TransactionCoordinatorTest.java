@@ -118,7 +118,7 @@ class TransactionCoordinatorTest {
                                     theirs,
                                     partitions,
                                     addsPartitions,
-                                    CompletableFuture::completedFuture);
+                                    result -> CompletableFuture.completedFuture(result.error()));
 
             // then
             assertThat(error.join()).isEqualTo(Errors.INVALID_PRODUCER_ID_MAPPING);

@@ -447,6 +447,6 @@ class ShareGroupClientsTest {
         create("idle");
 
         assertThat(node.run("consume", "idle", "--share", "idle", "-e")).isEmpty();
-        awaitPosition("idle", 0, 0);
+        assertThat(node.run("groups", "describe", "idle")).containsPattern("idle +0 +0 +0");
     }
 }

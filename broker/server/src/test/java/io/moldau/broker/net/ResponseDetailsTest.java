@@ -10,8 +10,10 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.acl.AccessControlEntry;
 import org.apache.kafka.common.acl.AclBinding;
@@ -80,6 +82,7 @@ import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.apache.kafka.common.requests.JoinGroupRequest;
 import org.apache.kafka.common.requests.RequestHeader;
+import org.apache.kafka.common.requests.RequestUtils;
 import org.apache.kafka.common.resource.PatternType;
 import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourceType;
@@ -146,10 +149,29 @@ class ResponseDetailsTest {
     }
 
     @Test
-    void anEmptySharePartitionHasAStartOffsetThatALinkCanCopy() throws Exception {
+    void onlyMoldausOwnClientsGetTheStartOffsetOfAnEmptySharePartition() throws Exception {
         pollEmptyTopic("idle");
 
-        await().untilAsserted(() -> assertThat(shareStartOffset("idle")).isZero());
+        await().untilAsserted(
+                        () -> assertThat(shareStartOffset("idle", "moldau-link-old")).isZero());
+        assertThat(shareStartOffset("idle", "moldau-cli")).isZero();
+        assertThat(shareStartOffset("idle", "adminclient-1")).isEqualTo(-1);
+    }
+
+    @Test
+    void aGroupOutlastsItsOffsets() throws Exception {
+        node.commit("manual", "t", 0);
+
+        admin.deleteConsumerGroupOffsets("manual", Set.of(new TopicPartition("t", 0))).all().get();
+
+        assertThat(describeGroup("manual").groupState()).isEqualTo("Empty");
+    }
+
+    @Test
+    void aRejectedJoinCreatesItsGroup() {
+        send(3, join("rejected", "").setProtocolType(""), new JoinGroupResponseData());
+
+        assertThat(describeGroup("rejected").groupState()).isEqualTo("Empty");
     }
 
     @Test
@@ -205,13 +227,7 @@ class ResponseDetailsTest {
                                         .serializeWithHeader(header))));
         client.receiveCorrelationId();
 
-        var group =
-                send(
-                                5,
-                                new DescribeGroupsRequestData().setGroups(List.of("classic")),
-                                new DescribeGroupsResponseData())
-                        .groups()
-                        .getFirst();
+        var group = describeGroup("classic");
         assertThat(group.groupState()).isEqualTo("CompletingRebalance");
         assertThat(group.members().getFirst().clientId()).isNotEqualTo("renamed");
         assertThat(group.members().getFirst().memberAssignment()).containsExactly(7);
@@ -554,7 +570,16 @@ class ResponseDetailsTest {
         return send(1, request, new ShareFetchResponseData());
     }
 
-    private static long shareStartOffset(String group) {
+    private static DescribeGroupsResponseData.DescribedGroup describeGroup(String group) {
+        return send(
+                        5,
+                        new DescribeGroupsRequestData().setGroups(List.of(group)),
+                        new DescribeGroupsResponseData())
+                .groups()
+                .getFirst();
+    }
+
+    private static long shareStartOffset(String group, String clientId) {
         var request =
                 new DescribeShareGroupOffsetsRequestData()
                         .setGroups(
@@ -562,7 +587,20 @@ class ResponseDetailsTest {
                                         new DescribeShareGroupOffsetsRequestGroup()
                                                 .setGroupId(group)
                                                 .setTopics(null)));
-        return send(1, request, new DescribeShareGroupOffsetsResponseData())
+        var header =
+                new RequestHeader(ApiKeys.DESCRIBE_SHARE_GROUP_OFFSETS, (short) 1, clientId, 1);
+        client.send(
+                Frames.withLength(
+                        Utils.toArray(
+                                RequestUtils.serialize(
+                                        header.data(),
+                                        header.headerVersion(),
+                                        request,
+                                        (short) 1))));
+        return Frames.parseResponse(
+                        new DescribeShareGroupOffsetsResponseData(),
+                        1,
+                        client.receive().orElseThrow())
                 .groups()
                 .getFirst()
                 .topics()

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.env.FreePorts;
 import io.moldau.testing.Tier;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -78,6 +79,27 @@ class LinkedShareGroupTest {
                     .until(() -> member.poll(Duration.ofMillis(20)), records -> !records.isEmpty())
                     .forEach(record -> member.acknowledge(record, AcknowledgeType.REJECT));
             assertThat(member.commitSync().values()).containsExactly(Optional.empty());
+        }
+    }
+
+    @Test
+    void groupThatWaitsAtAnEmptyTopicSkipsNoRecordWhateverTheClientIds(@TempDir Path root)
+            throws Exception {
+        try (var source = new LinkNode(root.resolve("source"));
+                var target = new LinkNode(root.resolve("target"))) {
+            source.createTopic("jobs", Map.of());
+            source.run("consume jobs --share workers -e -X client.id=custom");
+            var config = Files.writeString(root.resolve("source.properties"), "client.id=custom");
+            target.run(
+                    "link create old --from %s --source-config %s"
+                            .formatted(source.address(), config));
+            target.run("link status old --wait");
+
+            target.run("link promote old --idle 0");
+            target.produce("jobs", "first");
+
+            assertThat(target.run("consume jobs --share workers -e").lines())
+                    .containsExactly("first");
         }
     }
 }

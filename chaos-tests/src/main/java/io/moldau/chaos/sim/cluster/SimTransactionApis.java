@@ -162,10 +162,15 @@ public final class SimTransactionApis {
                                 producer,
                                 List.of(id),
                                 true,
-                                error ->
-                                        error == Errors.NONE
-                                                ? append(new AppendJob.Item(lookup, batch), options)
-                                                : CompletableFuture.completedFuture(error))
+                                result -> {
+                                    var error =
+                                            result.ledElsewhere().isEmpty()
+                                                    ? result.error()
+                                                    : Errors.NOT_LEADER_OR_FOLLOWER;
+                                    return error == Errors.NONE
+                                            ? append(new AppendJob.Item(lookup, batch), options)
+                                            : CompletableFuture.completedFuture(error);
+                                })
                         .thenAccept(reply);
         drive.run();
     }

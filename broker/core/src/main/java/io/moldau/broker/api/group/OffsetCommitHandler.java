@@ -51,6 +51,9 @@ public record OffsetCommitHandler(
                         store.image(),
                         metadataMaxChars.getAsInt());
         if (commits.isEmpty()) {
+            if (commits.hasOversizedMetadata() && request.generationIdOrMemberEpoch() < 0) {
+                groups.retain(request.groupId());
+            }
             return CompletableFuture.completedFuture(commits.response());
         }
         long nowMs = clock.wallMs();

@@ -51,6 +51,14 @@ public final class ParsedOffsetCommit {
         return valid.isEmpty();
     }
 
+    /// Kafka checks the size of the metadata only after it has created the group.
+    public boolean hasOversizedMetadata() {
+        return response.topics().stream()
+                .flatMap(topic -> topic.partitions().stream())
+                .anyMatch(partition ->
+                        partition.errorCode() == Errors.OFFSET_METADATA_TOO_LARGE.code());
+    }
+
     public List<TopicCommits> valid() {
         return valid;
     }

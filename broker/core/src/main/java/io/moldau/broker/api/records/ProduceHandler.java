@@ -6,6 +6,7 @@ import io.moldau.broker.api.RequestHandler;
 import io.moldau.broker.api.TopicNameRules;
 import io.moldau.broker.partition.AppendJob;
 import io.moldau.broker.partition.AppendOptions;
+import io.moldau.broker.partition.Partition;
 import io.moldau.broker.partition.PartitionLookup;
 import io.moldau.broker.partition.ReplicaManager;
 import io.moldau.broker.txn.TxnPartitionVerifier;
@@ -111,11 +112,39 @@ public record ProduceHandler(
                 producer,
                 existing,
                 context.apiVersion() >= IMPLICIT_ADD_VERSION,
-                error ->
-                        error == Errors.NONE
-                                ? append(context, request, items)
-                                : CompletableFuture.completedFuture(
-                                        reject(context, request, error)));
+                result ->
+                        append(
+                                context,
+                                request,
+                                result.equals(TxnPartitionVerifier.Result.VERIFIED)
+                                        ? items
+                                        : items.stream()
+                                                .map(item ->
+                                                        afterVerification(context, item, result))
+                                                .toList()));
+    }
+
+    /// Returns the item, or one with an error if its batch must not be appended.
+    private static AppendJob.Item afterVerification(
+            RequestContext context, AppendJob.Item item, TxnPartitionVerifier.Result result) {
+        if (!(item.lookup() instanceof PartitionLookup.Found(var partition))) {
+            return item;
+        }
+        if (result.ledElsewhere().contains(idOf(partition))) {
+            var leadership = partition.leadership();
+            return item.unavailable(
+                    new PartitionLookup.Unavailable(
+                            Errors.NOT_LEADER_OR_FOLLOWER,
+                            leadership.leader(),
+                            leadership.leaderEpoch()));
+        }
+        return result.error() == Errors.NONE
+                ? item
+                : item.unverified(result.error(), context.apiVersion() >= IMPLICIT_ADD_VERSION);
+    }
+
+    private static PartitionId idOf(Partition partition) {
+        return new PartitionId(partition.topicId(), partition.name().partition());
     }
 
     private CompletableFuture<ProduceResponseData> append(
@@ -162,7 +191,7 @@ public record ProduceHandler(
         for (var item : items) {
             if (item.lookup() instanceof PartitionLookup.Found(var partition)
                     && item.isTransactional()) {
-                partitions.add(new PartitionId(partition.topicId(), partition.name().partition()));
+                partitions.add(idOf(partition));
             }
         }
         return partitions;

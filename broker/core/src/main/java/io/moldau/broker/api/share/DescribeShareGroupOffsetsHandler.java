@@ -4,6 +4,7 @@ import io.moldau.broker.api.Futures;
 import io.moldau.broker.api.RequestContext;
 import io.moldau.broker.api.RequestHandler;
 import io.moldau.broker.group.ShareGroupCoordinator;
+import io.moldau.broker.share.OwnClients;
 import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.MetadataStore;
 import io.moldau.metadata.share.ShareGroupImage;
@@ -32,9 +33,8 @@ import org.apache.kafka.common.protocol.Errors;
 ///
 /// - v1: the lag (KIP-1226). It is -1 while the partition's leader is unavailable
 ///
-/// As in Kafka, any node serves a request that names its topics. Unlike in Kafka, an empty
-/// partition has a start offset from the first fetch on. A cluster link needs it: without one, the
-/// group would start at the end of the promoted topic and skip its first records.
+/// As in Kafka, any node serves a request that names its topics, and a partition that never had a
+/// record has no start offset. Only [OwnClients] receive that offset.
 record DescribeShareGroupOffsetsHandler(
         ShareGroupCoordinator groups,
         MetadataStore store,
@@ -48,14 +48,20 @@ record DescribeShareGroupOffsetsHandler(
                 .thenComposeAsync(
                         _ ->
                                 Futures.inOrder(
-                                        request.groups().stream().map(this::describe).toList()),
+                                        request.groups().stream()
+                                                .map(group ->
+                                                        describe(
+                                                                group,
+                                                                OwnClients.includes(
+                                                                        context.clientId())))
+                                                .toList()),
                         Futures.BACKGROUND_EXECUTOR)
                 .thenApply(described ->
                         new DescribeShareGroupOffsetsResponseData().setGroups(described));
     }
 
     private CompletableFuture<DescribeShareGroupOffsetsResponseGroup> describe(
-            DescribeShareGroupOffsetsRequestGroup requested) {
+            DescribeShareGroupOffsetsRequestGroup requested, boolean showsUnused) {
         var groupId = requested.groupId();
         if (requested.topics() == null && !groups.coordinates(groupId)) {
             return CompletableFuture.completedFuture(
@@ -85,7 +91,8 @@ record DescribeShareGroupOffsetsHandler(
                                                                         image.topicName(topicId)),
                                                                 new TreeSet<>(states.keySet()),
                                                                 image,
-                                                                lags)));
+                                                                lags,
+                                                                showsUnused)));
                     } else {
                         requested
                                 .topics()
@@ -97,7 +104,8 @@ record DescribeShareGroupOffsetsHandler(
                                                                 topic.topicName(),
                                                                 topic.partitions(),
                                                                 image,
-                                                                lags)));
+                                                                lags,
+                                                                showsUnused)));
                     }
                     return response;
                 });
@@ -108,7 +116,8 @@ record DescribeShareGroupOffsetsHandler(
             String name,
             Collection<Integer> partitions,
             ClusterImage image,
-            Map<TopicPartition, Long> lags) {
+            Map<TopicPartition, Long> lags,
+            boolean showsUnused) {
         var topic = image.topic(name);
         var topicId = topic == null ? Uuid.ZERO_UUID : topic.id();
         var response =
@@ -120,7 +129,7 @@ record DescribeShareGroupOffsetsHandler(
                             .setPartitionIndex(index)
                             .setStartOffset(SharePartitionImage.NO_START_OFFSET);
             long lag = lags.getOrDefault(new TopicPartition(name, index), -1L);
-            if (saved != null) {
+            if (saved != null && (showsUnused || !isUnused(saved, lag))) {
                 partition
                         .setStartOffset(saved.startOffset())
                         .setLeaderEpoch(Math.max(0, saved.leaderEpoch()))
@@ -129,6 +138,14 @@ record DescribeShareGroupOffsetsHandler(
             response.partitions().add(partition);
         }
         return response;
+    }
+
+    /// Returns true if members have only polled a partition that never had a record. Once records
+    /// wait, the offset is returned, so that their lag is visible.
+    private static boolean isUnused(SharePartitionImage saved, long lag) {
+        return saved.startOffset() == 0
+                && lag == 0
+                && saved.leaderEpoch() != SharePartitionImage.NO_LEADER_EPOCH;
     }
 
     private static DescribeShareGroupOffsetsResponseGroup groupError(

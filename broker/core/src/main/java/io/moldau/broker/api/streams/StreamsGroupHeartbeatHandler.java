@@ -11,6 +11,7 @@ import io.moldau.broker.group.streams.StreamsHeartbeatResult;
 import io.moldau.broker.text.NameLists;
 import io.moldau.metadata.streams.MemberTasks;
 import io.moldau.metadata.streams.TaskId;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -72,12 +73,18 @@ record StreamsGroupHeartbeatHandler(
                                         .create(
                                                 context,
                                                 request.groupId(),
-                                                result.details().missingTopics())
+                                                result.details().missingTopics(),
+                                                creationBackoff(result.details()))
                                         .thenApply(failures -> response(result, failures)));
     }
 
+    /// Two heartbeat intervals, as in Kafka.
+    private static Duration creationBackoff(StreamsHeartbeatResult.Details details) {
+        return Duration.ofMillis(2L * details.settings().heartbeatIntervalMs());
+    }
+
     /// @param creationFailures the internal topics that could not be created. The member then keeps
-    ///   the regular interval, which is also the back-off of the next attempt.
+    ///   the regular interval.
     private static StreamsGroupHeartbeatResponseData response(
             StreamsHeartbeatResult result, List<String> creationFailures) {
         var response =

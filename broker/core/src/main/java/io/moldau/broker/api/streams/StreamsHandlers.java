@@ -32,7 +32,10 @@ public final class StreamsHandlers {
         var admission = new TopologyAdmission(node.store(), topologyLimit);
         return List.of(
                 new StreamsGroupHeartbeatHandler(
-                        groups, gate, admission, new InternalTopicCreator(createTopics)),
+                        groups,
+                        gate,
+                        admission,
+                        new InternalTopicCreator(createTopics, node.clock())),
                 new StreamsGroupDescribeHandler(groups, gate, node.store()),
                 new TopologyDescriptionUpdateHandler(groups, gate, admission));
     }

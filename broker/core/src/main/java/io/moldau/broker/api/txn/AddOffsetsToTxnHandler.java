@@ -22,12 +22,14 @@ public record AddOffsetsToTxnHandler(TransactionCoordinator transactions)
     @Override
     public CompletableFuture<AddOffsetsToTxnResponseData> handle(
             RequestContext context, AddOffsetsToTxnRequestData request) {
+        var id = request.transactionalId();
+        var producer = new ProducerEpoch(request.producerId(), request.producerEpoch());
         return transactions
-                .addToTransaction(
-                        request.transactionalId(),
-                        new ProducerEpoch(request.producerId(), request.producerEpoch()),
-                        List.of(),
-                        List.of(request.groupId()))
+                .asCoordinator(
+                        id,
+                        () ->
+                                transactions.addToTransaction(
+                                        id, producer, List.of(), List.of(request.groupId())))
                 .thenApply(outcome ->
                         response(
                                 TransactionErrors.forVersion(

@@ -7,6 +7,7 @@ import io.moldau.broker.api.RequestContext;
 import io.moldau.broker.api.RequestHandler;
 import io.moldau.broker.txn.TransactionCoordinator;
 import io.moldau.metadata.ClusterImage;
+import io.moldau.metadata.Outcome;
 import io.moldau.metadata.PartitionId;
 import io.moldau.metadata.ProducerEpoch;
 import java.util.ArrayList;
@@ -104,25 +105,32 @@ public record AddPartitionsToTxnHandler(
                             distinct(topics),
                             (topic, index) -> missingPartitionError(image, topic, index)));
         }
-        return (verifyOnly
-                        ? verify(producer, partitions)
-                        : transactions
-                                .addToTransaction(transactionalId, producer, partitions, List.of())
-                                .thenApply(TransactionErrors::of))
-                .thenApply(error -> {
+        return transactions
+                .asCoordinator(
+                        transactionalId,
+                        () ->
+                                verifyOnly
+                                        ? verify(producer, partitions)
+                                        : transactions.addToTransaction(
+                                                transactionalId, producer, partitions, List.of()))
+                .thenApply(outcome -> {
                     var versionedError =
-                            TransactionErrors.forVersion(FENCED_VERSION, context, error);
+                            TransactionErrors.forVersion(
+                                    FENCED_VERSION, context, TransactionErrors.of(outcome));
                     return results(topics, (_, _) -> versionedError);
                 });
     }
 
-    private CompletableFuture<Errors> verify(ProducerEpoch producer, List<PartitionId> partitions) {
+    private CompletableFuture<Outcome> verify(
+            ProducerEpoch producer, List<PartitionId> partitions) {
         return transactions
                 .barrier()
                 .thenApply(_ ->
                         transactions.includes(producer, partitions)
-                                ? Errors.NONE
-                                : Errors.TRANSACTION_ABORTABLE);
+                                ? new Outcome.Done()
+                                : new Outcome.Rejected(
+                                        Errors.TRANSACTION_ABORTABLE,
+                                        "A partition is not part of the transaction."));
     }
 
     private static Errors missingPartitionError(ClusterImage image, String topic, int index) {

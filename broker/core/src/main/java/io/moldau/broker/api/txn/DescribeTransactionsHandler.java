@@ -42,7 +42,10 @@ public record DescribeTransactionsHandler(
                 });
     }
 
-    private static TransactionState describe(String transactionalId, ClusterImage image) {
+    private TransactionState describe(String transactionalId, ClusterImage image) {
+        if (transactions.hasOtherCoordinator(transactionalId)) {
+            return transactionError(transactionalId, Errors.NOT_COORDINATOR);
+        }
         var transaction = image.transactions().get(transactionalId);
         if (transaction == null) {
             return transactionError(transactionalId, Errors.TRANSACTIONAL_ID_NOT_FOUND);

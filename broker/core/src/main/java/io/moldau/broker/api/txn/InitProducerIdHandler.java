@@ -71,7 +71,13 @@ public record InitProducerIdHandler(ProducerIdManager ids, TransactionCoordinato
                         ? null
                         : new ProducerEpoch(request.producerId(), request.producerEpoch());
         return transactions
-                .initProducer(request.transactionalId(), request.transactionTimeoutMs(), current)
+                .asCoordinator(
+                        request.transactionalId(),
+                        () ->
+                                transactions.initProducer(
+                                        request.transactionalId(),
+                                        request.transactionTimeoutMs(),
+                                        current))
                 .thenApply(outcome ->
                         switch (outcome) {
                             case Outcome.ProducerEpochAssigned(var producer) -> response(producer);

@@ -3,6 +3,7 @@ package io.moldau.broker.api.txn;
 import io.moldau.broker.api.RequestContext;
 import io.moldau.broker.api.RequestHandler;
 import io.moldau.broker.api.group.ParsedOffsetCommit;
+import io.moldau.broker.coordinator.CoordinatorPartition;
 import io.moldau.broker.group.GroupCoordinator;
 import io.moldau.broker.txn.TransactionCoordinator;
 import io.moldau.env.Clock;
@@ -74,6 +75,9 @@ public record TxnOffsetCommitHandler(
                         store.image(),
                         metadataMaxChars.getAsInt());
         if (commits.isEmpty()) {
+            if (commits.hasOversizedMetadata() && request.generationIdOrMemberEpoch() < 0) {
+                groups.retain(request.groupId());
+            }
             return CompletableFuture.completedFuture(toTxnResponse(commits.response()));
         }
         if (request.groupId().isEmpty()) {
@@ -81,40 +85,64 @@ public record TxnOffsetCommitHandler(
             var rejected = new Outcome.Rejected(Errors.INVALID_GROUP_ID, "The group id is empty.");
             return CompletableFuture.completedFuture(toTxnResponse(commits.complete(rejected)));
         }
-        var producer = new ProducerEpoch(request.producerId(), request.producerEpoch());
-        long nowMs = clock.wallMs();
-        var command =
+        var offsets =
                 new CommitOffsets(
                         request.groupId(),
-                        nowMs,
+                        clock.wallMs(),
                         -1,
                         commits.valid(),
                         MetadataCommand.ANY_COORDINATOR);
+        return commit(context, request, offsets, context.apiVersion() >= IMPLICIT_ADD_VERSION)
+                .thenCompose(outcome ->
+                        TransactionErrors.of(outcome) == Errors.INVALID_TXN_STATE
+                                        && includesPartitionOfGroup(request)
+                                ? commit(context, request, offsets, true)
+                                : CompletableFuture.completedFuture(outcome))
+                .thenApply(
+                        outcome -> toTxnResponse(commits.complete(asAbortable(context, outcome))));
+    }
+
+    private CompletableFuture<Outcome> commit(
+            RequestContext context,
+            TxnOffsetCommitRequestData request,
+            CommitOffsets offsets,
+            boolean addsGroup) {
+        var producer = new ProducerEpoch(request.producerId(), request.producerEpoch());
         Function<CommitOffsets, MetadataCommand> inTransaction =
                 commit ->
                         new TxnOffsetCommit(
                                 request.transactionalId(),
                                 producer,
-                                context.apiVersion() >= IMPLICIT_ADD_VERSION,
+                                addsGroup,
                                 OffsetBlock.of(commit),
-                                nowMs);
+                                offsets.commitTimestampMs());
         return transactions
                 .whenMayBegin(request.transactionalId(), producer)
                 .thenCompose(_ ->
                         groups.commitInTransaction(
-                                command,
+                                offsets,
                                 request.memberId(),
                                 Optional.ofNullable(request.groupInstanceId()),
                                 request.generationIdOrMemberEpoch(),
                                 inTransaction))
                 .thenCompose(outcome ->
                         MEMBER_ERRORS.contains(TransactionErrors.of(outcome))
-                                ? addOrVerifyGroup(context, request, inTransaction.apply(command))
+                                ? addOrVerifyGroup(context, request, inTransaction.apply(offsets))
                                         .thenApply(added ->
                                                 added instanceof Outcome.Rejected ? added : outcome)
-                                : CompletableFuture.completedFuture(outcome))
-                .thenApply(
-                        outcome -> toTxnResponse(commits.complete(asAbortable(context, outcome))));
+                                : CompletableFuture.completedFuture(outcome));
+    }
+
+    /// In Kafka, AddOffsetsToTxn adds a partition of `__consumer_offsets`, and with it all groups
+    /// of that partition.
+    private boolean includesPartitionOfGroup(TxnOffsetCommitRequestData request) {
+        var image = store.image();
+        var transaction = image.transactions().get(request.transactionalId());
+        var partition = CoordinatorPartition.of(request.groupId(), image);
+        return transaction != null
+                && transaction.open() != null
+                && transaction.open().offsets().keySet().stream()
+                        .anyMatch(added -> CoordinatorPartition.of(added, image).equals(partition));
     }
 
     /// Kafka adds the group to the transaction, or verifies that it was added, before it validates

@@ -35,7 +35,23 @@ public final class ClassicGroupEntry extends GroupEntry implements ClassicReques
 
     @Override
     public void onClassicRequest(GroupEvent request) {
+        if (request instanceof GroupEvent.Join join
+                && join.memberId().isEmpty()
+                && settings.get().allowsSessionTimeout(join.sessionTimeoutMs())) {
+            retain();
+        }
         step(request);
+    }
+
+    /// Saves an empty group that is not stored yet. As in Kafka, it then exists until it is deleted
+    /// or expires, even if it gets no member or loses its offsets.
+    public void retain() {
+        if (group.isEmpty()
+                && isSaved()
+                && !id().isEmpty()
+                && !context.store().image().hasGroup(id())) {
+            CommandWriter.logFailure(this, save(group.image()));
+        }
     }
 
     @Override

@@ -28,4 +28,8 @@ public record ClassicGroupSettings(
         return "%s bytes exceed the limit of %s; max.message.bytes of __consumer_offsets raises it up to %s"
                 .formatted(bytes, maxBytes, LARGEST_MAX_BYTES);
     }
+
+    public boolean allowsSessionTimeout(int timeoutMs) {
+        return timeoutMs >= minSessionTimeoutMs && timeoutMs <= maxSessionTimeoutMs;
+    }
 }

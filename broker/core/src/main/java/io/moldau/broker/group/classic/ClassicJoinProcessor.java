@@ -44,8 +44,7 @@ final class ClassicJoinProcessor {
 
     private Errors validateJoin(Join join) {
         var settings = group.settings();
-        if (join.sessionTimeoutMs() < settings.minSessionTimeoutMs()
-                || join.sessionTimeoutMs() > settings.maxSessionTimeoutMs()) {
+        if (!settings.allowsSessionTimeout(join.sessionTimeoutMs())) {
             return Errors.INVALID_SESSION_TIMEOUT;
         }
         if (group.phase() instanceof ClassicGroupPhase.Dead) {

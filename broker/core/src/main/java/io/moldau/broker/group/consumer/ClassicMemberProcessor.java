@@ -89,9 +89,7 @@ record ClassicMemberProcessor(
 
     private Errors validateJoin(
             GroupEvent.Join join, Optional<ConsumerProtocolSubscription> subscription) {
-        var settings = classicSettings.get();
-        if (join.sessionTimeoutMs() < settings.minSessionTimeoutMs()
-                || join.sessionTimeoutMs() > settings.maxSessionTimeoutMs()) {
+        if (!classicSettings.get().allowsSessionTimeout(join.sessionTimeoutMs())) {
             return Errors.INVALID_SESSION_TIMEOUT;
         }
         if (group.isEmpty()) { // It will be a classic group shortly.

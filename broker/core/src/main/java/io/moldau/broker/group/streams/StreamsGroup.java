@@ -80,7 +80,12 @@ final class StreamsGroup extends HeartbeatGroup {
 
     StreamsHeartbeatResult heartbeat(
             StreamsHeartbeat heartbeat, StreamsHeartbeatProcessor.Inputs inputs, long nowMs) {
+        boolean createsGroup = generation() == INITIAL_EPOCH;
         var result = heartbeats.process(heartbeat, inputs, nowMs);
+        if (createsGroup) {
+            // As in Kafka, a shutdown request in this join applies only to its sender.
+            state.shutdownRequestedBy = "";
+        }
         state.assignment.endRequest();
         return result;
     }

@@ -181,7 +181,7 @@ final class StreamsHeartbeatProcessor {
                 usable.remove(task);
             }
         }
-        members.setTasks(member, usable.build(), MemberTasks.NONE, member.epoch);
+        members.setTasks(member, usable.build(), member.revoking, member.epoch);
     }
 
     private StreamsHeartbeatResult onLeave(

@@ -45,10 +45,10 @@ record TaskReconciler(StreamsMembers members, UnsavedChanges unsaved) {
             members.setTasks(member, remaining, revoking, member.epoch);
             return;
         }
-        // Releasing first ends the assignment epoch of a task that is revoked and assigned again.
-        members.setTasks(member, remaining, MemberTasks.NONE, member.epoch);
+        // As in Kafka, a task that the member has just revoked returns in a later heartbeat.
+        var revoked = member.revoking;
         for (var task : member.planned.all()) {
-            if (isAvailable(task, member)) {
+            if (!revoked.contains(task) && isAvailable(task, member)) {
                 kept.putAsIn(member.planned, task);
             }
         }

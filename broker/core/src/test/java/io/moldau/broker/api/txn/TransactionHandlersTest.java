@@ -39,6 +39,7 @@ import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.compress.Compression;
+import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.message.AddOffsetsToTxnRequestData;
 import org.apache.kafka.common.message.AddPartitionsToTxnRequestData;
 import org.apache.kafka.common.message.AddPartitionsToTxnRequestData.AddPartitionsToTxnTopic;
@@ -708,5 +709,95 @@ class TransactionHandlersTest {
         assertThat(listed).extracting(group -> group.groupId()).containsExactly("g");
         assertThat(error).isEqualTo(Errors.NONE);
         assertThat(committed(true).committedOffset()).isEqualTo(-1);
+    }
+
+    @Test
+    void anOlderClientMayCommitForEveryGroupInThePartitionOfAnAddedGroup() {
+        var producer = begin();
+        fixture.transactions.addToTransaction(ID, producer, List.of(), List.of("b")).join();
+
+        // The hash codes of b and g differ by the partition count.
+        assertThat(commitOffset("g", 4, producer, 42, -1)).isEqualTo(Errors.NONE);
+        assertThat(commitOffset("h", 4, producer, 42, -1)).isEqualTo(Errors.TRANSACTION_ABORTABLE);
+    }
+
+    @Test
+    void aGroupOutlastsTheAbortOfItsOnlyOffsets() {
+        var producer = begin();
+        commitOffset(5, producer, 42, -1);
+
+        end(5, producer, false);
+
+        assertThat(groups.describe("g").join()).isPresent();
+    }
+
+    @Test
+    void theFirstBatchMustNotSkipARejectedOne() {
+        var producer = begin();
+        send(EXPLICIT_ADD, producer, 3);
+        addPartition(producer);
+
+        assertThat(send(EXPLICIT_ADD, producer, 4)).isEqualTo(Errors.OUT_OF_ORDER_SEQUENCE_NUMBER);
+        assertThat(send(EXPLICIT_ADD, producer, 3)).isEqualTo(Errors.NONE);
+    }
+
+    @Test
+    void theFirstBatchMustHaveSequenceZeroAfterAFencedOneOfVersionTwo() {
+        var fenced = begin();
+        var producer = begin();
+        send(IMPLICIT_ADD, fenced, 0);
+        addPartition(producer);
+
+        assertThat(send(EXPLICIT_ADD, producer, 5)).isEqualTo(Errors.OUT_OF_ORDER_SEQUENCE_NUMBER);
+    }
+
+    @Test
+    void aPartitionWithoutRecordsGetsAMarkerAndThenExpectsSequenceZero() {
+        var producer = begin();
+        addPartition(producer);
+
+        end(3, producer, true);
+
+        addPartition(producer);
+        assertThat(lastStableOffset()).isEqualTo(1);
+        assertThat(send(EXPLICIT_ADD, producer, 1)).isEqualTo(Errors.OUT_OF_ORDER_SEQUENCE_NUMBER);
+        assertThat(send(EXPLICIT_ADD, producer, 0)).isEqualTo(Errors.NONE);
+    }
+
+    @Test
+    void aBatchThatIsSentToAFollowerBeginsNoTransaction() {
+        var producer = begin();
+        createTopicLedByNode2("followed");
+
+        var sent = send(IMPLICIT_ADD, producer, 0, "followed");
+
+        assertThat(sent).isEqualTo(Errors.NOT_LEADER_OR_FOLLOWER);
+        assertThat(fixture.store.image().transactions().get(ID).open()).isNull();
+    }
+
+    @Test
+    void onlyTheCoordinatorServesATransactionalId() {
+        var producer = begin();
+        createTopicLedByNode2(Topic.TRANSACTION_STATE_TOPIC_NAME);
+
+        var added = addPartition(producer);
+        var ended = end(5, producer, false);
+        fixture.store.fence(2);
+
+        assertThat(List.of(added, error(ended.errorCode()))).containsOnly(Errors.NOT_COORDINATOR);
+        assertThat(addPartition(producer)).isEqualTo(Errors.NONE);
+    }
+
+    private void createTopicLedByNode2(String name) {
+        fixture.store.withNode(2);
+        fixture.store.apply(
+                new CreateTopic(
+                        name,
+                        Uuid.randomUuid(),
+                        -1,
+                        (short) -1,
+                        List.of(List.of(2, TransactionFixture.NODE)),
+                        Map.of(),
+                        1));
     }
 }

@@ -199,6 +199,29 @@ class StreamsGroupTest {
     }
 
     @Test
+    void shutdownRequestInTheJoinThatCreatesTheGroupAppliesOnlyToItsSender() {
+        var first = app.client("a");
+        first.requestsShutdown = true;
+
+        assertThat(statuses(first.join())).containsExactly(Status.SHUTDOWN_APPLICATION);
+        assertThat(statuses(app.client("b").join())).isEmpty();
+    }
+
+    @Test
+    void revokedTaskReturnsOneHeartbeatAfterItsRevocation() {
+        app.configs.put("streams.num.warmup.replicas", "0");
+        var first = app.join("a");
+        var second = app.join("b");
+        first.heartbeat();
+        second.leave(StreamsHeartbeat.LEAVING);
+
+        first.heartbeat();
+        assertThat(first.tasks.active()).hasSize(1);
+        first.heartbeat();
+        assertThat(first.tasks.active()).hasSize(2);
+    }
+
+    @Test
     void staticMemberCanStartAgainAfterAShutdownRequest() {
         var member = app.client("a");
         member.instanceId = "instance";

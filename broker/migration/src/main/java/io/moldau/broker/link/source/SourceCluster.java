@@ -18,6 +18,8 @@ import org.apache.kafka.clients.admin.ListConsumerGroupOffsetsOptions;
 import org.apache.kafka.clients.admin.ListConsumerGroupOffsetsResult;
 import org.apache.kafka.clients.admin.ListConsumerGroupOffsetsSpec;
 import org.apache.kafka.clients.admin.ListOffsetsOptions;
+import org.apache.kafka.clients.admin.ListShareGroupOffsetsResult;
+import org.apache.kafka.clients.admin.ListShareGroupOffsetsSpec;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.common.IsolationLevel;
@@ -39,11 +41,13 @@ public final class SourceCluster implements AutoCloseable {
 
     private final SourceConfig config;
     private final Admin admin;
+    private final Admin ownAdmin;
 
     public SourceCluster(SourceConfig config) throws LinkException {
         this.config = config;
         try {
             this.admin = config.newAdmin();
+            this.ownAdmin = config.hasOwnClientId() ? admin : config.newOwnAdmin();
         } catch (IOException e) {
             throw new LinkException(e.getMessage());
         }
@@ -128,6 +132,13 @@ public final class SourceCluster implements AutoCloseable {
                 new ListConsumerGroupOffsetsOptions().requireStable(isStable));
     }
 
+    /// See [SourceConfig#newOwnAdmin()].
+    ListShareGroupOffsetsResult shareOffsets(Collection<String> groups) {
+        return ownAdmin.listShareGroupOffsets(
+                groups.stream()
+                        .collect(Collectors.toMap(id -> id, _ -> new ListShareGroupOffsetsSpec())));
+    }
+
     /// Returns the high watermarks or the last stable offsets.
     public Map<TopicPartition, Long> endOffsets(
             Collection<TopicPartition> partitions, IsolationLevel level) throws LinkException {
@@ -146,5 +157,6 @@ public final class SourceCluster implements AutoCloseable {
     @Override
     public void close() {
         admin.close(Duration.ZERO);
+        ownAdmin.close(Duration.ZERO);
     }
 }

@@ -16,7 +16,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
-import org.apache.kafka.clients.admin.ListShareGroupOffsetsSpec;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.GroupAuthorizationException;
@@ -179,10 +178,7 @@ public final class SourceGroups {
         if (groups.isEmpty()) {
             return;
         }
-        var query =
-                groups.stream()
-                        .collect(Collectors.toMap(id -> id, _ -> new ListShareGroupOffsetsSpec()));
-        var result = source.admin().listShareGroupOffsets(query);
+        var result = source.shareOffsets(groups);
         var unreadByReason = new TreeMap<String, List<String>>();
         for (var id : groups) {
             var attempt = SourceCluster.attempt(result.partitionsToOffsetInfo(id));

@@ -144,6 +144,30 @@ class StreamsHandlersTest {
     }
 
     @Test
+    void internalTopicIsNotCreatedDuringTheBackoffAfterAFailure() throws Exception {
+        try (var member = member("backoff", "m")) {
+            var invalid = member.joinRequest();
+            invalid.topology()
+                    .subtopologies()
+                    .getFirst()
+                    .stateChangelogTopics()
+                    .getFirst()
+                    .setReplicationFactor((short) 3);
+            member.heartbeat(invalid);
+            member.heartbeat(
+                    new StreamsGroupHeartbeatRequestData()
+                            .setGroupId("backoff")
+                            .setMemberId("m")
+                            .setMemberEpoch(-1));
+
+            var valid = member.join();
+
+            assertThat(valid.status().getFirst().statusDetail())
+                    .contains("Their creation failed: backoff-changelog (");
+        }
+    }
+
+    @Test
     void invalidTopicNameIsReportedBeforeAMissingPermission() throws Exception {
         allow(AclOperation.CREATE, ResourceType.TOPIC, "hidden-changelog");
         try (var member = member("hidden", "m")) {
