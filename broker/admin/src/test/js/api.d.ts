@@ -595,6 +595,7 @@ declare namespace Api {
     schemaId: number | null;
     decoded: DecodedData | null;
     error: string | null;
+    errorIsTemporary: boolean;
   }
   interface RecordHeader {
     key: string;

@@ -167,6 +167,7 @@ public final class RecordModel {
     ///   guess unless the registry has decoded them.
     /// @param decoded null for text and unknown bytes, unless the query selects a format
     /// @param error why the bytes could not be decoded
+    /// @param errorIsTemporary whether the schema registry was slow or unavailable
     public record RecordData(
             @Nullable String text,
             @Nullable String base64,
@@ -174,7 +175,8 @@ public final class RecordModel {
             boolean truncated,
             @Nullable Integer schemaId,
             @Nullable DecodedData decoded,
-            @Nullable String error) {}
+            @Nullable String error,
+            boolean errorIsTemporary) {}
 
     /// @param guessed whether the format was detected instead of selected
     /// @param text JSON if the format has a structure

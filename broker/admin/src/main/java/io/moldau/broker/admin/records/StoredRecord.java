@@ -11,6 +11,7 @@ import io.moldau.broker.records.codec.Decoded;
 import io.moldau.broker.records.codec.RecordPart;
 import io.moldau.broker.records.codec.RecordView;
 import io.moldau.broker.records.codec.WireFormat;
+import io.moldau.broker.records.registry.RegistryUnavailableException;
 import io.moldau.broker.records.value.Bytes;
 import java.nio.ByteBuffer;
 import java.nio.CharBuffer;
@@ -90,7 +91,8 @@ record StoredRecord(
                 isTruncated,
                 schemaId,
                 value == null ? null : decodedData(value, truncateBytes),
-                decoded instanceof Decoded.Failed failed ? failed.message() : null);
+                decoded instanceof Decoded.Failed failed ? failed.message() : null,
+                decoded instanceof Decoded.Failed(RegistryUnavailableException _, _));
     }
 
     private static DecodedData decodedData(Decoded.Value value, int truncateChars) {

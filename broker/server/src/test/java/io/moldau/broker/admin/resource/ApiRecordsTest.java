@@ -255,13 +255,14 @@ class ApiRecordsTest {
         api.call(ApiRoutes.RESEND, new ResendRequest("source", 0, 0, "target", null));
 
         var record = read("target", from(ReadFrom.NEWEST, null, 1)).records().getFirst();
-        assertThat(record.key()).isEqualTo(new RecordData("", null, 0, false, null, null, null));
+        assertThat(record.key())
+                .isEqualTo(new RecordData("", null, 0, false, null, null, null, false));
         assertThat(record.value()).isNull();
         assertThat(record.headers())
                 .extracting(header -> header.value())
                 .containsExactly(
-                        new RecordData(null, "AAAAAAcB", 6, false, 7, null, null),
-                        new RecordData(null, "/w==", 1, false, null, null, null),
+                        new RecordData(null, "AAAAAAcB", 6, false, 7, null, null, false),
+                        new RecordData(null, "/w==", 1, false, null, null, null, false),
                         null);
     }
 

@@ -262,7 +262,8 @@ class RecordFormatsTest {
                 .isLessThan(Duration.ofSeconds(6));
         assertThat(page.records())
                 .hasSize(10)
-                .allMatch(record -> record.value().error().contains("has not responded yet"));
+                .allMatch(record -> record.value().error().contains("has not responded yet"))
+                .allMatch(record -> record.value().errorIsTemporary());
         hung.forEach(response -> response.complete(Map.of("schema", ORDER)));
         await().until(() ->
                 read("hung", null, null, null).records().stream()

@@ -7,6 +7,8 @@ const TAIL_RECORDS_MAX = 200;
 const TAIL_WAIT_MS = 5000;
 const TAIL_PAUSE_MS = 300;
 const TAIL_RETRY_MS = 2000;
+const SCHEMA_RETRY_MS = 1000;
+const SCHEMA_RETRIES_MAX = 12;
 const NOTICES_MAX = 40;
 
 /** A search pauses after this many bytes, until the user continues it. */
@@ -37,6 +39,16 @@ const INITIAL = {
   hasSkipped: false,
   error: null,
 };
+
+/** @param {Api.TopicRecord} record */
+export function idOf({ partition, offset }) {
+  return `${partition}@${offset}`;
+}
+
+/** @param {Api.TopicRecord} record */
+function lacksSchema({ key, value }) {
+  return Boolean(key?.errorIsTemporary || value?.errorIsTemporary);
+}
 
 /** @param {number} ms */
 function delay(ms) {
@@ -74,17 +86,38 @@ export function useRecordReader(query, live, revision) {
       error: null,
     }));
 
+  /**
+   * Repeats a request in the background while its records wait for a schema, and replaces them.
+   * @param {typeof query} request
+   * @param {Api.TopicRecord[]} records
+   * @param {AbortSignal} signal
+   */
+  const awaitSchemas = async (request, records, signal) => {
+    let latest = records;
+    for (let retry = 0; retry < SCHEMA_RETRIES_MAX && latest.some(lacksSchema) && !signal.aborted; retry++) {
+      await delay(SCHEMA_RETRY_MS);
+      // After a failure, the records keep their messages.
+      latest = await call("GET /topics/{topic}/records", request, signal).then(
+        (page) => page.records,
+        () => [],
+      );
+      const byId = new Map(latest.map((record) => [idOf(record), record]));
+      setState((old) => ({
+        ...old,
+        records: old.records.map((record) => (lacksSchema(record) && byId.get(idOf(record))) || record),
+      }));
+    }
+  };
+
   /** @param {AbortSignal} signal */
   const readPage = async (signal) => {
     for (let missing = PAGE_RECORDS, scanned = 0; missing > 0 && scanned < SEARCH_BYTES_MAX; ) {
-      const page = await call(
-        "GET /topics/{topic}/records",
-        { ...query, cursor: cursor.current, limit: missing },
-        signal,
-      );
+      const request = { ...query, cursor: cursor.current, limit: missing };
+      const page = await call("GET /topics/{topic}/records", request, signal);
       signal.throwIfAborted();
       cursor.current = page.cursor;
       add(page, (shown) => [...shown, ...page.records]);
+      awaitSchemas(request, page.records, signal);
       if (page.stoppedBy === "end" || page.scannedBytes === 0) {
         return;
       }
@@ -95,9 +128,11 @@ export function useRecordReader(query, live, revision) {
 
   /** @param {AbortSignal} signal */
   const readNewRecords = async (signal) => {
-    const request = { ...query, cursor: cursor.current, limit: TAIL_RECORDS_MAX, waitMs: TAIL_WAIT_MS };
     const isFirst = cursor.current === null;
-    const page = await call("GET /topics/{topic}/records", isFirst ? { ...query, limit: 20 } : request, signal);
+    const request = isFirst
+      ? { ...query, limit: 20 }
+      : { ...query, cursor: cursor.current, limit: TAIL_RECORDS_MAX, waitMs: TAIL_WAIT_MS };
+    const page = await call("GET /topics/{topic}/records", request, signal);
     signal.throwIfAborted();
     // A topic that is faster than the tail is read from its end again.
     cursor.current = isFirst || page.stoppedBy === "limit" ? page.tailCursor : page.cursor;
@@ -106,6 +141,7 @@ export function useRecordReader(query, live, revision) {
     }
     const newestFirst = isFirst ? page.records : page.records.toReversed();
     add(page, (shown) => [...newestFirst, ...shown].slice(0, TAIL_RECORDS_MAX));
+    awaitSchemas(request, page.records, signal);
   };
 
   /** @param {AbortSignal} signal */

@@ -126,7 +126,8 @@ function Payload({ name, data }) {
 
 /** @param {RecordProps} props */
 function RecordDetail({ topic, record: listed, formats, onProduced }) {
-  const [record, setRecord] = useState(listed);
+  const [loaded, setRecord] = useState(/** @type {Api.TopicRecord | null} */ (null));
+  const record = loaded ?? listed;
   const [error, setError] = useState(/** @type {import("../lib/api.js").ApiError | null} */ (null));
   const { partition, offset } = record;
   const isTruncated = [record.key, record.value, ...record.headers.map((header) => header.value)].some(

@@ -5,7 +5,7 @@ import { a, button, div, form, input, p, span, ul } from "../lib/dom.js";
 import { bytes, compact, count, isoTime, localTime, plural } from "../lib/format.js";
 import { useApi, useDebounced, useFields } from "../lib/hooks.js";
 import { consumeCommand, FORMATS } from "../lib/record-commands.js";
-import { useRecordReader } from "../lib/record-reader.js";
+import { idOf, useRecordReader } from "../lib/record-reader.js";
 import { currentParameters, href, replaceParameters, useNavigationCount } from "../lib/router.js";
 import { filterSelect, optionalNumber, searchBox, segmented } from "../ui/fields.js";
 import { openDialog } from "../ui/overlays.js";
@@ -68,11 +68,6 @@ function storeInLocation(fields) {
   const all = { ...fields, time: fields.start === "time" ? isoTime(Date.parse(fields.time) || 0) : "" };
   const names = /** @type {(keyof typeof DEFAULTS)[]} */ (Object.keys(DEFAULTS));
   replaceParameters(Object.fromEntries(names.map((name) => [name, all[name] === DEFAULTS[name] ? "" : all[name]])));
-}
-
-/** @param {Api.TopicRecord} record */
-function idOf({ partition, offset }) {
-  return `${partition}@${offset}`;
 }
 
 /** @param {ReturnType<typeof useRecordReader>} reader */
