@@ -128,7 +128,13 @@ class JmxExporterIT {
             createTopic(client);
             produce(client);
             consume(client);
-            var series = eventually().until(() -> scrape(deployment, 3), JmxExporterIT::isComplete);
+            List<String> series;
+            // Kafka's nodes are each other's clients, so its series of client software always
+            // exist.
+            try (var connected = Admin.create(client)) {
+                connected.describeCluster().nodes().get();
+                series = eventually().until(() -> scrape(deployment, 3), JmxExporterIT::isComplete);
+            }
             Files.write(directory.resolve("series.txt"), series);
 
             nodes.getLast().process().destroy();
@@ -145,6 +151,7 @@ class JmxExporterIT {
     /// A new MBean appears within five seconds. Those of the fetches are the last.
     private static boolean isComplete(List<String> series) {
         return underReplicated(series) == 0
+                && sum(series, "(?i)clientSoftwareName") > 0
                 && sum(series, "_requests_total.*FetchConsumer")
                         >= PARTITIONS * RECORDS_PER_PARTITION
                 && sum(series, "_bytesout_total.*orders") >= sum(series, "_bytesin_total.*orders");
@@ -250,6 +257,7 @@ class JmxExporterIT {
                 page.substring(page.indexOf("## What only Kafka has"))
                         .lines()
                         .filter(line -> line.startsWith("| `"))
+                        .skip(1) // The names of the columns.
                         .toList()) {
             var cells = row.replace("`", "").replace("*", ".*").split(" ?\\| ?", -1);
             for (var name : cells[2].split(", ", -1)) {
