@@ -8,6 +8,7 @@ import io.moldau.testing.Prerequisites;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.lang.management.ManagementFactory;
 import java.net.URI;
 import java.net.URLEncoder;
 import java.net.http.HttpClient;
@@ -60,7 +61,13 @@ final class PrometheusProcess implements AutoCloseable {
                         .replaceAll("_interval: \\w+", "_interval: 1s")
                         .replaceAll("targets: .*", "targets: " + targets);
         Files.writeString(home.resolve("prometheus.yml"), settings);
-        var rules = Files.readString(deployed.resolve("moldau-alerts.yml"));
+        // A node in this JVM reports the JVM's start time, which can be hours ago.
+        long uptimeS = ManagementFactory.getRuntimeMXBean().getUptime() / 1_000;
+        var rules =
+                Files.readString(deployed.resolve("moldau-alerts.yml"))
+                        .replace(
+                                "process_start_time_seconds <",
+                                "process_start_time_seconds - %s <".formatted(uptimeS));
         Files.writeString(
                 home.resolve("moldau-alerts.yml"), rules.replaceAll("for: \\w+", "for: 4s"));
         // Warm up the endpoints: the first scrape loads many classes and would exceed the scrape
