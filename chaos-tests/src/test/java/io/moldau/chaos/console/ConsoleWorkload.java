@@ -218,7 +218,7 @@ final class ConsoleWorkload implements AutoCloseable {
                         record("samples", "large-value", "0123456789 ".repeat(2_000) + "the-end"),
                         record("samples", "", ""),
                         new ProducerRecord<byte[], byte[]>(
-                                "samples", null, new byte[] {0, 0, 0, 0, 7, 2, -1, 16}))
+                                "samples", null, new byte[] {0, 0, 0, 0, 7, 2, -1, 16, 0}))
                 .forEach(each -> {
                     var _ = producer.send(each);
                 });
