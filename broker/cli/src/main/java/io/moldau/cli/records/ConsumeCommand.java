@@ -188,9 +188,7 @@ public final class ConsumeCommand extends MoldauCommand {
         try (shutdown;
                 var consumer =
                         new KafkaConsumer<>(
-                                properties,
-                                pollLimit.deserializer(false),
-                                pollLimit.deserializer(true))) {
+                                properties, pollLimit.deserializer(), pollLimit.deserializer())) {
             shutdown.watch(consumer);
             var out = new RecordOutput(session().rawOut(), session().unread());
             var progress = commits ? new PrintedOffsetTracker(consumer) : null;

@@ -15,16 +15,18 @@ final class PollLimit {
     private static final long BYTES_MAX = 32 << 20;
 
     private long bytes;
-    private boolean hasRecord;
+
+    /// Identifies the current record: the deserializers are not called for a null key or value.
+    private @Nullable Headers current;
 
     /// Must be called before each poll.
     void reset() {
         bytes = 0;
-        hasRecord = false;
+        current = null;
     }
 
-    /// @param isValue a record's value is deserialized after its key
-    Deserializer<byte[]> deserializer(boolean isValue) {
+    @SuppressWarnings("ReferenceEquality") // Different records can have equal headers.
+    Deserializer<byte[]> deserializer() {
         return new Deserializer<>() {
             @Override
             public byte[] deserialize(String topic, byte[] data) {
@@ -34,11 +36,13 @@ final class PollLimit {
             @Override
             public byte @Nullable [] deserialize(
                     String topic, Headers headers, @Nullable ByteBuffer data) {
-                bytes += data == null ? 0 : data.remaining();
-                if (bytes > BYTES_MAX && hasRecord) {
-                    throw new SerializationException("the poll is full");
+                if (headers != current) {
+                    if (bytes > BYTES_MAX) {
+                        throw new SerializationException("the poll is full");
+                    }
+                    current = headers;
                 }
-                hasRecord |= isValue;
+                bytes += data == null ? 0 : data.remaining();
                 return data == null ? null : Bytes.toArray(data);
             }
         };

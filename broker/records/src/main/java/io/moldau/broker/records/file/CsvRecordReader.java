@@ -99,7 +99,9 @@ public final class CsvRecordReader implements RecordReader {
         if (bytes == null || !encoder.hasFormat()) {
             return bytes;
         }
-        if (encoding.equals("base64")) {
+        // Bytes in another format can be valid text by chance.
+        if (encoding.equals("base64")
+                || !row.getOrDefault(name + "Format", "").strip().matches("|text|json|error")) {
             throw new CodecException(
                     "Bytes cannot be encoded again. Omit --%s-format to send them as they are."
                             .formatted(name));

@@ -2,6 +2,7 @@ package io.moldau.broker.records.filter;
 
 import com.google.common.collect.Lists;
 import com.google.common.collect.Maps;
+import com.google.common.primitives.UnsignedLong;
 import dev.cel.common.CelErrorCode;
 import dev.cel.common.values.CelByteString;
 import dev.cel.common.values.NullValue;
@@ -13,12 +14,14 @@ import io.moldau.broker.records.value.Bytes;
 import io.moldau.broker.records.value.CodecException;
 import io.moldau.broker.records.value.JsonValues;
 import io.moldau.broker.records.value.ValueBudget;
+import java.math.BigInteger;
 import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /// Evaluates an expression of the [FilterLanguage] for records. Not thread-safe.
@@ -27,6 +30,8 @@ final class RecordFilter {
 
     /// The first evaluations load classes, so the time limit starts after this many operations.
     private static final int UNTIMED_STEPS = 8;
+
+    private static final Pattern OBJECT_START = Pattern.compile("[\\s\\[]*+\\{");
 
     private final FilterLanguage.Compiled filter;
     private final Instant now;
@@ -114,7 +119,8 @@ final class RecordFilter {
         try {
             return toCel(JsonValues.parse(text));
         } catch (CodecException malformed) {
-            if (JsonValues.startsWithAny(text, "{")) {
+            if (malformed instanceof ValueBudget.Exceeded
+                    || OBJECT_START.matcher(text).lookingAt()) {
                 throw malformed;
             }
             return text;
@@ -148,8 +154,20 @@ final class RecordFilter {
             case Long number -> number;
             // A float must equal the number that is shown for it.
             case Float number -> Double.parseDouble(number.toString());
-            case Number number -> number.doubleValue();
+            case Number number -> unsignedOrDouble(number);
             default -> value;
         };
+    }
+
+    /// As doubles, neighboring values of a `uint64` would be equal.
+    private static Object unsignedOrDouble(Number number) {
+        double rounded = number.doubleValue();
+        if (rounded >= 0x1p63 && rounded <= 0x1p64 && number.toString().matches("[0-9]+")) {
+            var exact = new BigInteger(number.toString());
+            if (exact.bitLength() == Long.SIZE) {
+                return UnsignedLong.valueOf(exact);
+            }
+        }
+        return rounded;
     }
 }

@@ -35,6 +35,12 @@ public record RegistryConfig(
     ///
     /// @throws CodecException if a setting is invalid
     public static Optional<RegistryConfig> of(Map<String, String> settings) {
+        // Before the list is split, because a password may contain a comma.
+        if (settings.getOrDefault(URL, "").contains("@")) {
+            throw new CodecException(
+                    "The schema registry's URL must not contain a login; set %s to USER:PASSWORD."
+                            .formatted(USER_INFO));
+        }
         var urls =
                 CommaList.items(settings.getOrDefault(URL, "")).stream()
                         .map(RegistryConfig::url)
@@ -45,11 +51,6 @@ public record RegistryConfig(
     }
 
     private static URI url(String text) {
-        if (text.contains("@")) {
-            throw new CodecException(
-                    "The schema registry's URL must not contain a login; set %s to USER:PASSWORD."
-                            .formatted(USER_INFO));
-        }
         try {
             var url = new URI(text.endsWith("/") ? text : text + "/");
             if (text.matches("(?i)https?://[^?#]+") && url.getHost() != null) {

@@ -42,7 +42,7 @@ final class AvroReader {
         budget.addElement(depth);
         return switch (schema.getType()) {
             case NULL -> null;
-            case BOOLEAN -> in.readBoolean();
+            case BOOLEAN -> readBoolean();
             case INT -> AvroLogicalTypes.ofInteger(schema, in.readInt());
             case LONG -> AvroLogicalTypes.ofInteger(schema, in.readLong());
             case FLOAT -> JsonValues.ofFloating(in.readFloat());
@@ -93,6 +93,15 @@ final class AvroReader {
             fields.put(budget.addText(field.name()), read(field.schema(), depth));
         }
         return fields;
+    }
+
+    /// Avro's decoder reads every byte other than 1 as false.
+    private boolean readBoolean() throws IOException {
+        byte value = readBytes(1)[0];
+        if (value != 0 && value != 1) {
+            throw new IOException("a boolean has the value " + value);
+        }
+        return value == 1;
     }
 
     private String readString() throws IOException {

@@ -31,7 +31,7 @@ final class ProtobufReader {
     private static final String UNKNOWN_FIELDS = "@unknownFields";
 
     private static final String ANY = "google.protobuf.Any";
-    private static final String WRAPPERS = "google/protobuf/wrappers.proto";
+    static final String WRAPPERS = "google/protobuf/wrappers.proto";
     private static final Set<String> SPECIAL_FILES =
             Set.of(
                     "google/protobuf/timestamp.proto",
@@ -57,6 +57,9 @@ final class ProtobufReader {
     /// @param type null for an unknown group
     private void count(@Nullable Descriptor type, CodedInputStream in, int depth)
             throws IOException {
+        // Each parsed message has a slot for every oneof, and so for every optional field of
+        // proto3.
+        parsed.addBytes(type == null ? 0 : Integer.BYTES * type.toProto().getOneofDeclCount());
         for (int tag = in.readTag(); tag != 0; tag = in.readTag()) {
             parsed.addElement(depth);
             var field =

@@ -128,10 +128,10 @@ record ProtobufSchema(FileDescriptor file, TypeRegistry types) implements Schema
         @Override
         public byte[] encode(@Nullable Object value) {
             try {
+                var input = withoutEmptyCells(value);
+                ProtobufInput.check(type, input);
                 var message = DynamicMessage.newBuilder(type);
-                JsonFormat.parser()
-                        .usingTypeRegistry(types)
-                        .merge(Json.of(withoutEmptyCells(value)), message);
+                JsonFormat.parser().usingTypeRegistry(types).merge(Json.of(input), message);
                 return message.build().toByteArray();
             } catch (IOException | RuntimeException invalid) {
                 throw CodecException.of("The value is not a " + type.getFullName(), invalid);

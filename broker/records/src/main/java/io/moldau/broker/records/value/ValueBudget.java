@@ -17,10 +17,10 @@ public final class ValueBudget {
     /// Counts a field, an element of a list or an entry of a map.
     public void addElement(int depth) {
         if (depth > DEPTH_MAX) {
-            throw exceeded("%s levels of nesting".formatted(DEPTH_MAX));
+            throw new Exceeded("%s levels of nesting".formatted(DEPTH_MAX));
         }
         if (++elements > ELEMENTS_MAX) {
-            throw exceeded("%s elements".formatted(ELEMENTS_MAX));
+            throw new Exceeded("%s elements".formatted(ELEMENTS_MAX));
         }
     }
 
@@ -33,11 +33,16 @@ public final class ValueBudget {
     public void addBytes(int count) {
         bytes += count;
         if (bytes > BYTES_MAX) {
-            throw exceeded("%s MiB".formatted(BYTES_MAX >> 20));
+            throw new Exceeded("%s MiB".formatted(BYTES_MAX >> 20));
         }
     }
 
-    private static CodecException exceeded(String limit) {
-        return new CodecException("The data exceeds the limit of %s.".formatted(limit));
+    /// The data is too large, and may be valid otherwise.
+    public static final class Exceeded extends CodecException {
+        private static final long serialVersionUID = 1;
+
+        private Exceeded(String limit) {
+            super("The data exceeds the limit of %s.".formatted(limit));
+        }
     }
 }

@@ -185,4 +185,14 @@ class RecordFilesTest {
                                 DataFormat.AUTO))
                 .hasMessageContaining(message);
     }
+
+    @Test
+    void doesNotEncodeTheExportedBytesOfACsvRowAgain() throws IOException {
+        var csv = "value,valueEncoding,valueFormat,valueDecoded\ncafe,text,hex,63616665\n";
+        var reader =
+                new CsvRecordReader(
+                        new ByteArrayInputStream(utf8(csv)), null, encoders(DataFormat.HEX));
+
+        assertThatThrownBy(reader::next).hasMessageContaining("Omit --value-format");
+    }
 }

@@ -117,4 +117,26 @@ class RecordSelectorTest {
         assertThat(new RecordSelector(search, null, null, NOW).test(order()))
                 .isEqualTo(Verdict.of(matches));
     }
+
+    @Test
+    void comparesUnsignedLongsExactly() {
+        var record = view(0, null, utf8("{\"id\": 18446744073709551614}"));
+
+        assertThat(filter("value.id == 18446744073709551614u && value.id > 5", record))
+                .isEqualTo(Verdict.MATCH);
+        assertThat(filter("value.id == 18446744073709551615u", record)).isEqualTo(Verdict.NO_MATCH);
+    }
+
+    @Test
+    void truncatedOrOversizedArrayIsNotComparedAsText() {
+        assertThat(filter("size(value) > 3", view(0, null, utf8("[{\"n\": 1"))))
+                .isInstanceOf(Verdict.Undecided.class);
+        assertThat(
+                        filter(
+                                "size(value) > 3",
+                                view(0, null, utf8("[" + "1,".repeat(200_000) + "1]"))))
+                .isInstanceOf(Verdict.Undecided.class);
+        assertThat(filter("value.contains('up')", view(0, null, utf8("[INFO] up"))))
+                .isEqualTo(Verdict.MATCH);
+    }
 }

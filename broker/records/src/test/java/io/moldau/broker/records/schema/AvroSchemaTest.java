@@ -118,6 +118,7 @@ class AvroSchemaTest {
                 "{'type': 'array', 'items': 'null'} | 80dac409 | 200000 elements",
                 "'string' | feffffff0f | ends early",
                 "'int' | 0202 | 1 bytes follow",
+                "'boolean' | 02 | a boolean has the value 2",
                 "['null', 'int'] | 08 | no index 4"
             })
     void boundsHostileData(String schema, String hex, String message) {

@@ -8,6 +8,7 @@ import com.google.type.Money;
 import com.google.type.MoneyProto;
 import io.moldau.broker.admin.model.RecordModel.DataFormat;
 import io.moldau.broker.records.value.JsonValues;
+import io.moldau.broker.records.value.UntypedText;
 import io.moldau.broker.text.Json;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -15,6 +16,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -151,5 +153,32 @@ class ProtobufSchemaTest {
                                 .setUnits(3)
                                 .build()
                                 .toByteArray());
+    }
+
+    @Test
+    void rejectsInputThatTheJsonParserWouldChange() {
+        var type = schema().type("Order");
+
+        assertThatThrownBy(() -> type.encode(Map.of("orderId", new UntypedText("1.23457E+17"))))
+                .hasMessageContaining("not an integer");
+        assertThatThrownBy(() -> type.encode(Map.of("limit", new UntypedText("1.000"))))
+                .hasMessageContaining("not an integer");
+        assertThatThrownBy(() ->
+                        type.encode(Map.of("parts", List.of(Map.of("at", "2026-02-30T12:00:00Z")))))
+                .hasMessageContaining("not a valid time");
+        assertThat(type.encode(Map.of("order_id", new UntypedText("7"), "at", new UntypedText(""))))
+                .containsExactly(16, 7);
+    }
+
+    @Test
+    void boundsTheMemoryOfMessagesWithManyOptionalFields() {
+        var text = new StringBuilder("syntax = 'proto3'; message Wide { repeated Wide parts = 1;");
+        for (int number = 2; number < 2_000; number++) {
+            text.append("optional bool f%s = %s;".formatted(number, number));
+        }
+        var type = parse(text + "}", Map.of()).type(null);
+
+        assertThatThrownBy(() -> decode(type, "0a00".repeat(10_000)))
+                .hasMessageContaining("16 MiB");
     }
 }
