@@ -7,6 +7,7 @@ import io.moldau.broker.records.codec.Encoder;
 import io.moldau.broker.records.value.Bytes;
 import io.moldau.broker.records.value.CodecException;
 import io.moldau.broker.records.value.JsonValues;
+import io.moldau.broker.records.value.ValueBudget;
 import io.moldau.broker.text.Json;
 import io.moldau.env.TextFile;
 import java.io.IOException;
@@ -59,7 +60,10 @@ public final class JsonRecordReader implements RecordReader {
             throw new CodecException(
                     "The line is not a whole JSON object. Write one record per line; jq -c converts indented JSON, and jq -c '.[]' an array.");
         }
-        var parsed = (Map<?, ?>) JsonValues.parse(InputFields.requireDecodable(json));
+        var parsed =
+                (Map<?, ?>)
+                        JsonValues.parse(
+                                InputFields.requireDecodable(json), ValueBudget.ofRecord());
         return record(
                 parsed.containsKey("timestampMs") && parsed.containsKey("producerId")
                         ? ofApiRecord(parsed)

@@ -28,11 +28,15 @@ public final class JsonValues {
 
     /// @throws CodecException if the text is not one JSON value, or an object repeats a name
     public static @Nullable Object parse(String text) {
+        return parse(text, new ValueBudget());
+    }
+
+    public static @Nullable Object parse(String text, ValueBudget budget) {
         try (var parser = FACTORY.createParser(text)) {
             if (parser.nextToken() == null) {
                 throw new CodecException("The text is empty, and so is not JSON.");
             }
-            var value = read(parser, new ValueBudget(), 0);
+            var value = read(parser, budget, 0);
             if (parser.nextToken() != null) {
                 throw new CodecException("More text follows the JSON value.");
             }

@@ -7,8 +7,25 @@ public final class ValueBudget {
     public static final int ELEMENTS_MAX = 200_000;
     public static final int BYTES_MAX = 16 << 20;
 
+    private final int depthMax;
+    private final int elementsMax;
     private long elements;
     private long bytes;
+
+    public ValueBudget() {
+        this(DEPTH_MAX, ELEMENTS_MAX);
+    }
+
+    private ValueBudget(int depthMax, int elementsMax) {
+        this.depthMax = depthMax;
+        this.elementsMax = elementsMax;
+    }
+
+    /// For an exported record, which has a decoded key, a decoded value and headers. The name of a
+    /// union's branch adds a level to each level of Avro.
+    public static ValueBudget ofRecord() {
+        return new ValueBudget(3 * DEPTH_MAX, 3 * ELEMENTS_MAX);
+    }
 
     public static void checkSize(int bytes) {
         new ValueBudget().addBytes(bytes);
@@ -16,11 +33,11 @@ public final class ValueBudget {
 
     /// Counts a field, an element of a list or an entry of a map.
     public void addElement(int depth) {
-        if (depth > DEPTH_MAX) {
-            throw new Exceeded("%s levels of nesting".formatted(DEPTH_MAX));
+        if (depth > depthMax) {
+            throw new Exceeded("%s levels of nesting".formatted(depthMax));
         }
-        if (++elements > ELEMENTS_MAX) {
-            throw new Exceeded("%s elements".formatted(ELEMENTS_MAX));
+        if (++elements > elementsMax) {
+            throw new Exceeded("%s elements".formatted(elementsMax));
         }
     }
 

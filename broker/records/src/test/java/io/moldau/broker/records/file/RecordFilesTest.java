@@ -12,11 +12,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.moldau.broker.admin.model.RecordModel.DataFormat;
 import io.moldau.broker.records.TestRecords;
+import io.moldau.broker.records.codec.Decoded;
+import io.moldau.broker.records.codec.RecordPart;
 import io.moldau.broker.records.codec.RecordView;
 import io.moldau.broker.text.ControlCharacters;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import net.jqwik.api.Arbitraries;
@@ -194,5 +197,29 @@ class RecordFilesTest {
                         new ByteArrayInputStream(utf8(csv)), null, encoders(DataFormat.HEX));
 
         assertThatThrownBy(reader::next).hasMessageContaining("Omit --value-format");
+    }
+
+    @Test
+    void importsAnExportedValueThatIsAtTheLimits() throws IOException {
+        var value = utf8("[".repeat(100) + "1,".repeat(199_899) + "1" + "]".repeat(100));
+        var json = TestRecords.decoder(DataFormat.JSON);
+        var record =
+                new RecordView(
+                        new RecordView.Position("orders", 0, 0, 0),
+                        null,
+                        ByteBuffer.wrap(value),
+                        new Header[0],
+                        new RecordView.Decoders(json, json));
+        var out = new ByteArrayOutputStream();
+        RecordJson.write(record, null, out);
+
+        assertThat(record.decoded(RecordPart.VALUE)).isInstanceOf(Decoded.Value.class);
+        assertThat(
+                        new JsonRecordReader(
+                                        new ByteArrayInputStream(out.toByteArray()),
+                                        encoders(DataFormat.AUTO))
+                                .next()
+                                .value())
+                .isEqualTo(value);
     }
 }
