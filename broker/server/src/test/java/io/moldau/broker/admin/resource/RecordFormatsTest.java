@@ -294,6 +294,10 @@ class RecordFormatsTest {
                 Map.of("compression.type", "zstd"));
 
         assertThat(moldau("consume bomb -e -f %o,").assertSuccess()).isEqualTo("0,1,2,3,");
+        assertThat(
+                        moldau("consume bomb -e -f %o, -G bomb -X group.protocol=consumer")
+                                .assertSuccess())
+                .isEqualTo("0,1,2,3,");
         assertThat(moldau("consume bomb -e --value-format json").text())
                 .contains("Offset 3 of bomb-0: The data exceeds the limit of 16 MiB.");
         assertThat(read("bomb", null, null, null).notices())
