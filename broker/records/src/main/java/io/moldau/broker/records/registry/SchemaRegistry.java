@@ -4,6 +4,7 @@ import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import com.github.benmanes.caffeine.cache.Expiry;
 import io.moldau.broker.records.schema.Schema;
+import io.moldau.broker.records.schema.SchemaParser;
 import io.moldau.broker.records.value.CodecException;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -151,7 +152,7 @@ public final class SchemaRegistry implements AutoCloseable {
                     key instanceof UUID
                             ? download.read("schemas/guids/" + key, "schema with the GUID " + key)
                             : download.read("schemas/ids/" + key, "schema with the id " + key);
-            return new Entry(source.parse(), null, source.chars(), LIFETIME);
+            return new Entry(SchemaParser.parse(source), null, source.chars(), LIFETIME);
         } catch (CodecException failure) {
             if (failure instanceof RegistryUnavailableException unavailable) {
                 synchronized (this) {

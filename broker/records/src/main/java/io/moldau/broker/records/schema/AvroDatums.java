@@ -81,7 +81,17 @@ final class AvroDatums {
                 if (!hasKind(schema, value)) {
                     throw mismatch(schema, value, path);
                 }
-                yield atPath(path, () -> scalar(schema, value.toString()));
+                yield atPath(
+                        path,
+                        () -> {
+                            var datum = scalar(schema, value.toString());
+                            if (value instanceof UntypedText(var text)
+                                    && datum instanceof Number number) {
+                                AvroLogicalTypes.checkUntypedNumber(
+                                        schema, text, number.longValue());
+                            }
+                            return datum;
+                        });
             }
         };
     }

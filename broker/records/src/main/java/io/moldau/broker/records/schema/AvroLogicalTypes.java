@@ -82,6 +82,23 @@ final class AvroLogicalTypes {
         }
     }
 
+    /// Rejects a number in a table that more likely means something else than the type's unit:
+    /// `20260131` as days, or seconds as milliseconds.
+    static void checkUntypedNumber(Schema schema, String text, long number) {
+        if (isTemporal(schema)
+                && !schema.getLogicalType().getName().startsWith("time-")
+                && text.strip().matches("-?[0-9]+")
+                && !ofInteger(schema, number).toString().matches("(197[1-9]|19[89].|2[01]..)-.*")) {
+            throw new CodecException(
+                    "%s would be %s as a %s; write it like %s."
+                            .formatted(
+                                    CodecException.quote(text),
+                                    ofInteger(schema, number),
+                                    schema.getLogicalType().getName(),
+                                    ofInteger(schema, 0)));
+        }
+    }
+
     private static long nanosPerUnit(String name) {
         return name.endsWith("millis") ? 1_000_000 : name.endsWith("micros") ? 1_000 : 1;
     }

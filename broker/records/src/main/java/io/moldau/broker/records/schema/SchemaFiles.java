@@ -37,7 +37,7 @@ public final class SchemaFiles {
                                 : ProtoFiles.linkSet(
                                         Files.readAllBytes(bounded(file)), messageName));
             }
-            return new SchemaSource(format, text(file), new LinkedHashMap<>()).parse();
+            return SchemaParser.parse(new SchemaSource(format, text(file), new LinkedHashMap<>()));
         } catch (NoSuchFileException _) {
             throw new CodecException("There is no file %s.".formatted(file));
         } catch (IOException unreadable) {

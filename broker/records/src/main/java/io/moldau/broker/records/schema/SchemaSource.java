@@ -10,16 +10,6 @@ import java.util.SequencedMap;
 public record SchemaSource(
         DataFormat format, String text, SequencedMap<String, String> references) {
 
-    /// @throws io.moldau.broker.records.value.CodecException if the schema is invalid
-    public Schema parse() {
-        return switch (format) {
-            case AVRO -> AvroSchema.parse(this);
-            case PROTOBUF -> ProtobufSchema.parse(this);
-            case JSON_SCHEMA -> new JsonSchema(this);
-            default -> throw new IllegalStateException(format + " has no schema");
-        };
-    }
-
     public int chars() {
         return text.length() + references.values().stream().mapToInt(String::length).sum();
     }

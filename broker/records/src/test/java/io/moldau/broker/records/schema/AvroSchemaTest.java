@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.moldau.broker.admin.model.RecordModel.DataFormat;
 import io.moldau.broker.records.value.CodecException;
 import io.moldau.broker.records.value.JsonValues;
+import io.moldau.broker.records.value.UntypedText;
 import io.moldau.broker.text.Json;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -41,8 +42,8 @@ class AvroSchemaTest {
             """;
 
     private static PayloadCodec avro(String schema) {
-        return new SchemaSource(DataFormat.AVRO, quoted(schema), new LinkedHashMap<>())
-                .parse()
+        return SchemaParser.parse(
+                        new SchemaSource(DataFormat.AVRO, quoted(schema), new LinkedHashMap<>()))
                 .type(null);
     }
 
@@ -98,6 +99,19 @@ class AvroSchemaTest {
     }
 
     @Test
+    void cellIsATimeOnlyIfItsUnitIsPlausible() {
+        var codec = avro(ORDER);
+
+        assertThatThrownBy(() -> codec.encode(Map.of("id", 1L, "day", new UntypedText("20260131"))))
+                .hasMessageContaining("write it like 1970-01-01");
+        assertThatThrownBy(
+                        () -> codec.encode(Map.of("id", 1L, "at", new UntypedText("1798000000"))))
+                .hasMessageContaining("would be 1970-01-01T00:29:58Z");
+        assertThat(codec.encode(Map.of("id", 1L, "at", new UntypedText("1798000000000000"))))
+                .isEqualTo(encode("{'id': 1, 'at': 1798000000000000}"));
+    }
+
+    @Test
     void reportsEveryTruncation() {
         var codec = avro(ORDER);
         var bytes = encode(VALUE);
@@ -135,11 +149,11 @@ class AvroSchemaTest {
                                 quoted(
                                         "{'type': 'record', 'name': 'a.Node', 'fields': [{'name': 'next', 'type': ['null', 'Node']}]}")));
         var codec =
-                new SchemaSource(
-                                DataFormat.AVRO,
-                                quoted("{'type': 'array', 'items': 'a.Node'}"),
-                                references)
-                        .parse()
+                SchemaParser.parse(
+                                new SchemaSource(
+                                        DataFormat.AVRO,
+                                        quoted("{'type': 'array', 'items': 'a.Node'}"),
+                                        references))
                         .type(null);
 
         assertThat(Json.of(codec.decode(ByteBuffer.wrap(new byte[] {2, 2, 0, 0}))))

@@ -20,8 +20,9 @@ class JsonSchemaTest {
         var references =
                 new LinkedHashMap<>(
                         Map.of("name.json", "{\"type\": \"string\", \"pattern\": \"^[a-z]+$\"}"));
-        return new SchemaSource(DataFormat.JSON_SCHEMA, schema.replace('\'', '"'), references)
-                .parse()
+        return SchemaParser.parse(
+                        new SchemaSource(
+                                DataFormat.JSON_SCHEMA, schema.replace('\'', '"'), references))
                 .type(null)
                 .encode(JsonValues.parse(json.replace('\'', '"')));
     }

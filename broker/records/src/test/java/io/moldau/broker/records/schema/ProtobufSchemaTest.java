@@ -51,7 +51,8 @@ class ProtobufSchemaTest {
             """;
 
     private static Schema parse(String text, Map<String, String> references) {
-        return new SchemaSource(DataFormat.PROTOBUF, text, new LinkedHashMap<>(references)).parse();
+        return SchemaParser.parse(
+                new SchemaSource(DataFormat.PROTOBUF, text, new LinkedHashMap<>(references)));
     }
 
     private static Schema schema() {
