@@ -79,6 +79,9 @@ public final class KafkaToolArgs {
             } else if (arg.startsWith("--")) {
                 boolean hasValue = i + 1 < args.size() && !args.get(i + 1).startsWith("--");
                 flags.add(new Flag(arg, hasValue ? args.get(++i) : ""));
+            } else if (kafkaTool && arg.startsWith("-")) {
+                // The tool rejects it. Skipping -b would run the command on the default cluster.
+                flags.add(new Flag(arg, ""));
             }
         }
     }

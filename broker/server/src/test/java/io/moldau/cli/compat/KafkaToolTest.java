@@ -4,9 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.moldau.cli.CliFixture;
+import io.moldau.cli.CommandResult;
 import io.moldau.cli.Main;
 import io.moldau.cli.common.CliSession;
 import io.moldau.cli.common.ExitStatus;
+import io.moldau.env.FreePorts;
 import io.moldau.testing.Tier;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -45,6 +47,16 @@ class KafkaToolTest {
     void stop() {
         members.forEach(member -> member.close(CloseOptions.timeout(Duration.ZERO)));
         node.close();
+    }
+
+    @Test
+    void rejectsAShortOptionInsteadOfSkippingIt() {
+        var result =
+                CommandResult.of(
+                        "kafka-topics --list --bootstrap-server 127.0.0.1:%s -b other"
+                                .formatted(FreePorts.next()));
+
+        assertThat(result.text()).contains("-b is not supported");
     }
 
     @Test
