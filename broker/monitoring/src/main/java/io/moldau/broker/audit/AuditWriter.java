@@ -148,7 +148,7 @@ final class AuditWriter {
             if (outage == null) {
                 outage = new RateLimitedLogger(LOGGER, Level.ERROR);
             }
-            outage.event()
+            outage.event("write")
                     .addKeyValue("reason", failure)
                     .log(
                             "failed to write the audit log; retrying. Check the disk and the permissions of audit.log.file");
