@@ -84,6 +84,8 @@ public final class ProfileDefaults implements IDefaultValueProvider {
                     case ProfileStore.BOOTSTRAP -> environment.containsKey(BOOTSTRAP_VARIABLE);
                     case ProfileStore.USER -> environment.containsKey("MOLDAU_USER");
                     case ProfileStore.TRUST -> environment.containsKey("MOLDAU_TRUST");
+                    case ProfileStore.SCHEMA_REGISTRY ->
+                            environment.containsKey("MOLDAU_SCHEMA_REGISTRY");
                     case ProfileStore.PASSWORD_FILE ->
                             environment.containsKey("MOLDAU_USER_PASSWORD_FILE")
                                     || environment.containsKey("MOLDAU_USER_PASSWORD")

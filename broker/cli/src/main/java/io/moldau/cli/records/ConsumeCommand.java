@@ -169,7 +169,9 @@ public final class ConsumeCommand extends MoldauCommand {
     }
 
     private int consume(RecordPrinter printer) throws IOException {
-        var target = OffsetArguments.parse(startPosition == null ? "beginning" : startPosition);
+        var target =
+                OffsetArguments.parse(
+                        startPosition == null ? "beginning" : startPosition, this::printNotice);
         var defaults = new HashMap<String, Object>();
         defaults.put("auto.offset.reset", "earliest");
         defaults.put("allow.auto.create.topics", "false");

@@ -56,6 +56,10 @@ public final class JsonRecordReader implements RecordReader {
         if (json == null) {
             return null;
         }
+        if (json.contains("}\r{")) {
+            throw new CodecException(
+                    "The lines end in carriage returns. Save the file with line feeds.");
+        }
         if (!JsonValues.startsWithAny(json, "{") || !json.stripTrailing().endsWith("}")) {
             throw new CodecException(
                     "The line is not a whole JSON object. Write one record per line; jq -c converts indented JSON, and jq -c '.[]' an array.");

@@ -94,7 +94,11 @@ final class FilterLanguage {
                     "The filter is invalid at character %s: %s. Example: value.status == \"FAILED\" && key != \"test\""
                             .formatted(
                                     Math.max(0, issue.getSourceLocation().getColumn()) + 1,
-                                    issue.getMessage().replace(" (in container '')", "")));
+                                    issue.getMessage()
+                                            .replace(" (in container '')", "")
+                                            .replaceFirst(
+                                                    "^token recognition error at: '=.*",
+                                                    "use == to compare")));
         } catch (CelEvaluationException | PatternSyntaxException invalid) {
             throw CodecException.of("The filter is invalid", invalid);
         }

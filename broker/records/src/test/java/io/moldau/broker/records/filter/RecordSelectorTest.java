@@ -75,7 +75,7 @@ class RecordSelectorTest {
             delimiter = ';',
             quoteCharacter = '`',
             value = {
-                "value.status = 'x' ; invalid at character 14",
+                "value.status = 'x' ; invalid at character 14: use == to compare",
                 "status == 'x' ; undeclared reference to 'status'",
                 "offset + 1 ; invalid",
                 "[value, value].exists(x, x == x) ; only lists of constants",
