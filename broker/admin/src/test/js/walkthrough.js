@@ -57,8 +57,13 @@ function listsRecords(count) {
 async function exported(format) {
   await press("Export");
   await fill({ Format: format });
+  const partial = page.waitForEvent("download");
+  await press("Download", dialog);
+  assert.match((await partial).suggestedFilename(), /^samples-partial\./);
+  await shows("Its transaction is still open.");
+  await dialog.getByLabel("Include the records of aborted and open transactions").check();
   const download = page.waitForEvent("download");
-  await submit("Download", "moldau consume samples");
+  await submit("Download", "-X isolation.level=read_uncommitted");
   return readFile(await (await download).path(), "utf8");
 }
 
