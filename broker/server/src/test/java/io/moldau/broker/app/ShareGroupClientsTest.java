@@ -184,6 +184,7 @@ class ShareGroupClientsTest {
                                     .partitionsToOffsetInfo(name)
                                     .get()
                                     .get(new TopicPartition(name, 0));
+                    assertThat(info).as("the partition has a start offset").isNotNull();
                     assertThat(List.of(info.startOffset(), info.lag().orElseThrow()))
                             .containsExactly(startOffset, lag);
                 });
