@@ -66,6 +66,7 @@
       <dependency><groupId>io.moldau</groupId><artifactId>raft-log</artifactId><version>${project.version}</version><type>test-jar</type></dependency>
       <dependency><groupId>io.moldau</groupId><artifactId>metadata-quorum</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.moldau</groupId><artifactId>broker-common</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.moldau</groupId><artifactId>broker-object-store</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.moldau</groupId><artifactId>broker-core</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.moldau</groupId><artifactId>broker-records</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.moldau</groupId><artifactId>broker-admin-api</artifactId><version>${project.version}</version></dependency>

@@ -12,6 +12,7 @@
 
   <modules>
     <module>common</module>
+    <module>object-store</module>
     <module>core</module>
     <module>admin-api</module>
     <module>records</module>

@@ -11,6 +11,7 @@
 
   <dependencies>
     <dependency><groupId>io.moldau</groupId><artifactId>broker-common</artifactId></dependency>
+    <dependency><groupId>io.moldau</groupId><artifactId>broker-object-store</artifactId></dependency>
     <dependency><groupId>io.netty</groupId><artifactId>netty-handler</artifactId></dependency>
     <dependency><groupId>io.netty</groupId><artifactId>netty-transport-classes-epoll</artifactId></dependency>
     <dependency><groupId>io.netty</groupId><artifactId>netty-transport-native-epoll</artifactId><classifier>linux-x86_64</classifier></dependency>

@@ -1,0 +1,88 @@
+package io.moldau.broker.objectstore;
+
+import java.io.IOException;
+import java.nio.file.DirectoryIteratorException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/// Lists the files below a directory in the order of their keys. It opens only the directories that
+/// can contain a key of the page.
+final class FileListing {
+    private final Path root;
+    private final String prefix;
+    private final String afterKey;
+    private final int limit;
+    private final List<StoredObject> found = new ArrayList<>();
+
+    private FileListing(Path root, String prefix, String afterKey, int limit) {
+        this.root = root;
+        this.prefix = prefix;
+        this.afterKey = afterKey;
+        this.limit = limit;
+    }
+
+    static ObjectPage page(Path root, String prefix, String afterKey, int limit)
+            throws IOException {
+        var listing = new FileListing(root, prefix, afterKey, limit);
+        listing.visit(prefix.substring(0, prefix.lastIndexOf('/') + 1));
+        var found = listing.found;
+        return new ObjectPage(
+                found.subList(0, Math.min(limit, found.size())), found.size() > limit);
+    }
+
+    private void visit(String directoryKey) throws IOException {
+        for (var entry : entries(directoryKey).entrySet()) {
+            if (found.size() > limit) {
+                return;
+            }
+            var attributes = entry.getValue();
+            if (attributes.isDirectory()) {
+                visit(entry.getKey());
+            } else if (entry.getKey().compareTo(afterKey) > 0) {
+                found.add(
+                        new StoredObject(
+                                entry.getKey(),
+                                attributes.size(),
+                                attributes.lastModifiedTime().toMillis()));
+            }
+        }
+    }
+
+    /// The key of a directory ends with `/`, which sorts it where its files belong.
+    private SortedMap<String, BasicFileAttributes> entries(String directoryKey) throws IOException {
+        var entries = new TreeMap<String, BasicFileAttributes>();
+        try (var paths = Files.newDirectoryStream(root.resolve(directoryKey))) {
+            for (var path : paths) {
+                var key = directoryKey + path.getFileName();
+                if (key.startsWith(prefix) && mayFollowAfterKey(key) && ObjectKeys.isValid(key)) {
+                    attributes(path)
+                            .ifPresent(it -> entries.put(it.isDirectory() ? key + "/" : key, it));
+                }
+            }
+        } catch (NoSuchFileException noObjects) {
+            return entries;
+        } catch (DirectoryIteratorException e) {
+            throw e.getCause();
+        }
+        return entries;
+    }
+
+    private boolean mayFollowAfterKey(String key) {
+        return key.compareTo(afterKey) > 0 || afterKey.startsWith(key);
+    }
+
+    private static Optional<BasicFileAttributes> attributes(Path path) throws IOException {
+        try {
+            return Optional.of(Files.readAttributes(path, BasicFileAttributes.class));
+        } catch (NoSuchFileException deleted) {
+            return Optional.empty();
+        }
+    }
+}

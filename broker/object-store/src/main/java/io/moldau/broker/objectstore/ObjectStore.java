@@ -1,0 +1,35 @@
+package io.moldau.broker.objectstore;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+
+/// Objects by key. Calls block, and several threads may call at once.
+///
+/// A key is relative to the prefix of the store's URL. It consists of printable ASCII characters,
+/// in parts that are separated by `/`. No part is empty or starts with a dot, and no key is the
+/// directory of another key.
+///
+/// A failure of the store is a [StoreException]. A write that failed may still take effect, even
+/// after the call has returned.
+public interface ObjectStore extends AutoCloseable {
+    /// Writes or replaces an object. Readers see all of it or none, and it is durable on return.
+    ///
+    /// @throws IOException that of `content`, unchanged, or a [StoreException]
+    void put(String key, ObjectContent content) throws IOException;
+
+    /// Fills the remaining bytes of `target` from `position` of an object. After a failure, the
+    /// position of `target` is unchanged and its remaining bytes are undefined.
+    void read(String key, long position, ByteBuffer target) throws IOException;
+
+    /// Deletes an object, if it exists.
+    void delete(String key) throws IOException;
+
+    /// Returns up to `limit` objects whose keys start with `prefix`, in ascending order. A page may
+    /// be shorter although more objects follow, but is then not empty.
+    ///
+    /// @param afterKey the last key of the previous page, or "" for the first page
+    ObjectPage list(String prefix, String afterKey, int limit) throws IOException;
+
+    @Override
+    void close();
+}

@@ -1,0 +1,6 @@
+package io.moldau.broker.objectstore;
+
+/// An entry of a listing.
+///
+/// @param modifiedMs when the object was written, by the store's clock
+public record StoredObject(String key, long sizeBytes, long modifiedMs) {}
