@@ -11,6 +11,7 @@ import io.moldau.broker.config.definition.LogSettings;
 import io.moldau.broker.config.definition.MetricsSettings;
 import io.moldau.broker.config.definition.NetworkSettings;
 import io.moldau.broker.config.definition.NodeSettings;
+import io.moldau.broker.config.definition.ObjectStoreSettings;
 import io.moldau.broker.config.definition.QuotaSettings;
 import io.moldau.broker.config.definition.ReplicaSettings;
 import io.moldau.broker.config.definition.SaslSettings;
@@ -84,6 +85,7 @@ final class SettingsDocument {
         broker(text, "SASL", SaslSettings.ALL);
         broker(text, "Delegation tokens", TokenSettings.ALL);
         broker(text, "Schema registry", SchemaRegistrySettings.ALL);
+        broker(text, "Object store", ObjectStoreSettings.ALL);
         broker(text, "Access control", AccessSettings.ALL);
         broker(text, "Quotas", QuotaSettings.ALL);
         broker(text, "Limits", LimitSettings.ALL);

@@ -23,6 +23,7 @@ public final class SettingTable {
                             SaslSettings.ALL,
                             TokenSettings.ALL,
                             SchemaRegistrySettings.ALL,
+                            ObjectStoreSettings.ALL,
                             QuotaSettings.ALL,
                             LimitSettings.ALL,
                             MetricsSettings.ALL,

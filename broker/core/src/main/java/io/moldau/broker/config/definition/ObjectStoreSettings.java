@@ -1,0 +1,103 @@
+package io.moldau.broker.config.definition;
+
+import static io.moldau.broker.config.definition.Setting.ofBoolean;
+import static io.moldau.broker.config.definition.Setting.ofInt;
+import static io.moldau.broker.config.definition.Setting.ofString;
+import static io.moldau.broker.config.definition.Setting.optionalString;
+import static io.moldau.broker.config.definition.Setting.password;
+import static io.moldau.broker.config.definition.Setting.withoutDefault;
+
+import io.moldau.broker.objectstore.StoreUrl;
+import java.util.List;
+import org.apache.kafka.common.config.ConfigDef;
+import org.apache.kafka.common.config.ConfigDef.LambdaValidator;
+import org.apache.kafka.common.config.ConfigDef.Range;
+import org.apache.kafka.common.config.ConfigException;
+import org.jspecify.annotations.Nullable;
+
+/// Defines the object store of tiered storage. None of the settings is dynamic, so no client can
+/// make a node call an address or read a file.
+public final class ObjectStoreSettings {
+    public static final Setting URL =
+            optionalString(
+                            "remote.storage.url",
+                            "The object store for tiered storage: s3://BUCKET/PREFIX, or file:///DIRECTORY on a file system that all nodes share. It must be the same store on every node.")
+                    .withValidator(
+                            LambdaValidator.with(
+                                    (_, value) -> validateUrl(value),
+                                    () -> "s3://BUCKET/PREFIX or file:///DIRECTORY"));
+
+    public static final List<Setting> ALL =
+            List.of(
+                    URL,
+                    optionalString(
+                            "remote.storage.s3.endpoint",
+                            "The URL of the S3 server, such as https://minio.example:9000. If not set, it is that of Amazon S3 in the region."),
+                    optionalString(
+                            "remote.storage.s3.region",
+                            "The region of the bucket. If not set, it is AWS_REGION, AWS_DEFAULT_REGION or us-east-1."),
+                    withoutDefault(
+                            "remote.storage.s3.path.style.access",
+                            ConfigDef.Type.BOOLEAN,
+                            "Whether requests name the bucket in the path instead of the host name. If not set, they do if the endpoint is set or the bucket's name has a dot or an underscore."),
+                    optionalString(
+                            "remote.storage.s3.ssl.ca.location",
+                            "A PEM file with the certificates that sign the server's. They are trusted in addition to the JVM's."),
+                    password("remote.storage.s3.access.key.id", "The id of a static access key."),
+                    password("remote.storage.s3.secret.access.key", "The secret of that key."),
+                    password(
+                            "remote.storage.s3.session.token",
+                            "The session token of that key, if it is temporary."),
+                    optionalString(
+                            "remote.storage.s3.credentials.file",
+                            "A file with an access key, in the format of ~/.aws/credentials. Changes take effect without a restart."),
+                    ofString(
+                            "remote.storage.s3.credentials.profile",
+                            "default",
+                            "The section of that file."),
+                    optionalString(
+                            "remote.storage.s3.web.identity.token.file",
+                            "A file with an OpenID Connect token, which the node exchanges for temporary keys."),
+                    optionalString(
+                            "remote.storage.s3.role.arn",
+                            "The role that the node assumes with that token."),
+                    optionalString(
+                            "remote.storage.s3.sts.endpoint",
+                            "The URL of the service that exchanges the token. If not set, it is the S3 endpoint if that is set and not Amazon's, and otherwise Amazon's STS in the region."),
+                    ofBoolean(
+                            "remote.storage.s3.instance.metadata.enable",
+                            false,
+                            "Whether the node gets the keys of its EC2 instance's role from the instance metadata service (IMDSv2)."),
+                    optionalString(
+                            "remote.storage.s3.instance.metadata.endpoint",
+                            "The URL of that service, if it is not at EC2's IPv4 address."),
+                    optionalString(
+                            "remote.storage.s3.sse.type",
+                            "The server-side encryption to request for each object: AES256, aws:kms or aws:kms:dsse. If not set, the bucket's default applies."),
+                    optionalString(
+                            "remote.storage.s3.sse.kms.key.id",
+                            "The KMS key for that encryption, if it is not the account's default key."),
+                    ofInt(
+                                    "remote.storage.s3.request.timeout.ms",
+                                    10_000,
+                                    "How long a request may transfer nothing before it fails. The whole request may take this long, plus the same time for each 4 MiB of its size.")
+                            .withValidator(Range.between(100, 3_600_000)),
+                    ofInt(
+                                    "remote.storage.s3.retries",
+                                    3,
+                                    "How often a request is repeated after a timeout, a network error or a temporary error of the server.")
+                            .withValidator(Range.between(0, 100)));
+
+    private ObjectStoreSettings() {}
+
+    private static void validateUrl(@Nullable Object value) {
+        if (value == null || value.toString().isEmpty()) {
+            return;
+        }
+        try {
+            StoreUrl.parse(value.toString());
+        } catch (IllegalArgumentException invalid) {
+            throw new ConfigException(invalid.getMessage());
+        }
+    }
+}
