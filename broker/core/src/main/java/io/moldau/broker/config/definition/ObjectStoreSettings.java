@@ -79,7 +79,7 @@ public final class ObjectStoreSettings {
                             "The KMS key for that encryption, if it is not the account's default key."),
                     ofInt(
                                     "remote.storage.s3.request.timeout.ms",
-                                    10_000,
+                                    30_000,
                                     "How long a request may transfer nothing before it fails. The whole request may take this long, plus the same time for each 4 MiB of its size.")
                             .withValidator(Range.between(100, 3_600_000)),
                     ofInt(

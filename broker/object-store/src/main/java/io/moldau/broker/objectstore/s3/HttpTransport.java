@@ -1,0 +1,124 @@
+package io.moldau.broker.objectstore.s3;
+
+import io.moldau.env.Clock;
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpTimeoutException;
+import java.nio.ByteBuffer;
+import java.util.Optional;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import javax.net.ssl.SSLContext;
+import org.jspecify.annotations.Nullable;
+
+/// Sends HTTP requests that always end in time. Thread-safe.
+///
+/// The JDK's own timeout does not cover the response's body and does not depend on progress. Here a
+/// request fails if it transfers nothing for the timeout, or exceeds its deadline: the timeout,
+/// plus the same for each [#BYTES_PER_TIMEOUT]. Redirects are not followed.
+final class HttpTransport implements AutoCloseable {
+    private static final long BYTES_PER_TIMEOUT = 4 * 1024 * 1024;
+
+    private final HttpClient client;
+    private final long timeoutMs;
+
+    HttpTransport(Optional<SSLContext> tls, long timeoutMs) {
+        this(
+                tls.map(context -> HttpClient.newBuilder().sslContext(context))
+                        .orElseGet(HttpClient::newBuilder),
+                timeoutMs);
+    }
+
+    private HttpTransport(HttpClient.Builder builder, long timeoutMs) {
+        this.client = builder.version(HttpClient.Version.HTTP_1_1).build();
+        this.timeoutMs = timeoutMs;
+    }
+
+    /// Returns a new transport that ignores the JVM's proxy settings.
+    HttpTransport withoutProxy() {
+        return new HttpTransport(
+                HttpClient.newBuilder().proxy(HttpClient.Builder.NO_PROXY), timeoutMs);
+    }
+
+    /// @param target receives the body of a successful response
+    Response send(
+            HttpRequest.Builder request,
+            String method,
+            Payload payload,
+            @Nullable ByteBuffer target)
+            throws IOException {
+        long sizeBytes = payload.sizeBytes() + (target == null ? 0 : target.remaining());
+        var progress = new Progress(timeoutMs + timeoutMs * sizeBytes / BYTES_PER_TIMEOUT);
+        var wakeUps = new Semaphore(0);
+        var requestBody = new RequestBody(payload, wakeUps::release);
+        var responseBody = new ResponseBody(target, progress::record);
+        request.method(
+                method,
+                payload.sizeBytes() == 0 ? HttpRequest.BodyPublishers.noBody() : requestBody);
+
+        var exchange =
+                client.sendAsync(
+                        request.build(), info -> responseBody.forStatus(info.statusCode()));
+        var _ = exchange.whenComplete((_, _) -> wakeUps.release());
+        try {
+            while (!exchange.isDone()) {
+                long remainingMs = progress.remainingMs();
+                if (requestBody.sendChunk()) {
+                    progress.record();
+                } else {
+                    var _ = wakeUps.tryAcquire(remainingMs, TimeUnit.MILLISECONDS);
+                }
+            }
+            var response = exchange.get();
+            return new Response(response.statusCode(), response.headers(), response.body());
+        } catch (ExecutionException e) {
+            throw e.getCause() instanceof IOException failure
+                    ? failure
+                    : new IOException(e.getCause());
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new InterruptedIOException("the thread was interrupted");
+        } finally {
+            exchange.cancel(true); // Closes the connection of an unfinished request.
+            responseBody.detach();
+        }
+    }
+
+    /// Fails the requests in flight.
+    @Override
+    public void close() {
+        client.shutdownNow();
+    }
+
+    private final class Progress {
+        private final long allowedMs;
+        private final long startMs = Clock.system().monotonicMs();
+        private volatile long lastMs = startMs;
+
+        Progress(long allowedMs) {
+            this.allowedMs = allowedMs;
+        }
+
+        void record() {
+            lastMs = Clock.system().monotonicMs();
+        }
+
+        long remainingMs() throws HttpTimeoutException {
+            long nowMs = Clock.system().monotonicMs();
+            long untilStalledMs = lastMs + timeoutMs - nowMs;
+            long untilDeadlineMs = startMs + allowedMs - nowMs;
+            if (untilStalledMs <= 0) {
+                throw new HttpTimeoutException(
+                        "nothing was transferred for %s ms".formatted(timeoutMs));
+            }
+            if (untilDeadlineMs <= 0) {
+                throw new HttpTimeoutException(
+                        "the request did not finish in %s ms".formatted(allowedMs));
+            }
+            return Math.min(untilStalledMs, untilDeadlineMs);
+        }
+    }
+}
