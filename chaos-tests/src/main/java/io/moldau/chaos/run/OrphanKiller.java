@@ -13,7 +13,7 @@ import java.util.stream.Collectors;
 ///
 /// A shell receives the ids of the running processes after each change, and kills the last ones
 /// when its input ends. Thread-safe.
-final class OrphanKiller implements AutoCloseable {
+public final class OrphanKiller implements AutoCloseable {
     private static final String SCRIPT =
             "while read -r line; do pids=$line; done; [ -z \"$pids\" ] || kill -9 $pids";
 
@@ -21,7 +21,7 @@ final class OrphanKiller implements AutoCloseable {
     private final Set<Long> pids = new HashSet<>();
     private boolean isClosed;
 
-    OrphanKiller() {
+    public OrphanKiller() {
         var command = new ArrayList<>(Sessions.prefix());
         command.addAll(List.of("sh", "-c", "pids=; " + SCRIPT));
         try {
@@ -32,7 +32,7 @@ final class OrphanKiller implements AutoCloseable {
     }
 
     /// @param process a child of this process
-    void watch(Process process) {
+    public void watch(Process process) {
         update(() -> pids.add(process.pid()));
         var _ = process.onExit().thenRun(() -> update(() -> pids.remove(process.pid())));
     }

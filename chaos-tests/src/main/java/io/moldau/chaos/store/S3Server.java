@@ -1,0 +1,233 @@
+package io.moldau.chaos.store;
+
+import io.moldau.broker.objectstore.ObjectStore;
+import io.moldau.broker.objectstore.ObjectStores;
+import io.moldau.broker.objectstore.StoreConfig;
+import io.moldau.broker.objectstore.StoreStats;
+import io.moldau.broker.objectstore.s3.S3Client;
+import io.moldau.broker.objectstore.s3.S3Config;
+import io.moldau.broker.objectstore.s3.S3Exception;
+import io.moldau.chaos.run.OrphanKiller;
+import io.moldau.env.Clock;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/// An S3 server on 127.0.0.1 with one bucket. It keeps its port and its objects when it is stopped
+/// and started again. Its output is in `server.log` of its directory. Thread-safe.
+public final class S3Server implements AutoCloseable {
+    public static final String BUCKET = "moldau";
+    public static final String REGION = "eu-central-1";
+    public static final String ACCESS_KEY = "test-access-key";
+    public static final String SECRET_KEY = "test-secret-key";
+    private static final long START_TIMEOUT_MS = 90_000;
+    private static final long POLL_MS = 100;
+
+    private final ProcessBuilder command;
+    private final Path log;
+    private final int port;
+    private final OrphanKiller orphanKiller = new OrphanKiller();
+    private @Nullable Process process;
+
+    private S3Server(ProcessBuilder command, Path directory, int port) {
+        this.log = directory.resolve("server.log");
+        this.port = port;
+        this.command =
+                command.directory(directory.toFile())
+                        .redirectErrorStream(true)
+                        .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()));
+    }
+
+    /// Returns an S3Proxy that is not started yet.
+    ///
+    /// @param jars the directory with S3Proxy and its dependencies
+    public static S3Server s3Proxy(Path jars, Path directory, int port) {
+        try {
+            var data = Files.createDirectories(directory.resolve("data")).toAbsolutePath();
+            var properties =
+                    Files.writeString(
+                            directory.resolve("s3proxy.properties"),
+                            """
+                            s3proxy.endpoint=http://127.0.0.1:%s
+                            s3proxy.authorization=aws-v4
+                            s3proxy.identity=%s
+                            s3proxy.credential=%s
+                            s3proxy.v4-max-non-chunked-request-size=268435456
+                            jclouds.provider=filesystem-nio2
+                            jclouds.filesystem.basedir=%s
+                            """
+                                    .formatted(port, ACCESS_KEY, SECRET_KEY, data));
+            var java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
+            var command =
+                    new ProcessBuilder(
+                            java,
+                            "-Xmx1g",
+                            "-XX:+UseSerialGC",
+                            "-cp",
+                            jars.toAbsolutePath() + "/*",
+                            "org.gaul.s3proxy.Main",
+                            "--properties",
+                            properties.toAbsolutePath().toString());
+            command.environment().clear();
+            return new S3Server(command, directory, port);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /// Returns a MinIO that is not started yet. It has no console, and calls no other server.
+    public static S3Server minio(Path executable, Path directory, int port) {
+        try {
+            var home = Files.createDirectories(directory).toAbsolutePath();
+            var command =
+                    new ProcessBuilder(
+                            executable.toAbsolutePath().toString(),
+                            "server",
+                            "--quiet",
+                            "--address",
+                            "127.0.0.1:" + port,
+                            "--certs-dir",
+                            home.resolve("certs").toString(),
+                            home.resolve("data").toString());
+            command.environment().clear();
+            command.environment()
+                    .putAll(
+                            Map.of(
+                                    "HOME",
+                                    home.toString(),
+                                    "MINIO_ROOT_USER",
+                                    ACCESS_KEY,
+                                    "MINIO_ROOT_PASSWORD",
+                                    SECRET_KEY,
+                                    "MINIO_SITE_REGION",
+                                    REGION,
+                                    "MINIO_UPDATE",
+                                    "off",
+                                    "MINIO_CALLHOME_ENABLE",
+                                    "off",
+                                    "MINIO_BROWSER",
+                                    "off"));
+            return new S3Server(command, directory, port);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /// Sets an environment variable for the following starts.
+    public synchronized S3Server withVariable(String name, String value) {
+        command.environment().put(name, value);
+        return this;
+    }
+
+    public int port() {
+        return port;
+    }
+
+    /// Returns the settings with which a node stores its objects under `prefix`. The map is
+    /// mutable.
+    public Map<String, String> settings(String prefix) {
+        return new TreeMap<>(
+                Map.of(
+                        StoreConfig.URL,
+                        "s3://" + BUCKET + "/" + prefix,
+                        "remote.storage.s3.endpoint",
+                        "http://127.0.0.1:" + port,
+                        "remote.storage.s3.region",
+                        REGION,
+                        "remote.storage.s3.access.key.id",
+                        ACCESS_KEY,
+                        "remote.storage.s3.secret.access.key",
+                        SECRET_KEY));
+    }
+
+    /// Opens the objects under `prefix`, to inspect or change them.
+    public ObjectStore open(String prefix) {
+        return ObjectStores.open(StoreConfig.of(settings(prefix), Map.of()), new StoreStats());
+    }
+
+    /// Starts the server unless it runs, and returns when the bucket exists.
+    public synchronized S3Server start() {
+        if (process != null && process.isAlive()) {
+            return this;
+        }
+        try {
+            var started = command.start();
+            process = started;
+            orphanKiller.watch(started);
+            awaitBucket(started);
+            return this;
+        } catch (IOException e) {
+            stop();
+            throw new UncheckedIOException("the S3 server did not start; see " + log, e);
+        } catch (InterruptedException e) {
+            stop();
+            Thread.currentThread().interrupt();
+            throw new IllegalStateException("interrupted while starting the S3 server", e);
+        }
+    }
+
+    /// Kills the server, even if it is paused. Connections are then refused.
+    public synchronized void stop() {
+        if (process != null) {
+            process.destroyForcibly().onExit().join();
+            process = null;
+        }
+    }
+
+    /// Freezes the server. Connections are still accepted, but get no response.
+    public void pause() {
+        signal("-STOP");
+    }
+
+    public void resume() {
+        signal("-CONT");
+    }
+
+    @Override
+    public void close() {
+        stop();
+        orphanKiller.close();
+    }
+
+    private void awaitBucket(Process started) throws IOException, InterruptedException {
+        long deadlineMs = Clock.system().monotonicMs() + START_TIMEOUT_MS;
+        try (var client =
+                new S3Client(new S3Config(BUCKET, settings(""), Map.of()), Clock.system())) {
+            while (true) {
+                try {
+                    client.createBucket();
+                    return;
+                } catch (IOException e) {
+                    if (e instanceof S3Exception error
+                            && error.code().equals("BucketAlreadyOwnedByYou")) {
+                        return;
+                    }
+                    if (started.waitFor(POLL_MS, TimeUnit.MILLISECONDS)
+                            || Clock.system().monotonicMs() > deadlineMs) {
+                        throw e;
+                    }
+                }
+            }
+        }
+    }
+
+    private synchronized void signal(String signal) {
+        if (process == null) {
+            return;
+        }
+        try {
+            var kill = new ProcessBuilder("kill", signal, Long.toString(process.pid())).start();
+            if (kill.onExit().join().exitValue() != 0) {
+                throw new IllegalStateException(
+                        "cannot send %s to %s".formatted(signal, process.pid()));
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+}
