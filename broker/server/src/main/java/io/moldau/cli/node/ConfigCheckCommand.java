@@ -14,8 +14,9 @@ import picocli.CommandLine.Mixin;
 @Command(
         name = "check",
         description = {
-            "Show what start would do with the same options, without starting or writing anything:",
-            "the effect of each setting, the cluster that the node joins, and access to each port."
+            "Show what start would do with the same options, without starting a node or changing its data:",
+            "the effect of each setting, the cluster that the node joins, and access to each port.",
+            "With remote.storage.url, also write, read, list and delete one small object."
         })
 public final class ConfigCheckCommand extends FormattedCommand {
     @Mixin private SettingsOptions settings;
@@ -48,6 +49,7 @@ public final class ConfigCheckCommand extends FormattedCommand {
         json.put("settings", lines.asObjects());
         json.put("cluster", report.cluster());
         json.put("ports", ports(report.ports()).asObjects());
+        json.put("objectStore", report.objectStore().orElse(null));
         json.put("error", report.failure().map(CliException::getMessage).orElse(null));
         printJson(json);
     }
@@ -66,6 +68,12 @@ public final class ConfigCheckCommand extends FormattedCommand {
             out.println();
         }
         report.cluster().forEach(out::println);
+        report.objectStore()
+                .ifPresent(url ->
+                        out.println(
+                                "The node can write, read, list and delete objects in "
+                                        + url
+                                        + "."));
     }
 
     private static String detail(ClassifiedSetting line) {

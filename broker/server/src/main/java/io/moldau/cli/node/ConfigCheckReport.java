@@ -5,6 +5,7 @@ import io.moldau.broker.app.AuditSubsystem;
 import io.moldau.broker.app.PortAccess;
 import io.moldau.broker.app.StartPlan;
 import io.moldau.broker.app.StartupException;
+import io.moldau.broker.app.remote.ObjectStoreSetup;
 import io.moldau.broker.config.BrokerConfig;
 import io.moldau.broker.config.ClassifiedSetting;
 import io.moldau.broker.config.InvalidSettingException;
@@ -15,6 +16,7 @@ import io.moldau.broker.jmx.ReporterPlugin;
 import io.moldau.broker.security.SecurityProviders;
 import io.moldau.cli.common.CliException;
 import io.moldau.cli.common.ExitStatus;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -23,11 +25,13 @@ import java.util.Optional;
 /// starting it.
 ///
 /// @param cluster descriptions of the role and the cluster; empty if startup fails earlier
+/// @param objectStore the URL of the object store, if the node has one and can use it
 /// @param failure the first error that startup would report, with its exit status
 record ConfigCheckReport(
         List<ClassifiedSetting> settings,
         List<String> cluster,
         List<PortAccess> ports,
+        Optional<String> objectStore,
         Optional<CliException> failure) {
 
     /// Runs the checks in the same order as startup.
@@ -35,6 +39,7 @@ record ConfigCheckReport(
         var settings = new ArrayList<ClassifiedSetting>();
         var cluster = new ArrayList<String>();
         var ports = new ArrayList<PortAccess>();
+        Optional<String> objectStore = Optional.empty();
         CliException failure = null;
         try {
             settings.addAll(sources.classify());
@@ -47,12 +52,19 @@ record ConfigCheckReport(
             cluster.addAll(plan.cluster().describe());
             ports.addAll(PortAccess.ofNode(plan));
             AuditSubsystem.check(config);
+            objectStore = ObjectStoreSetup.probe(config);
+        } catch (IOException unusable) {
+            failure =
+                    new CliException(
+                            ExitStatus.BAD_SETTING,
+                            "The object store cannot be used. " + unusable.getMessage() + ".");
         } catch (InvalidSettingException invalid) {
             failure = new CliException(ExitStatus.BAD_SETTING, invalid.getMessage());
         } catch (StartupException rejected) {
             failure = new CliException(rejected.reason().exitCode(), rejected.getMessage());
         }
-        return new ConfigCheckReport(settings, cluster, ports, Optional.ofNullable(failure));
+        return new ConfigCheckReport(
+                settings, cluster, ports, objectStore, Optional.ofNullable(failure));
     }
 
     private static void markUnusableReporters(

@@ -90,6 +90,8 @@ class ConfigCheckCommandTest {
             delimiter = '|',
             value = {
                 "client.quota.callback.class=a.B | ignored.settings=client.quota.callback.class",
+                "remote.storage.url=https://store.example/logs | remote.storage.s3.endpoint",
+                "remote.storage.url=s3://logs;remote.storage.s3.endpoint=nowhere | HTTP or HTTPS URL",
                 "cordoned.log.dirs=/a | which is not in log.dirs",
                 "sasl.server.callback.handler.class=a.B | listener.name.LISTENER.MECHANISM",
                 "create.topic.policy.class.name=a.Missing | a.Missing",
@@ -126,5 +128,25 @@ class ConfigCheckCommandTest {
             assertThat(check("audit.log.file=" + file)).as("%s", file).isZero();
             assertThat(file).doesNotExist();
         }
+    }
+
+    @Test
+    void probesTheObjectStore() throws IOException {
+        var store = Files.createDirectory(directory.resolve("store"));
+
+        assertThat(check("remote.storage.url=" + store.toUri(), "--format=json")).isZero();
+
+        assertThat(new ObjectMapper().readTree(text(out)).get("objectStore").asText())
+                .isEqualTo("file://" + store);
+    }
+
+    @Test
+    void reportsAMissingObjectStoreWithoutCreatingIt() throws IOException {
+        var store = directory.resolve("store");
+
+        assertThat(check("remote.storage.url=" + store.toUri())).isEqualTo(ExitStatus.BAD_SETTING);
+
+        assertThat(text(err)).contains(store + " does not exist");
+        assertThat(store).doesNotExist();
     }
 }

@@ -4,11 +4,15 @@ import io.moldau.broker.config.BrokerConfig;
 import io.moldau.broker.config.InvalidSettingException;
 import io.moldau.broker.config.definition.ObjectStoreSettings;
 import io.moldau.broker.config.definition.Setting;
+import io.moldau.broker.objectstore.ObjectStores;
 import io.moldau.broker.objectstore.StoreConfig;
+import io.moldau.broker.objectstore.StoreProbe;
+import io.moldau.broker.objectstore.StoreStats;
+import java.io.IOException;
 import java.util.HashMap;
 import java.util.Optional;
 
-/// Derives the configuration of the object store from a node's settings.
+/// Derives the configuration of the object store from a node's settings, and checks it.
 public final class ObjectStoreSetup {
     private ObjectStoreSetup() {}
 
@@ -27,5 +31,20 @@ public final class ObjectStoreSetup {
         } catch (IllegalArgumentException invalid) {
             throw new InvalidSettingException(invalid.getMessage());
         }
+    }
+
+    /// Runs the [StoreProbe] if a store is configured, and returns the store's URL.
+    ///
+    /// @throws InvalidSettingException if the settings are invalid
+    /// @throws IOException if the node could not use the store
+    public static Optional<String> probe(BrokerConfig config) throws IOException {
+        var storeConfig = storeConfig(config);
+        if (storeConfig.isEmpty()) {
+            return Optional.empty();
+        }
+        try (var store = ObjectStores.open(storeConfig.get(), new StoreStats())) {
+            StoreProbe.run(store, "");
+        }
+        return Optional.of(storeConfig.get().toString());
     }
 }
