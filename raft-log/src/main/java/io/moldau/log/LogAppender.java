@@ -126,10 +126,12 @@ final class LogAppender {
         }
         long baseOffset = bounds.endOffset();
         BatchLayout.putOffsetAndEpoch(batch, batch.position(), baseOffset, leaderEpoch);
-        long lastOffset = write(batch, leaderEpoch, maxTimestamp, nowMs);
-        updateProducerState(states, batch, batch.position(), nowMs);
+        write(batch, prepareWrite(batch, leaderEpoch, nowMs), states, nowMs);
         return new Appended(
-                baseOffset, lastOffset, useLogAppendTime ? nowMs : -1, batch.remaining());
+                baseOffset,
+                bounds.endOffset() - 1,
+                useLogAppendTime ? nowMs : -1,
+                batch.remaining());
     }
 
     /// See [PartitionLog#appendMarker].
@@ -148,8 +150,7 @@ final class LogAppender {
         BatchEditor.setTimestamp(batch, nowMs, rules.usesLogAppendTime());
         long offset = bounds.endOffset();
         BatchLayout.putOffsetAndEpoch(batch, batch.position(), offset, leaderEpoch);
-        write(batch, leaderEpoch, nowMs, nowMs);
-        updateProducerState(states, batch, batch.position(), nowMs);
+        write(batch, prepareWrite(batch, leaderEpoch, nowMs), states, nowMs);
         return new Appended(offset, offset, -1, batch.remaining());
     }
 
@@ -238,16 +239,12 @@ final class LogAppender {
                 if (reason != null) {
                     return Rejected.of(Errors.CORRUPT_MESSAGE, reason);
                 }
-                records.limit(at + (int) BatchLayout.sizeBytes(records, at));
                 int epoch = BatchLayout.leaderEpoch(records, at);
                 checkEpoch(epoch);
-                boolean isGap = BatchLayout.baseOffset(records, at) > bounds.endOffset();
-                write(records, epoch, BatchLayout.maxTimestamp(records, at), nowMs);
-                if (isGap) {
-                    cleaning.onGap();
-                }
-                updateProducerState(states, records, at, nowMs);
-                records.position(records.limit()).limit(limit);
+                var segment = prepareWrite(records, epoch, nowMs);
+                int end = endOfWrite(records, segment, leaderEpoch, nowMs);
+                write(records.limit(end), segment, states, nowMs);
+                records.limit(limit).position(end);
             }
         } finally {
             records.limit(limit).position(position);
@@ -271,8 +268,39 @@ final class LogAppender {
         }
     }
 
-    /// Writes one batch, whose offsets are already assigned, and then makes it visible to readers.
-    private long write(ByteBuffer batch, int leaderEpoch, long maxTimestamp, long nowMs) {
+    /// Returns the index after the batches that share a write with the valid batch at the buffer's
+    /// position. These are valid, continue its offsets in its leader epoch, and need no new
+    /// segment.
+    private int endOfWrite(ByteBuffer records, Segment segment, int leaderEpoch, long nowMs) {
+        int begin = records.position();
+        int limit = records.limit();
+        int epoch = BatchLayout.leaderEpoch(records, begin);
+        long nextOffset = BatchLayout.lastOffset(records, begin) + 1;
+        int end = begin + (int) BatchLayout.sizeBytes(records, begin);
+        // An empty segment has no age yet, and accepts a first batch of any size.
+        int batchesMax = segment.sizeBytes() == 0 ? 1 : Segment.APPEND_BATCHES_MAX;
+        for (int batches = 2;
+                batches <= batchesMax && limit - end >= BatchLayout.HEADER_BYTES;
+                batches++) {
+            long size = BatchLayout.sizeBytes(records, end);
+            long lastOffset = BatchLayout.lastOffset(records, end);
+            long timestamp = BatchLayout.maxTimestamp(records, end);
+            if (BatchLayout.baseOffset(records, end) != nextOffset
+                    || BatchLayout.leaderEpoch(records, end) != epoch
+                    || needsRoll(segment, batches, end - begin + size, lastOffset, timestamp, nowMs)
+                    || ReplicaBatchValidator.validate(records, end, limit, nextOffset, leaderEpoch)
+                            != null) {
+                break;
+            }
+            nextOffset = lastOffset + 1;
+            end += (int) size;
+        }
+        return end;
+    }
+
+    /// Stores the leader epoch of the batch at the buffer's position, whose offsets are already
+    /// assigned, and returns the segment for it.
+    private Segment prepareWrite(ByteBuffer batch, int leaderEpoch, long nowMs) {
         int position = batch.position();
         long baseOffset = BatchLayout.baseOffset(batch, position);
         long lastOffset = baseOffset + BatchLayout.lastOffsetDelta(batch, position);
@@ -286,37 +314,62 @@ final class LogAppender {
             epochs.observe(leaderEpoch, baseOffset);
         }
         epochs.store();
-        var segment = segmentFor(batch.remaining(), lastOffset, maxTimestamp, nowMs);
-        int count = batch.remaining();
-        try {
-            segment.append(batch, lastOffset, maxTimestamp, config.indexIntervalBytes());
-        } finally {
-            batch.position(position);
+        if (segments.isEmpty()) {
+            flushes.onFileCreated();
+            return segments.add(bounds.endOffset(), nowMs);
         }
-        // Publish after the write, so that readers never see the offsets of a failed append.
-        bounds.onAppended(lastOffset + 1, count);
+        var active = segments.last();
+        long size = BatchLayout.sizeBytes(batch, position);
+        long timestamp = BatchLayout.maxTimestamp(batch, position);
+        return needsRoll(active, 1, size, lastOffset, timestamp, nowMs) ? roll(nowMs) : active;
+    }
+
+    /// Writes the remaining batches of the buffer. Those that reach the segment are published even
+    /// if the write fails, and readers never see the offsets of the others.
+    private void write(ByteBuffer batches, Segment segment, ProducerStates states, long nowMs) {
+        int position = segment.sizeBytes();
+        try {
+            segment.append(batches, config.indexIntervalBytes());
+        } finally {
+            int at = batches.position();
+            while (position < segment.sizeBytes()) {
+                int count = (int) BatchLayout.sizeBytes(batches, at);
+                position += count;
+                publish(batches, at, count, position);
+                lastAppendMs = nowMs;
+                updateProducerState(states, batches, at, nowMs);
+                at += count;
+            }
+        }
+    }
+
+    /// Makes the written batch at index `at` visible to readers.
+    private void publish(ByteBuffer batches, int at, int count, int endPosition) {
+        boolean isGap = BatchLayout.baseOffset(batches, at) > bounds.endOffset();
+        long endOffset = BatchLayout.lastOffset(batches, at) + 1;
+        bounds.onAppended(endOffset, count);
         flushes.onAppended(count);
-        lastAppendMs = nowMs;
-        positions.onAppended(lastOffset + 1, segment.sizeBytes());
-        return lastOffset;
+        positions.onAppended(endOffset, endPosition);
+        if (isGap) {
+            cleaning.onGap();
+        }
     }
 
     private int latestEpoch() {
         return epochs.rebuildIfCorrupt(segments).latest();
     }
 
-    private Segment segmentFor(int batchBytes, long lastOffset, long timestamp, long nowMs) {
-        if (segments.isEmpty()) {
-            flushes.onFileCreated();
-            return segments.add(bounds.endOffset(), nowMs);
-        }
-        var active = segments.last();
-        boolean isFull =
-                active.isFullFor(
-                        batchBytes, lastOffset, config.segmentBytes(), config.segmentIndexBytes());
-        boolean isOld =
-                active.sizeBytes() > 0 && active.ageMs(timestamp, nowMs) > segmentMs(active);
-        return isFull || isOld ? roll(nowMs) : active;
+    /// Returns true if the batches may not fit in the active segment, or if it is too old for the
+    /// last of them.
+    private boolean needsRoll(
+            Segment active, int batches, long bytes, long lastOffset, long timestamp, long nowMs) {
+        return active.isFullFor(
+                        batches,
+                        bytes,
+                        lastOffset,
+                        config.segmentBytes(),
+                        config.segmentIndexBytes())
+                || (active.sizeBytes() > 0 && active.ageMs(timestamp, nowMs) > segmentMs(active));
     }
 
     /// Returns the age at which the segment is rolled.

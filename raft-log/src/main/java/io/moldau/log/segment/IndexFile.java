@@ -1,5 +1,6 @@
 package io.moldau.log.segment;
 
+import io.moldau.env.Invariant;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
@@ -65,18 +66,24 @@ final class IndexFile {
 
     /// Returns a buffer with space for one more entry at its position. The caller writes the entry.
     ByteBuffer append() {
+        reserve(1);
+        return pending;
+    }
+
+    /// Ensures that the next `count` entries are appended without I/O.
+    void reserve(int count) {
+        Invariant.check(count <= PENDING_ENTRIES_MAX, "too many index entries to reserve");
         storedCount();
         if (pending == null) {
             pending = ByteBuffer.allocate(PENDING_ENTRIES_INITIAL * entryBytes);
         }
-        if (pending.remaining() < entryBytes) {
+        while (pending.remaining() < count * entryBytes) {
             growOrStore();
         }
-        return pending;
     }
 
     private void growOrStore() {
-        if (pendingCount() >= PENDING_ENTRIES_MAX) {
+        if (pending.capacity() >= PENDING_ENTRIES_MAX * entryBytes) {
             store();
             return;
         }

@@ -13,6 +13,9 @@ import java.util.function.LongToIntFunction;
 /// An idle segment holds no file descriptor and no index data in memory. Must be used on the
 /// partition's shard thread.
 public final class Segment {
+    /// The most batches in one [#append]. Their index entries must fit in an index's buffer.
+    public static final int APPEND_BATCHES_MAX = 64;
+
     private static final long UNKNOWN = Long.MIN_VALUE;
 
     private final long baseOffset;
@@ -123,33 +126,64 @@ public final class Segment {
                         == transaction.producerId();
     }
 
-    /// Appends one batch whose offsets are already assigned.
+    /// Appends up to [#APPEND_BATCHES_MAX] batches whose offsets are already assigned, in a single
+    /// write. Leaves the buffer's position unchanged.
     ///
-    /// @throws UncheckedIOException on a disk error; the segment then contains no part of the batch
-    public void append(
-            ByteBuffer batch, long lastOffset, long batchMaxTimestamp, int indexIntervalBytes) {
+    /// @throws UncheckedIOException on a disk error. The segment then contains the batches that
+    ///   were written completely, as [#sizeBytes()] shows, and no part of the others.
+    public void append(ByteBuffer batches, int indexIntervalBytes) {
         loadMaxTimestamp();
         truncateTornTail();
-        if (bytesSinceEntry > indexIntervalBytes) { // Nothing may fail after the write.
-            offsetIndex.file().append();
-            timeIndex.reserveEntry();
+        int entries = indexEntriesFor(batches, indexIntervalBytes);
+        if (entries > 0) { // Nothing may fail after the write.
+            offsetIndex.file().reserve(entries);
+            timeIndex.reserve(entries);
         }
-        int position = sizeBytes;
-        int count = batch.remaining();
+        int begin = batches.position();
         try {
-            log.write(batch, position);
+            log.write(batches, sizeBytes);
         } catch (UncheckedIOException e) {
             tornTail = true;
             throw e;
+        } finally {
+            // Recovery would find every complete batch, so each must be part of the segment.
+            addWritten(batches, begin, batches.position(), indexIntervalBytes);
+            batches.position(begin);
         }
-        sizeBytes = position + count;
-        if (position == 0) {
-            firstTimestamp = batchMaxTimestamp;
-        }
-        indexBatch(position, count, lastOffset, batchMaxTimestamp, indexIntervalBytes);
     }
 
-    /// Appends batches whose offsets are already assigned, in a single write.
+    private int indexEntriesFor(ByteBuffer batches, int interval) {
+        int entries = 0;
+        long sinceEntry = bytesSinceEntry;
+        for (int at = batches.position(); at < batches.limit(); ) {
+            if (sinceEntry > interval) {
+                entries++;
+                sinceEntry = 0;
+            }
+            int count = (int) BatchLayout.sizeBytes(batches, at);
+            sinceEntry += count;
+            at += count;
+        }
+        return entries;
+    }
+
+    /// Adds the complete batches between the indexes `begin` and `end`, which are in the file.
+    private void addWritten(ByteBuffer batches, int begin, int end, int interval) {
+        int at = begin;
+        while (at < end && BatchLayout.sizeBytes(batches, at) <= end - at) {
+            int count = (int) BatchLayout.sizeBytes(batches, at);
+            long timestamp = BatchLayout.maxTimestamp(batches, at);
+            int position = sizeBytes;
+            sizeBytes = position + count;
+            if (position == 0) {
+                firstTimestamp = timestamp;
+            }
+            indexBatch(position, count, BatchLayout.lastOffset(batches, at), timestamp, interval);
+            at += count;
+        }
+    }
+
+    /// Like [#append], for any number of batches and a segment that is discarded after an error.
     public void appendAll(ByteBuffer batches, int indexIntervalBytes) {
         int begin = batches.position();
         int position = sizeBytes;
@@ -198,15 +232,17 @@ public final class Segment {
         }
     }
 
-    /// Returns true if the batch would exceed the segment size, the relative offset range or an
+    /// Returns true if the batches could exceed the segment size, the relative offset range or an
     /// index size.
-    public boolean isFullFor(int batchBytes, long lastOffset, int bytesMax, int indexBytesMax) {
+    public boolean isFullFor(
+            int batches, long batchBytes, long lastOffset, int bytesMax, int indexBytesMax) {
         return sizeBytes > 0
-                && ((long) sizeBytes + batchBytes > bytesMax
+                && (sizeBytes + batchBytes > bytesMax
                         || lastOffset - baseOffset > Integer.MAX_VALUE
-                        || (offsetIndex.file().count() + 1L) * OffsetIndex.ENTRY_BYTES
+                        || (offsetIndex.file().count() + (long) batches) * OffsetIndex.ENTRY_BYTES
                                 > indexBytesMax
-                        || (timeIndex.file().count() + 1L) * TimeIndex.ENTRY_BYTES > indexBytesMax);
+                        || (timeIndex.file().count() + (long) batches) * TimeIndex.ENTRY_BYTES
+                                > indexBytesMax);
     }
 
     /// Returns the age of the segment, based on record timestamps if available and otherwise on its

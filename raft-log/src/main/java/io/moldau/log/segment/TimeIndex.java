@@ -24,10 +24,10 @@ final class TimeIndex {
         return entries;
     }
 
-    /// Ensures that the next [#add] does no I/O.
-    void reserveEntry() {
+    /// Ensures that the next `count` calls of [#add] do no I/O.
+    void reserve(int count) {
         lastTimestamp();
-        entries.append();
+        entries.reserve(count);
     }
 
     /// Adds an entry if its timestamp is larger than the last one.
