@@ -2,12 +2,12 @@ package io.moldau.peer;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.PooledByteBufAllocator;
-import io.netty.channel.AdaptiveRecvByteBufAllocator;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.WriteBufferWaterMark;
+import io.netty.handler.ssl.SslHandler;
 import java.util.List;
 import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
@@ -22,9 +22,14 @@ import org.jspecify.annotations.Nullable;
 /// Each end first sends an empty frame, which passes once the handshakes have succeeded. It sends
 /// more while it is idle, and closes the connection if nothing arrives for about 12 seconds.
 public final class FrameConnection {
-    private static final int READ_BYTES_MIN = 2 * 1024;
+
     private static final int READ_BYTES_MAX = 256 * 1024;
-    private static final int READS_PER_POLL_MAX = 4;
+    private static final int READS_PER_POLL_MAX = 6;
+
+    /// From this frame size on, a small read for the next frame's length costs less than copying
+    /// the start of that frame.
+    private static final int LARGE_FRAME_BYTES = 128 * 1024;
+
     private static final WriteBufferWaterMark WATER_MARKS =
             new WriteBufferWaterMark(256 * 1024, 512 * 1024);
 
@@ -34,9 +39,11 @@ public final class FrameConnection {
     private final Channel channel;
     private final FrameListener listener;
     private final FrameDecoder decoder;
+    private final FrameAllocator reads = new FrameAllocator(this::readTarget, READ_BYTES_MAX);
 
     // Confined to the event loop.
     private boolean opened;
+    private boolean encrypted;
     private boolean hasWritten;
     private int silentIntervals;
     private @Nullable Future<?> keepAlive;
@@ -49,37 +56,56 @@ public final class FrameConnection {
         this.decoder = new FrameDecoder(frameBytesMax);
         channel.config()
                 .setAllocator(PooledByteBufAllocator.DEFAULT)
-                .setRecvByteBufAllocator(
-                        new AdaptiveRecvByteBufAllocator(
-                                        READ_BYTES_MIN, READ_BYTES_MIN, READ_BYTES_MAX)
-                                .maxMessagesPerRead(READS_PER_POLL_MAX))
+                .setRecvByteBufAllocator(reads.maxMessagesPerRead(READS_PER_POLL_MAX))
                 .setWriteBufferWaterMark(WATER_MARKS)
                 .setOption(ChannelOption.TCP_NODELAY, true);
         channel.pipeline().addLast(new Handler());
     }
 
-    /// Sends the concatenation of `parts` as one frame and releases them. Thread-safe; the frames
-    /// of one thread are sent in order.
-    public void send(List<ByteBuf> parts) {
+    /// Sends the concatenation of `head` and `parts` as one frame, and releases the parts.
+    /// Thread-safe; the frames of one thread are sent in order.
+    public void send(byte[] head, List<ByteBuf> parts) {
         if (channel.eventLoop().inEventLoop()) {
-            write(parts);
-        } else if (!offer(() -> write(parts))) {
+            write(head, parts);
+        } else if (!offer(() -> write(head, parts))) {
             parts.forEach(ByteBuf::release);
         }
     }
 
-    private void write(List<ByteBuf> parts) {
-        int length = 0;
-        for (var part : parts) {
-            length += part.readableBytes();
+    private void write(byte[] head, List<ByteBuf> parts) {
+        int length = head.length;
+        for (int i = 0; i < parts.size(); i++) {
+            length += parts.get(i).readableBytes();
         }
         hasWritten = true;
+        var first =
+                channel.alloc()
+                        .ioBuffer(Integer.BYTES + head.length)
+                        .writeInt(length)
+                        .writeBytes(head);
         var noResult = channel.voidPromise();
-        var _ = channel.write(channel.alloc().ioBuffer(Integer.BYTES).writeInt(length), noResult);
-        for (var part : parts) {
-            var _ = channel.write(part, noResult);
+        if (encrypted && !parts.isEmpty()) {
+            // As one buffer, the frame fills its TLS records without being copied first.
+            var frame = channel.alloc().compositeBuffer(1 + parts.size());
+            var _ =
+                    channel.write(
+                            frame.addComponent(true, first).addComponents(true, parts), noResult);
+        } else {
+            var _ = channel.write(first, noResult);
+            for (int i = 0; i < parts.size(); i++) {
+                var _ = channel.write(parts.get(i), noResult);
+            }
         }
         channel.flush();
+    }
+
+    private void writeEmptyFrame() {
+        write(new byte[0], List.of());
+    }
+
+    /// Returns the buffer into which the socket reads next, or null for a new one.
+    private @Nullable ByteBuf readTarget() {
+        return opened && !encrypted && closeReason == null ? decoder.largeRemainder() : null;
     }
 
     /// Returns false while the socket does not keep up with the frames that were sent. Thread-safe.
@@ -117,7 +143,7 @@ public final class FrameConnection {
         if (++silentIntervals > SILENT_INTERVALS_MAX) {
             closeNow("the other node does not respond");
         } else if (opened && !hasWritten) {
-            write(List.of());
+            writeEmptyFrame();
         }
         hasWritten = false;
     }
@@ -136,13 +162,18 @@ public final class FrameConnection {
                                     KEEP_ALIVE_MS,
                                     TimeUnit.MILLISECONDS);
             // Two frames, because a client that tries TLS needs five bytes to detect plaintext.
-            write(List.of());
-            write(List.of());
+            writeEmptyFrame();
+            writeEmptyFrame();
         }
 
         private void open() {
             if (!opened && decoder.hasStarted()) {
                 opened = true;
+                var tls = channel.pipeline().get(SslHandler.class);
+                encrypted = tls != null;
+                if (encrypted) {
+                    tls.setWrapDataSize(0); // Each write is a whole frame.
+                }
                 listener.onOpened(FrameConnection.this);
             }
         }
@@ -164,6 +195,9 @@ public final class FrameConnection {
         private void onFrame(ByteBuf frame) {
             if (closeReason == null) {
                 open();
+                if (!encrypted && frame.readableBytes() >= LARGE_FRAME_BYTES) {
+                    reads.expectLargeFrame();
+                }
                 listener.onFrame(frame);
             } else {
                 frame.release();

@@ -7,10 +7,14 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// Splits a byte stream into frames: a 4-byte length followed by that many bytes. A frame that
-/// arrives in one read is a slice of the read buffer, and any other is copied once.
+/// arrives in one read is a slice of the read buffer. Any other gets a buffer of its own, into
+/// which the socket may read the [rest][#largeRemainder()].
 ///
 /// The first frame must be empty, so that the bytes of another protocol are not taken for a length.
 final class FrameDecoder {
+    /// A smaller rest of a frame is read together with the frames after it.
+    private static final int LARGE_REMAINDER_BYTES = 16 * 1024;
+
     private final int frameBytesMax;
     private boolean started;
     private int lengthBytesSeen;
@@ -25,7 +29,16 @@ final class FrameDecoder {
     /// Skips empty frames.
     ///
     /// @throws CorruptedFrameException if a length is negative or exceeds the limit
+    @SuppressWarnings("ReferenceEquality") // Tests for the buffer given to the socket.
     void decode(ByteBuf bytes, ByteBufAllocator allocator, Consumer<ByteBuf> frames) {
+        if (bytes == partial) {
+            if (!bytes.isWritable()) {
+                partial = null;
+                lengthBytesSeen = 0;
+                frames.accept(bytes);
+            }
+            return;
+        }
         while (bytes.isReadable()) {
             if (lengthBytesSeen < Integer.BYTES) {
                 readLengthByte(bytes.readUnsignedByte());
@@ -37,6 +50,12 @@ final class FrameDecoder {
                 frames.accept(frame);
             }
         }
+    }
+
+    /// Returns the buffer of the incomplete frame if much of it is missing, and otherwise null. The
+    /// caller may write the next bytes to it, and then passes it to [#decode].
+    @Nullable ByteBuf largeRemainder() {
+        return partial != null && partial.writableBytes() >= LARGE_REMAINDER_BYTES ? partial : null;
     }
 
     /// Returns true once the first frame has arrived.

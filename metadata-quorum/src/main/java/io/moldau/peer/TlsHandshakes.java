@@ -26,7 +26,7 @@ final class TlsHandshakes {
         var parameters = engine.getSSLParameters();
         parameters.setApplicationProtocols(new String[] {"h2"});
         engine.setSSLParameters(parameters);
-        var handler = new SslHandler(engine, BLOCKING);
+        var handler = new HeapSslHandler(engine, BLOCKING);
         handler.setHandshakeTimeoutMillis(HANDSHAKE_TIMEOUT_MS);
         return handler;
     }

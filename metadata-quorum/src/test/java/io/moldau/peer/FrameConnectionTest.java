@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.moldau.env.HostPort;
 import io.moldau.peer.PeerProtection.Fallback;
 import io.netty.buffer.ByteBuf;
-import io.netty.buffer.Unpooled;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
 import java.net.InetAddress;
@@ -203,7 +202,7 @@ class FrameConnectionTest {
 
         @Override
         public void onOpened(FrameConnection connection) {
-            connection.send(List.of(Unpooled.copiedBuffer(MESSAGE, UTF_8)));
+            connection.send(MESSAGE.getBytes(UTF_8), List.of());
         }
 
         @Override
@@ -251,7 +250,7 @@ class FrameConnectionTest {
         @Override
         public void onFrame(ByteBuf frame) {
             assertThat(serverLoop.next().inEventLoop()).isTrue();
-            connection.send(List.of(frame));
+            connection.send(new byte[0], List.of(frame));
         }
 
         @Override

@@ -1,5 +1,6 @@
 package io.moldau.broker.net;
 
+import io.moldau.peer.FrameAllocator;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.Unpooled;
@@ -27,13 +28,15 @@ final class FrameReader {
     /// than copying the start of that frame.
     private static final int LARGE_FRAME_BYTES = 32 * 1024;
 
+    private static final int READ_BYTES_MAX = 64 * 1024;
     private static final int LENGTH_UNKNOWN = -1;
 
     private final Receiver receiver;
     private final ReadGate gate;
     private final MemoryBudget budget;
     private int frameBytesMax;
-    private final FrameAllocator allocator = new FrameAllocator(this::writablePartialFrame);
+    private final FrameAllocator allocator =
+            new FrameAllocator(this::writablePartialFrame, READ_BYTES_MAX);
 
     private final Deque<ByteBuf> pendingBuffers = new ArrayDeque<>(2);
     private int lengthBytesSeen;

@@ -1,20 +1,20 @@
 package io.moldau.broker.net;
 
+import io.moldau.peer.HeapSslHandler;
 import io.netty.channel.ChannelHandlerContext;
-import io.netty.handler.ssl.SslHandler;
 import java.util.concurrent.Executor;
 import javax.net.ssl.SSLEngine;
 
-/// Netty's [SslHandler] with two changes.
+/// The TLS handler of a client connection, with two changes.
 ///
 /// - Writes are encrypted without being coalesced. Netty would first gather them into 16 KB
 ///   buffers, which slightly exceed the JDK's TLS record payload, so nearly every byte would be
 ///   copied once more.
 /// - A handshake failure after the client has disconnected is ignored. Netty would log a stack
 ///   trace for each.
-final class TlsHandler extends SslHandler {
+final class TlsHandler extends HeapSslHandler {
     TlsHandler(SSLEngine engine, Executor handshakeExecutor) {
-        super(engine, false, handshakeExecutor);
+        super(engine, handshakeExecutor);
         setWrapDataSize(0);
     }
 

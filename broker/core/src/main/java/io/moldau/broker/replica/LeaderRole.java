@@ -5,6 +5,7 @@ import io.moldau.broker.replication.LeaderEvent;
 import io.moldau.broker.replication.LeaderReplica;
 import io.moldau.broker.replication.stream.FollowerCursor;
 import io.moldau.broker.replication.stream.FrameBuilder;
+import io.moldau.broker.replication.stream.ReadRecords;
 import io.moldau.env.RateLimitedLogger;
 import io.moldau.log.PartitionLog;
 import io.moldau.log.SalvageReader;
@@ -45,6 +46,7 @@ final class LeaderRole implements ReplicaRole {
     // Only for a corrupt log.
     private final Map<FollowerCursor, SalvageReader> salvageReaders = new HashMap<>();
     private final FollowerThrottles throttles;
+    private final SharedRead sharedRead;
     private final long startedAtMs;
     private long verifiedAtMs;
 
@@ -66,6 +68,7 @@ final class LeaderRole implements ReplicaRole {
         this.owner = owner;
         this.listener = listener;
         this.throttles = new FollowerThrottles(context, logHandle, owner);
+        this.sharedRead = new SharedRead(context.shard());
         var log = logHandle.log();
         log.startEpoch(image.leaderEpoch());
         highWatermark.storeInLog();
@@ -355,14 +358,41 @@ final class LeaderRole implements ReplicaRole {
     /// Adds the follower's next records to the frame. Returns false if there are none.
     private boolean fill(FollowerCursor follower, FrameBuilder frame, PartitionLog log) {
         long from = follower.nextOffset();
-        var batches = log.readWhole(from, bytesFor(follower, frame));
+        int bytesMax = bytesFor(follower, frame);
+        var shared = sharedRead.find(from, bytesMax);
+        if (shared != null) {
+            add(follower, frame, log, shared);
+            return true;
+        }
+        var batches = log.readWhole(from, bytesMax);
         if (batches == null) {
             return false;
         }
-        var update = updateWithRecords(follower, log, batches.nextOffset());
-        frame.add(update, batches, read -> log.scrubber().validateRead(read, batches, from));
-        onFilled(follower, log, batches.nextOffset(), batches.sizeBytes());
+        var read =
+                ReadRecords.of(batches, bytes -> log.scrubber().validateRead(bytes, batches, from));
+        try {
+            add(follower, frame, log, read);
+        } finally {
+            keepIfNeeded(from, read);
+        }
         return true;
+    }
+
+    private void add(
+            FollowerCursor follower, FrameBuilder frame, PartitionLog log, ReadRecords read) {
+        frame.add(updateWithRecords(follower, log, read.nextOffset()), read);
+        onFilled(follower, log, read.nextOffset(), read.sizeBytes());
+    }
+
+    /// Keeps records that start at `from` if another follower needs them next, or else closes them.
+    private void keepIfNeeded(long from, ReadRecords read) {
+        for (int i = 0; i < followers.size(); i++) {
+            if (followers.get(i).nextOffset() == from) {
+                sharedRead.keep(from, read);
+                return;
+            }
+        }
+        read.close();
     }
 
     private Update.Builder updateWithRecords(FollowerCursor follower, PartitionLog log, long to) {
@@ -400,7 +430,9 @@ final class LeaderRole implements ReplicaRole {
                         .read(from, bytesFor(follower, frame));
         var intact = chunk.whole();
         if (intact != null) {
-            frame.add(updateWithRecords(follower, log, chunk.nextOffset()), intact, _ -> {});
+            try (var read = ReadRecords.of(intact, _ -> {})) {
+                frame.add(updateWithRecords(follower, log, chunk.nextOffset()), read);
+            }
             onFilled(follower, log, chunk.nextOffset(), intact.sizeBytes());
             return true;
         }

@@ -9,8 +9,6 @@ import io.moldau.proto.replication.LeaderHeader;
 import io.moldau.proto.replication.Open;
 import io.moldau.proto.replication.Rejected;
 import io.moldau.proto.replication.Update;
-import java.util.ArrayList;
-import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -18,6 +16,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -90,12 +89,19 @@ final class FollowerStream implements StreamListener<FollowerFrame> {
             fail("the first frame must identify the follower");
             return;
         }
+        if (frame.getInvalidRecordsReportsCount() + frame.getClosedCount() + frame.getOpensCount()
+                > 0) {
+            updateHandles(frame);
+        }
+        acknowledge(frame.getAcksList());
+        releaseCredit(frame.getConsumedBytes());
+    }
+
+    private void updateHandles(FollowerFrame frame) {
         // Before the handles are closed.
         frame.getInvalidRecordsReportsList().forEach(this::onInvalidRecordsReport);
         frame.getClosedList().forEach(this::close);
         frame.getOpensList().forEach(this::open);
-        acknowledge(frame.getAcksList());
-        releaseCredit(frame.getConsumedBytes());
     }
 
     private boolean onHello(Hello first) {
@@ -147,32 +153,40 @@ final class FollowerStream implements StreamListener<FollowerFrame> {
         return OutgoingFrame.withoutRecords(LeaderHeader.newBuilder().addUpdates(update).build());
     }
 
+    /// Submits one task for consecutive acknowledgements of the same shard. If both nodes have the
+    /// same shards, that is one task per frame.
     private void acknowledge(List<Ack> acks) {
-        if (acks.size() == 1) { // The common case.
-            var ack = acks.getFirst();
-            var cursor = cursors.get(ack.getHandle());
-            if (cursor != null) {
-                cursor.partition().shard().offer(() -> deliverAck(cursor, ack));
-            }
-            return;
-        }
-        var byShard = new IdentityHashMap<Shard, List<Ack>>();
-        for (var ack : acks) {
-            var cursor = cursors.get(ack.getHandle());
-            if (cursor != null) {
-                byShard.computeIfAbsent(cursor.partition().shard(), _ -> new ArrayList<>())
-                        .add(ack);
+        var targets = new FollowerCursor[acks.size()];
+        Shard shard = null;
+        int first = 0;
+        for (int i = 0; i < targets.length; i++) {
+            var cursor = cursors.get(acks.get(i).getHandle());
+            targets[i] = cursor;
+            if (cursor != null && !cursor.partition().shard().equals(shard)) {
+                submitAcks(shard, acks, targets, first, i);
+                shard = cursor.partition().shard();
+                first = i;
             }
         }
-        byShard.forEach((shard, shardAcks) ->
-                shard.offer(() -> {
-                    for (var ack : shardAcks) {
-                        var cursor = cursors.get(ack.getHandle());
-                        if (cursor != null) {
-                            deliverAck(cursor, ack);
-                        }
+        submitAcks(shard, acks, targets, first, targets.length);
+    }
+
+    /// @param targets the cursor of each acknowledgement, or null if its handle is closed
+    private static void submitAcks(
+            @Nullable Shard shard,
+            List<Ack> acks,
+            @Nullable FollowerCursor[] targets,
+            int from,
+            int to) {
+        if (shard != null) {
+            shard.offer(() -> {
+                for (int i = from; i < to; i++) {
+                    if (targets[i] != null) {
+                        deliverAck(targets[i], acks.get(i));
                     }
-                }));
+                }
+            });
+        }
     }
 
     private static void deliverAck(FollowerCursor cursor, Ack ack) {

@@ -1,16 +1,12 @@
 package io.moldau.broker.replication.stream;
 
-import io.moldau.log.WholeBatches;
 import io.moldau.proto.replication.LeaderHeader;
 import io.moldau.proto.replication.Update;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.PooledByteBufAllocator;
-import io.netty.buffer.Unpooled;
-import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Consumer;
 
 /// Builds one outgoing frame on a shard thread.
 public final class FrameBuilder {
@@ -46,28 +42,12 @@ public final class FrameBuilder {
         header.addUpdates(update);
     }
 
-    /// Adds an update with records, which are read immediately with as few system calls as
-    /// possible. Releases the caller's reference to the slice.
-    ///
-    /// @param check validates the bytes that were read, and throws if they are invalid
-    /// @throws UncheckedIOException on a disk error, in which case nothing is added
-    public void add(Update.Builder update, WholeBatches batches, Consumer<ByteBuffer> check) {
-        var slice = batches.slice();
-        int length = slice.length();
-        var buffer = Unpooled.EMPTY_BUFFER;
-        try {
-            buffer = PooledByteBufAllocator.DEFAULT.directBuffer(length);
-            var bytes = buffer.nioBuffer(0, length);
-            slice.readFully(bytes);
-            check.accept(bytes.flip());
-            add(update, buffer.writerIndex(length).retain());
-        } finally {
-            buffer.release();
-            slice.release();
-        }
+    /// Adds an update with records, without copying them. The caller still closes `read`.
+    public void add(Update.Builder update, ReadRecords read) {
+        add(update, read.retainedView());
     }
 
-    /// Adds an update with records that are already in memory.
+    /// Adds an update with a copy of `batch`.
     public void add(Update.Builder update, ByteBuffer batch) {
         var buffer = PooledByteBufAllocator.DEFAULT.directBuffer(batch.remaining());
         add(update, buffer.writeBytes(batch.duplicate()));

@@ -11,14 +11,13 @@ import io.moldau.proto.replication.InvalidRecordsReport;
 import io.moldau.proto.replication.Open;
 import io.moldau.proto.replication.Update;
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
-import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
 
 /// The follower's end of one stream to a leader node. A reconnect creates a new instance.
 ///
@@ -167,65 +166,86 @@ public final class LeaderStream {
         }
     }
 
-    /// Dispatches one frame to the shards. The last shard to finish releases it.
+    /// Dispatches one frame to the shards, with one task for consecutive updates of the same shard.
+    /// On the stream of one shard, that is one task per frame. The last task releases the frame.
     private final class Delivery {
         private final IncomingFrame frame;
-        private final AtomicInteger shardsLeft = new AtomicInteger(1);
+        private final List<Update> updates;
+
+        /// The partition of each update, or null if its handle is closed.
+        private final @Nullable FollowerPartition[] partitions;
+
+        private final AtomicInteger tasksLeft = new AtomicInteger(1);
 
         Delivery(IncomingFrame frame) {
             this.frame = frame;
+            this.updates = frame.updates();
+            this.partitions = new FollowerPartition[updates.size()];
         }
 
         void start() {
-            var byShard = new IdentityHashMap<Shard, List<Item>>(4);
-            int offset = 0;
-            Shard lastShard = null;
-            for (var update : frame.updates()) {
+            Shard shard = null;
+            int first = 0;
+            int firstAt = 0;
+            int at = 0;
+            for (int i = 0; i < partitions.length; i++) {
+                var update = updates.get(i);
                 var partition = opened.get(update.getHandle());
-                if (partition != null) {
-                    lastShard = partition.shard();
-                    byShard.computeIfAbsent(lastShard, _ -> new ArrayList<>())
-                            .add(new Item(partition, update, offset));
+                partitions[i] = partition;
+                if (partition != null && !partition.shard().equals(shard)) {
+                    submit(shard, first, i, firstAt);
+                    shard = partition.shard();
+                    first = i;
+                    firstAt = at;
                 }
-                offset += update.getRecordsBytes();
+                at += update.getRecordsBytes();
             }
-            shardsLeft.addAndGet(byShard.size());
-            byShard.forEach((shard, items) -> {
-                if (!shard.offer(() -> deliver(shard, items))) {
-                    onShardDone(shard);
-                }
-            });
-            onShardDone(lastShard == null ? link.shard() : lastShard);
+            submit(shard, first, partitions.length, firstAt);
+            onTaskDone(shard == null ? link.shard() : shard);
         }
 
-        private void deliver(Shard shard, List<Item> items) {
+        /// Submits the updates from index `from` up to `to`, whose records start at `recordsAt`.
+        private void submit(@Nullable Shard shard, int from, int to, int recordsAt) {
+            if (shard != null) {
+                tasksLeft.incrementAndGet();
+                if (!shard.offer(() -> deliver(shard, from, to, recordsAt))) {
+                    onTaskDone(shard);
+                }
+            }
+        }
+
+        private void deliver(Shard shard, int from, int to, int recordsAt) {
             try {
-                items.forEach(this::deliver);
+                int at = recordsAt;
+                for (int i = from; i < to; i++) {
+                    var update = updates.get(i);
+                    if (partitions[i] != null) {
+                        deliver(partitions[i], update, at);
+                    }
+                    at += update.getRecordsBytes();
+                }
             } finally {
-                onShardDone(shard);
+                onTaskDone(shard);
             }
         }
 
         @SuppressWarnings("CatchingUnchecked") // A failure must not affect other partitions.
-        private void deliver(Item item) {
-            var update = item.update;
+        private void deliver(FollowerPartition partition, Update update, int recordsAt) {
             try {
-                ByteBuffer records = frame.records(item.offset, update.getRecordsBytes());
-                item.partition.onUpdate(LeaderStream.this, update.getHandle(), update, records);
+                ByteBuffer records = frame.records(recordsAt, update.getRecordsBytes());
+                partition.onUpdate(LeaderStream.this, update.getHandle(), update, records);
             } catch (RuntimeException | Error e) {
-                item.partition.onUpdateFailed(
+                partition.onUpdateFailed(
                         LeaderStream.this, update.getHandle(), Tasks.asException(e));
             }
         }
 
-        private void onShardDone(Shard shard) {
-            if (shardsLeft.decrementAndGet() == 0) {
+        private void onTaskDone(Shard shard) {
+            if (tasksLeft.decrementAndGet() == 0) {
                 int bytes = frame.recordsBytes();
                 frame.close();
                 onConsumed(shard, bytes);
             }
         }
     }
-
-    private record Item(FollowerPartition partition, Update update, int offset) {}
 }

@@ -5,7 +5,7 @@ import com.google.protobuf.WireFormat;
 import io.moldau.proto.replication.LeaderFrame;
 import io.moldau.proto.replication.LeaderHeader;
 import io.netty.buffer.ByteBuf;
-import io.netty.buffer.PooledByteBufAllocator;
+import io.netty.buffer.Unpooled;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
@@ -16,8 +16,6 @@ import java.util.List;
 /// @param records the records of each update that has any; the frame owns the buffers
 /// @param recordsBytes their total size
 public record OutgoingFrame(LeaderHeader header, List<ByteBuf> records, int recordsBytes) {
-    /// The tags and lengths of both fields.
-    private static final int PREFIX_BYTES_MAX = 12;
 
     static OutgoingFrame withoutRecords(LeaderHeader header) {
         return new OutgoingFrame(header, List.of(), 0);
@@ -25,13 +23,27 @@ public record OutgoingFrame(LeaderHeader header, List<ByteBuf> records, int reco
 
     /// Returns the buffers whose concatenation is the `LeaderFrame` message. The caller must
     /// release them.
+    public List<ByteBuf> encode() {
+        var parts = new ArrayList<ByteBuf>(1 + records.size());
+        parts.add(Unpooled.wrappedBuffer(head()));
+        parts.addAll(records);
+        return parts;
+    }
+
+    /// Returns the part of the `LeaderFrame` message that precedes the records.
     ///
     /// ```
     /// tag of LeaderFrame.header  | length | header
     /// tag of LeaderFrame.records | length | records      (omitted if there are no records)
     /// ```
-    public List<ByteBuf> encode() {
-        var bytes = new byte[header.getSerializedSize() + PREFIX_BYTES_MAX];
+    byte[] head() {
+        int size = CodedOutputStream.computeMessageSize(LeaderFrame.HEADER_FIELD_NUMBER, header);
+        if (recordsBytes > 0) {
+            size +=
+                    CodedOutputStream.computeUInt32Size(
+                            LeaderFrame.RECORDS_FIELD_NUMBER, recordsBytes);
+        }
+        var bytes = new byte[size];
         var out = CodedOutputStream.newInstance(bytes);
         try {
             out.writeMessage(LeaderFrame.HEADER_FIELD_NUMBER, header);
@@ -43,10 +55,6 @@ public record OutgoingFrame(LeaderHeader header, List<ByteBuf> records, int reco
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-        int length = out.getTotalBytesWritten();
-        var parts = new ArrayList<ByteBuf>(1 + records.size());
-        parts.add(PooledByteBufAllocator.DEFAULT.directBuffer(length).writeBytes(bytes, 0, length));
-        parts.addAll(records);
-        return parts;
+        return bytes;
     }
 }

@@ -12,7 +12,7 @@ import io.moldau.proto.replication.FollowerFrame;
 import io.moldau.proto.replication.Hello;
 import io.moldau.proto.replication.ReplicationGrpc;
 import io.netty.buffer.ByteBuf;
-import io.netty.buffer.PooledByteBufAllocator;
+import io.netty.buffer.ByteBufUtil;
 import io.netty.channel.EventLoop;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -75,7 +75,7 @@ public record PlainTransport(PeerServer server, PeerChannels channels, Shards sh
         @Override
         public void onFrame(ByteBuf frame) {
             try {
-                stream.onFrame(FollowerFrame.parseFrom(frame.nioBuffer()));
+                stream.onFrame(FollowerFrame.parseFrom(ByteBufUtil.getBytes(frame)));
             } catch (InvalidProtocolBufferException e) {
                 throw new UncheckedIOException(e);
             } finally {
@@ -97,7 +97,7 @@ public record PlainTransport(PeerServer server, PeerChannels channels, Shards sh
 
         @Override
         public void send(OutgoingFrame frame) {
-            connection.send(frame.encode());
+            connection.send(frame.head(), frame.records());
         }
 
         @Override
@@ -155,9 +155,7 @@ public record PlainTransport(PeerServer server, PeerChannels channels, Shards sh
 
         @Override
         public void send(FollowerFrame frame) {
-            var bytes = frame.toByteArray();
-            var buffer = PooledByteBufAllocator.DEFAULT.directBuffer(bytes.length);
-            connection.send(List.of(buffer.writeBytes(bytes)));
+            connection.send(frame.toByteArray(), List.of());
         }
 
         @Override

@@ -299,7 +299,9 @@ class StreamsTest {
             }
             var batches = log.readWhole(follower.nextOffset(), Math.max(1, frame.remainingBytes()));
             bytesRead.addAndGet(batches.sizeBytes());
-            frame.add(update, batches, _ -> {});
+            try (var read = ReadRecords.of(batches, _ -> {})) {
+                frame.add(update, read);
+            }
             follower.sentUpTo(batches.nextOffset());
             if (batches.nextOffset() < end) {
                 follower.scheduleSend();

@@ -1,4 +1,4 @@
-package io.moldau.broker.net;
+package io.moldau.peer;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
@@ -11,23 +11,25 @@ import org.jspecify.annotations.Nullable;
 ///
 /// This avoids a copy: the kernel writes a large frame directly into the buffer from which it is
 /// appended to the log. Each channel has its own allocator.
-final class FrameAllocator extends DefaultMaxMessagesRecvByteBufAllocator {
-    static final int GUESS_BYTES_MIN = 512;
-    static final int GUESS_BYTES_MAX = 64 * 1024;
+public final class FrameAllocator extends DefaultMaxMessagesRecvByteBufAllocator {
+    private static final int GUESS_BYTES_MIN = 512;
 
     private final Supplier<@Nullable ByteBuf> partialFrame;
+    private final int guessBytesMax;
     private int guessBytes = 2048;
     private boolean readWasSmall;
 
     /// @param partialFrame supplies the partial frame's buffer if it is writable, otherwise null;
     ///   the buffer must have no space for bytes of the next frame
-    FrameAllocator(Supplier<@Nullable ByteBuf> partialFrame) {
+    /// @param guessBytesMax the size limit of the other buffers
+    public FrameAllocator(Supplier<@Nullable ByteBuf> partialFrame, int guessBytesMax) {
+        this.guessBytesMax = guessBytesMax;
         this.partialFrame = partialFrame;
     }
 
     /// Shrinks the next read, because a large frame is usually followed by another. A small read
     /// suffices to get its length and leaves little to copy into the frame's buffer.
-    void expectLargeFrame() {
+    public void expectLargeFrame() {
         guessBytes = GUESS_BYTES_MIN;
     }
 
@@ -38,7 +40,7 @@ final class FrameAllocator extends DefaultMaxMessagesRecvByteBufAllocator {
 
     private void adjustGuess(int attempted, int actual) {
         if (actual == attempted) {
-            guessBytes = Math.min(guessBytes * 4, GUESS_BYTES_MAX);
+            guessBytes = Math.min(guessBytes * 4, guessBytesMax);
             readWasSmall = false;
         } else if (actual > 0 && actual < guessBytes / 2) {
             // Shrink only after two small reads: a single one is often just the end of a burst.
