@@ -13,5 +13,7 @@
 
   <dependencies>
     <dependency><groupId>io.moldau</groupId><artifactId>broker-common</artifactId></dependency>
+    <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-core</artifactId></dependency>
+    <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
   </dependencies>
 </project>
