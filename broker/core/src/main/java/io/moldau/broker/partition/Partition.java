@@ -352,11 +352,6 @@ public final class Partition implements MovableLog {
         replica.logHandle().reconfigure();
     }
 
-    /// Creates the partition directory, so that a new topic exists on disk before its first record.
-    void create() {
-        replica.createLog();
-    }
-
     /// Deletes the files of a partition that is no longer assigned to this node.
     void delete(boolean toTrash) {
         replica.stop();

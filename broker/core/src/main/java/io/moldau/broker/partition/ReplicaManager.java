@@ -232,10 +232,12 @@ public final class ReplicaManager {
             partition.replica().logHandle().setPredecessorDeletion(previous);
         }
         partitions.put(name, partition);
+        boolean isReplicated = view.image().replicas().size() > 1;
+        boolean defersRole = isNew && isReplicated && view.image().leaderEpoch() == 0;
         if (isNew) {
-            shard.execute(partition::create);
+            shard.execute(() -> partition.replica().createLog(defersRole));
         }
-        if (view.image().replicas().size() > 1) {
+        if (isReplicated && !defersRole) {
             partition.applyMetadata(view);
         }
     }

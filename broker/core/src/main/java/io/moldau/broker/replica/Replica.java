@@ -46,7 +46,7 @@ public final class Replica {
     /// Returns true if this replica is the active leader, which accepts appends and serves all
     /// reads.
     public boolean isLeader() {
-        return roleManager.role().isLeader();
+        return roleManager.currentRole().isLeader();
     }
 
     /// Returns true if this replica has had no role but the leader's since `epoch`, so that its log
@@ -57,20 +57,20 @@ public final class Replica {
 
     /// Returns true if this replica is an active follower.
     public boolean isFollower() {
-        return roleManager.role() instanceof FollowerRole;
+        return roleManager.currentRole() instanceof FollowerRole;
     }
 
     /// Returns the committed offsets that a follower lacks, as of the leader's last update;
     /// otherwise 0. The log must be open.
     public long followerLag() {
-        return roleManager.role() instanceof FollowerRole follower
+        return roleManager.currentRole() instanceof FollowerRole follower
                 ? Math.max(0, follower.leaderHighWatermark() - logHandle.log().logEndOffset())
                 : 0;
     }
 
     /// Returns the partition's leader epoch as of this replica's current role.
     public int leaderEpoch() {
-        return roleManager.role().leaderEpoch();
+        return roleManager.currentRole().leaderEpoch();
     }
 
     /// Returns the latest metadata. May be called from any thread.
@@ -94,7 +94,7 @@ public final class Replica {
     /// Returns the offset from which another replica may still have to copy this log. No replica
     /// copies from a follower, but an offline replica may resume its leadership in the same epoch.
     public long replicatedEndOffset() {
-        return switch (roleManager.role()) {
+        return switch (roleManager.currentRole()) {
             case LeaderRole leader -> leader.replicatedEndOffset();
             case FollowerRole _, ReplicaRole.SoleReplica _ -> Long.MAX_VALUE;
             case ReplicaRole.Offline _ -> 0;
@@ -104,7 +104,7 @@ public final class Replica {
     /// Returns true if the high watermark may be reported to consumers. A new leader must first
     /// catch up with what earlier leaders committed.
     public boolean isHighWatermarkCurrent() {
-        return !(roleManager.role() instanceof LeaderRole leader)
+        return !(roleManager.currentRole() instanceof LeaderRole leader)
                 || leader.isHighWatermarkCurrent();
     }
 
@@ -152,7 +152,7 @@ public final class Replica {
     private void onAppended(int bytes) {
         listener.onBytesAppended(bytes);
         logHandle.onAppended(bytes);
-        roleManager.role().onAckableEndAdvanced();
+        roleManager.currentRole().onAckableEndAdvanced();
     }
 
     private AppendResult afterAppend(AppendResult result) {
@@ -164,8 +164,16 @@ public final class Replica {
 
     /// Creates the log directory asynchronously, so that a new topic exists on disk before its
     /// first record.
-    public void createLog() {
-        var _ = logHandle.isOpeningAsync();
+    ///
+    /// @param takesRole whether to take the assigned role when the log exists, or earlier if a
+    ///   request needs it. A leader that took it at once would create its log on the shard thread.
+    public void createLog(boolean takesRole) {
+        boolean isOpening = logHandle.isOpeningAsync();
+        if (takesRole && isOpening) {
+            roleManager.deferRole();
+        } else if (takesRole) {
+            applyMetadata();
+        }
     }
 
     /// Checkpoints a new log start offset and, on the leader, propagates it to the followers.
@@ -176,7 +184,7 @@ public final class Replica {
                 logHandle.logStartOffset(),
                 highWatermark.offset());
         logHandle.storeLogStart();
-        if (roleManager.role() instanceof LeaderRole leader) {
+        if (roleManager.currentRole() instanceof LeaderRole leader) {
             leader.onLogStartAdvanced();
         }
     }
@@ -184,14 +192,15 @@ public final class Replica {
     /// Returns true if this replica is the leader and may redirect a consumer to `node`, because
     /// that node can serve `offset`.
     public boolean mayReadAt(int node, long offset) {
-        return roleManager.role() instanceof LeaderRole leader && leader.mayReadAt(node, offset);
+        return roleManager.currentRole() instanceof LeaderRole leader
+                && leader.mayReadAt(node, offset);
     }
 
     /// Returns the lowest durable log start offset of all replicas in the ISR or ELR. None of them
     /// has records below it, even after a crash. Returns -1 while one of them has not reported its
     /// offset.
     public long lowWatermark() {
-        return roleManager.role() instanceof LeaderRole leader
+        return roleManager.currentRole() instanceof LeaderRole leader
                 ? leader.lowWatermark()
                 : logHandle.durableStartOffset();
     }
@@ -208,7 +217,7 @@ public final class Replica {
     /// Returns true if this node is the elected leader but is offline because of its disk.
     public boolean isOfflineLeader() {
         return view().image().leader() == context.nodeId()
-                && roleManager.role() instanceof ReplicaRole.Offline
+                && roleManager.currentRole() instanceof ReplicaRole.Offline
                 && context.peers().isNodeRegistered()
                 && !roleManager.isStopped();
     }

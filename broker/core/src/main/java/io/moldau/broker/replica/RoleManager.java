@@ -26,6 +26,7 @@ final class RoleManager implements RoleOwner {
     private ReplicaRole role;
     private @Nullable PartitionView transitionView;
     private boolean stopped;
+    private boolean isRoleDeferred;
     private long restartOffset = -1;
     private int leaderSinceEpoch;
 
@@ -72,6 +73,19 @@ final class RoleManager implements RoleOwner {
         return role.isLeader() && leaderSinceEpoch <= epoch;
     }
 
+    /// Leaves the first transition to [#onAsyncOpenFinished()] or [#currentRole()].
+    void deferRole() {
+        isRoleDeferred = true;
+    }
+
+    /// Returns the role after a deferred transition has been performed.
+    ReplicaRole currentRole() {
+        if (isRoleDeferred) {
+            logHandle.runGuarded(this::applyMetadata);
+        }
+        return role;
+    }
+
     FollowerRequestDispatcher followerRequests() {
         return followerRequests;
     }
@@ -93,6 +107,7 @@ final class RoleManager implements RoleOwner {
     /// Transitions to the role that the latest metadata assigns, or updates the current role if it
     /// continues.
     void applyMetadata() {
+        isRoleDeferred = false;
         if (stopped) {
             return;
         }
@@ -232,6 +247,9 @@ final class RoleManager implements RoleOwner {
     /// Runs the periodic checks. A replica that is offline after a disk failure retries its
     /// transition.
     void tick() {
+        if (isRoleDeferred) {
+            return;
+        }
         logHandle.runGuarded(() -> {
             if (!(role instanceof ReplicaRole.Offline)) {
                 role.tick();

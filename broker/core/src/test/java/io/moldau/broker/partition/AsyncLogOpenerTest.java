@@ -9,6 +9,7 @@ import io.moldau.broker.replication.ReplicationSettings;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.AfterEach;
@@ -54,6 +55,37 @@ class AsyncLogOpenerTest {
         eventually(() ->
                 assertThat(cluster.node(1).<Long>onShard(Partition::logStartOffset)).isZero());
         assertThat(operationsOnShardThreads(1)).isEmpty();
+    }
+
+    @Test
+    void aNewLeadersLogIsCreatedOffTheShardThread() {
+        cluster.start(1);
+        cluster.start(2);
+        cluster.disk(1).observe(diskOperations::add);
+
+        cluster.createTopic(1, 2);
+
+        eventually(() ->
+                assertThat(cluster.node(1).<Long>onShard(Partition::logStartOffset)).isZero());
+        assertThat(operationsOnShardThreads(1))
+                .filteredOn(operation -> operation.method().equals("list"))
+                .isEmpty();
+    }
+
+    @Test
+    void aRequestFindsTheLeaderOfANewPartitionBeforeItsLogExists() {
+        cluster.start(1);
+        cluster.start(2);
+        var released = new CompletableFuture<Void>();
+        cluster.node(1).shards().all().forEach(shard -> shard.execute(released::join));
+        cluster.createTopic(1, 2);
+        var partition = cluster.node(1).partition();
+
+        var isLeader =
+                CompletableFuture.supplyAsync(partition.replica()::isLeader, partition.shard());
+        released.complete(null);
+
+        assertThat(isLeader.join()).isTrue();
     }
 
     @Test

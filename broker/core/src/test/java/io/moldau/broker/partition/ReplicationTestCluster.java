@@ -236,6 +236,10 @@ final class ReplicationTestCluster implements AutoCloseable {
             apply(new MetadataCommand.UnfenceNode(id, nodeEpoch));
         }
 
+        Shards shards() {
+            return shards;
+        }
+
         Partition partition() {
             return replicaManager.all().stream()
                     .filter(partition -> partition.name().equals(new TopicPartition(TOPIC, 0)))
