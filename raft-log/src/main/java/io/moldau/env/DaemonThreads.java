@@ -4,12 +4,15 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 
 /// Platform threads for background work, which do not keep the process alive.
 public final class DaemonThreads {
+    private static final long ON_DEMAND_IDLE_SECONDS = 2;
+
     private DaemonThreads() {}
 
     public static Thread.Builder named(String name) {
@@ -31,6 +34,14 @@ public final class DaemonThreads {
 
     public static ScheduledExecutorService scheduler(String name) {
         return Executors.newSingleThreadScheduledExecutor(named(name).factory());
+    }
+
+    /// Like [#scheduler], but the thread exists only while a task is scheduled, and shortly after.
+    public static ScheduledExecutorService onDemandScheduler(String name) {
+        var scheduler = new ScheduledThreadPoolExecutor(1, named(name).factory());
+        scheduler.setKeepAliveTime(ON_DEMAND_IDLE_SECONDS, TimeUnit.SECONDS);
+        scheduler.allowCoreThreadTimeOut(true);
+        return scheduler;
     }
 
     /// Runs `task` after every `delayMs` until the scheduler stops; see [Tasks#runSafely].

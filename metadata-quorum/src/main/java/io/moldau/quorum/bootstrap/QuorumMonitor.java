@@ -1,5 +1,6 @@
 package io.moldau.quorum.bootstrap;
 
+import io.moldau.env.DaemonThreads;
 import io.moldau.env.HostPort;
 import io.moldau.env.Tasks;
 import io.moldau.peer.PeerChannels;
@@ -69,7 +70,8 @@ public final class QuorumMonitor implements AutoCloseable {
     }
 
     public void start() {
-        Thread.ofVirtual().name("quorum-monitor").start(this::run);
+        // A virtual thread that wakes periodically would keep two threads of the JDK alive.
+        DaemonThreads.named("quorum-monitor").start(this::run);
     }
 
     /// Called when this node has applied the metadata log.

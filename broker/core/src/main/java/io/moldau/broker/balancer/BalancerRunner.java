@@ -2,6 +2,8 @@ package io.moldau.broker.balancer;
 
 import io.moldau.env.DaemonThreads;
 import io.moldau.metadata.BalancerCommand;
+import io.moldau.metadata.BalancerImage;
+import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.MetadataCommand;
 import io.moldau.metadata.MetadataCommand.ChangeBalancer;
 import io.moldau.metadata.balancer.BalancerStatus;
@@ -15,8 +17,10 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import java.util.function.IntFunction;
 import java.util.function.Supplier;
@@ -35,7 +39,8 @@ final class BalancerRunner implements AutoCloseable {
     private final MetadataQuorum quorum;
     private final Supplier<BalancerSettings> settings;
     private final IntFunction<CompletableFuture<NodeLoad>> loads;
-    private final ScheduledExecutorService thread = DaemonThreads.scheduler("balancer");
+    private final ScheduledExecutorService thread = DaemonThreads.onDemandScheduler("balancer");
+    private final AtomicBoolean isTicking = new AtomicBoolean();
 
     /// The latest request to each node. It completes when the core has received the result.
     private final Map<Integer, CompletableFuture<?>> loadRequests = new HashMap<>();
@@ -53,8 +58,23 @@ final class BalancerRunner implements AutoCloseable {
         this.loads = loads;
     }
 
+    /// A single node has nothing to balance, so the ticks begin when that changes.
     void start() {
-        DaemonThreads.repeat(thread, TICK_MS, this::tick, LOGGER, "balancer step failed");
+        quorum.onPublished((_, image) -> maybeStartTicking(image));
+        maybeStartTicking(quorum.image());
+    }
+
+    private void maybeStartTicking(ClusterImage image) {
+        if (isTicking.get()
+                || (image.nodes().size() <= 1 && image.balancer().equals(BalancerImage.EMPTY))
+                || isTicking.getAndSet(true)) {
+            return;
+        }
+        try {
+            DaemonThreads.repeat(thread, TICK_MS, this::tick, LOGGER, "balancer step failed");
+        } catch (RejectedExecutionException closed) {
+            LOGGER.atDebug().setCause(closed).log("balancer is closed");
+        }
     }
 
     /// Completes with the status after the nodes have reported, or with empty if this node is not
@@ -71,8 +91,11 @@ final class BalancerRunner implements AutoCloseable {
                         thread);
     }
 
-    /// Completes with empty if this node is not the controller. Sends no requests.
+    /// Completes with empty if this node is not the controller. Sends no requests to other nodes.
     CompletableFuture<Optional<BalancerStats>> stats() {
+        if (!isTicking.get()) {
+            thread.execute(this::tick);
+        }
         return CompletableFuture.supplyAsync(
                 () ->
                         Optional.ofNullable(core)

@@ -22,7 +22,9 @@ public final class CertificateWatcher implements AutoCloseable {
 
     private final List<DynamicListenerSecurity> listeners;
     private final Optional<InterNodeCertificate> interNodeCertificate;
-    private final ScheduledExecutorService thread = DaemonThreads.scheduler("certificates");
+
+    /// Without certificates there is no periodic task, and the thread exits when it is idle.
+    private final ScheduledExecutorService thread = DaemonThreads.onDemandScheduler("certificates");
 
     private CertificateWatcher(
             List<DynamicListenerSecurity> listeners,
@@ -41,8 +43,10 @@ public final class CertificateWatcher implements AutoCloseable {
                         List.copyOf(listeners),
                         interNodeCertificateFile.flatMap(
                                 file -> InterNodeCertificate.read(file, clock)));
-        watcher.listeners.forEach(
-                listener -> watcher.schedule(() -> listener.tls().ifPresent(ListenerTls::refresh)));
+        watcher.listeners.stream()
+                .filter(DynamicListenerSecurity::usesTls)
+                .forEach(listener ->
+                        watcher.schedule(() -> listener.tls().ifPresent(ListenerTls::refresh)));
         watcher.interNodeCertificate.ifPresent(
                 certificate -> watcher.schedule(certificate::refresh));
         return watcher;

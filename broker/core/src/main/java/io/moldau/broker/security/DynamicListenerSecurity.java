@@ -53,6 +53,10 @@ public final class DynamicListenerSecurity implements Supplier<ListenerSecurity>
         return listener.name();
     }
 
+    boolean usesTls() {
+        return listener.usesTls();
+    }
+
     /// Returns the TLS configuration for new connections, if the listener has one.
     Optional<ListenerTls> tls() {
         return Optional.ofNullable(active).flatMap(configured -> configured.security().tls());
