@@ -88,6 +88,15 @@ record AvailabilityWorkloads(
         clients.deleteTopics(List.of(topic));
     }
 
+    /// Kills a partition leader while offset commits saturate the cluster.
+    void failoverUnderCommits() throws Exception {
+        try (var commits = ContinuousLoad.start(ContinuousLoad.Kind.COMMITS, clients)) {
+            failover(/* killController= */ false);
+            commits.finish();
+            clients.deleteTopics(List.of(commits.topic()));
+        }
+    }
+
     private int controller() throws ExecutionException, InterruptedException {
         return clients.admin().describeMetadataQuorum().quorumInfo().get().leaderId();
     }

@@ -111,8 +111,12 @@ final class Clients implements AutoCloseable {
 
     /// Creates a topic with a replica on each node and waits until all replicas are in sync.
     String createTopic(int partitions) throws Exception {
+        return createTopic(partitions, Map.of());
+    }
+
+    String createTopic(int partitions, Map<String, String> configs) throws Exception {
         var topic = newTopicName();
-        admin.createTopics(List.of(newTopic(topic, partitions))).all().get();
+        admin.createTopics(List.of(newTopic(topic, partitions).configs(configs))).all().get();
         awaitInSync(topic);
         // If Kafka rejects a producer's first batch because the log does not exist yet, it accepts
         // the second one, and the producer retries the first one until it times out.

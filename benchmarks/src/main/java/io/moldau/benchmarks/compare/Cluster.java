@@ -181,6 +181,11 @@ final class Cluster implements AutoCloseable {
         return bytes / (double) (1 << 20);
     }
 
+    /// Returns the number of threads of all running nodes.
+    synchronized int threads() {
+        return running.values().stream().mapToInt(node -> node.stats().threads()).sum();
+    }
+
     /// Writes the files of a topic to disk and removes them from the page cache.
     void dropCachedPages(String topic) throws IOException, InterruptedException {
         var files = new ArrayList<Path>();

@@ -17,7 +17,7 @@ import org.apache.kafka.common.TopicPartition;
 /// The workloads that measure offset commits and transactions.
 record CommitWorkloads(Options options, Clients clients, Measurement metrics) {
     private static final int TRANSACTION_RECORDS = 10;
-    private static final int TRANSACTION_PARTITIONS = 3;
+    static final int TRANSACTION_PARTITIONS = 3;
 
     void offsets(int groups, int partitionCount, int threads) throws Exception {
         var topic = clients.createTopic(partitionCount);
@@ -86,7 +86,7 @@ record CommitWorkloads(Options options, Clients clients, Measurement metrics) {
         }
     }
 
-    private static void commit(KafkaConsumer<byte[], byte[]> member, long offset) {
+    static void commit(KafkaConsumer<byte[], byte[]> member, long offset) {
         var offsets = new HashMap<TopicPartition, OffsetAndMetadata>();
         member.assignment()
                 .forEach(partition -> offsets.put(partition, new OffsetAndMetadata(offset)));
@@ -135,17 +135,22 @@ record CommitWorkloads(Options options, Clients clients, Measurement metrics) {
                 Measurement.secondsSince(startNs) < seconds;
                 count++) {
             long beginNs = System.nanoTime();
-            producer.beginTransaction();
-            for (int i = 0; i < TRANSACTION_RECORDS; i++) {
-                // A failed send makes the commit throw.
-                var _ =
-                        producer.send(
-                                new ProducerRecord<>(
-                                        topic, i % TRANSACTION_PARTITIONS, null, values[i]));
-            }
-            producer.commitTransaction();
+            transactOnce(producer, topic, values);
             latencies.add(System.nanoTime() - beginNs);
         }
         return count;
+    }
+
+    static void transactOnce(
+            KafkaProducer<byte[], byte[]> producer, String topic, byte[][] values) {
+        producer.beginTransaction();
+        for (int i = 0; i < TRANSACTION_RECORDS; i++) {
+            // A failed send makes the commit throw.
+            var _ =
+                    producer.send(
+                            new ProducerRecord<>(
+                                    topic, i % TRANSACTION_PARTITIONS, null, values[i]));
+        }
+        producer.commitTransaction();
     }
 }

@@ -34,7 +34,7 @@ final class NodeCommands {
     private final Path home;
     private final ClusterProcess processes;
 
-    /// Kafka's plaintext listeners for replication, if the client listener uses TLS.
+    /// Kafka's listeners for replication, if the client listener uses TLS.
     private final List<String> replicationAddresses;
 
     private final String clusterId = Uuid.randomUuid().toString();
@@ -85,14 +85,16 @@ final class NodeCommands {
     }
 
     Map<String, String> environment() {
-        return options.steady ? BrokerProcess.jvmEnvironment(CompilerThreads.JVM_OPTION) : Map.of();
+        return options.measuresJit()
+                ? BrokerProcess.jvmEnvironment(CompilerThreads.JVM_OPTION)
+                : Map.of();
     }
 
     private List<String> kafkaJava(List<String> jvmOptions, String... arguments) {
         var command = new ArrayList<String>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         command.addAll(jvmOptions);
-        if (options.steady) {
+        if (options.measuresJit()) {
             command.add(CompilerThreads.JVM_OPTION);
         }
         command.addAll(List.of("-cp", options.kafkaLibs.toAbsolutePath() + "/*"));
@@ -119,6 +121,9 @@ final class NodeCommands {
                 settings.put("log.initial.task.delay.ms", 1000);
             }
         }
+        if (options.selectedWorkloads().contains(Workload.PRODUCE_AFTER_START)) {
+            settings.put("log.retention.check.interval.ms", 5000);
+        }
         options.certificate.ifPresent(certificate -> settings.putAll(certificate.brokerSettings()));
         var clientListener =
                 (options.tls ? "SSL://" : "PLAINTEXT://") + processes.node(id).bootstrap();
@@ -126,16 +131,18 @@ final class NodeCommands {
         switch (type) {
             case KAFKA -> {
                 var replication =
-                        options.tls ? ",PLAINTEXT://" + replicationAddresses.get(id - 1) : "";
+                        options.tls ? ",INTERNAL://" + replicationAddresses.get(id - 1) : "";
                 settings.put("process.roles", "broker,controller");
                 settings.put(
                         "listeners",
                         clientListener + replication + ",CONTROLLER://" + quorumAddress(id));
                 settings.put("controller.listener.names", "CONTROLLER");
                 if (options.tls) {
+                    var protocol = options.tlsReplication ? "SSL" : "PLAINTEXT";
+                    settings.put("inter.broker.listener.name", "INTERNAL");
                     settings.put(
                             "listener.security.protocol.map",
-                            "SSL:SSL,PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT");
+                            "SSL:SSL,INTERNAL:" + protocol + ",CONTROLLER:PLAINTEXT");
                 }
                 settings.put("controller.quorum.bootstrap.servers", quorum);
             }
@@ -147,6 +154,9 @@ final class NodeCommands {
                     settings.put("cluster.join", quorum);
                 }
             }
+        }
+        if (options.tlsReplication) {
+            settings.putAll(options.certificate.orElseThrow().replicationSettings(type));
         }
         settings.putAll(options.brokerSettings);
         var lines =

@@ -75,6 +75,9 @@ final class Options {
     @Option(names = "--tls", description = "Uses TLS between the clients and the brokers.")
     boolean tls;
 
+    @Option(names = "--tls-replication", description = "With --tls, also uses TLS for replication.")
+    boolean tlsReplication;
+
     /// Created for `--tls` before the first cluster starts.
     Optional<TlsCertificate> certificate = Optional.empty();
 
@@ -96,7 +99,7 @@ final class Options {
             names = "--duration",
             paramLabel = "SECONDS",
             description =
-                    "Measured time of the latency, commit, transaction and failover workloads.")
+                    "Measured time of the latency, commit, transaction, failover and after-start workloads.")
     int durationSeconds = 20;
 
     @Option(
@@ -176,6 +179,11 @@ final class Options {
         return steady ? Math.min(warmupSeconds, STEADY_LOAD_BEFORE_ROUND_S) : warmupSeconds;
     }
 
+    /// Returns true if a workload reports the CPU time of the JIT compilers.
+    boolean measuresJit() {
+        return steady || selectedWorkloads().stream().anyMatch(Workload::isAfterStart);
+    }
+
     List<Workload> selectedWorkloads() {
         return workloads.isEmpty()
                 ? Stream.of(Workload.values()).filter(workload -> workload.supports(nodes)).toList()
@@ -185,6 +193,7 @@ final class Options {
     /// @throws IllegalArgumentException if a value is out of range or two options conflict
     void validate() {
         require(nodes == 1 || nodes == 3, "--nodes must be 1 or 3");
+        require(tls || !tlsReplication, "--tls-replication needs --tls");
         requireRange("--warmup", warmupSeconds, 0, 3600);
         requireRange("--duration", durationSeconds, 1, 3600);
         requireRange("--records", records, 1, 100_000_000);
@@ -267,6 +276,7 @@ final class Options {
         parameters.put("steady", steady);
         parameters.put("warmupLimitSeconds", warmupLimitSeconds);
         parameters.put("tls", tls);
+        parameters.put("tlsReplication", tlsReplication);
         parameters.put("rates", rates);
         return parameters;
     }

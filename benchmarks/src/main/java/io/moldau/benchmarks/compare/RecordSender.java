@@ -17,7 +17,11 @@ final class RecordSender {
     private final AtomicReference<Exception> firstError = new AtomicReference<>();
 
     RecordSender(Clients clients, int recordBytes) {
-        this.producer = clients.producer(Map.of());
+        this(clients, recordBytes, Map.of());
+    }
+
+    RecordSender(Clients clients, int recordBytes, Map<String, ?> producerSettings) {
+        this.producer = clients.producer(producerSettings);
         this.values = values(recordBytes);
     }
 

@@ -11,8 +11,8 @@ import org.apache.kafka.clients.consumer.KafkaConsumer;
 
 /// The workloads that measure produce and fetch throughput and latency.
 record RecordWorkloads(Options options, Clients clients, Measurement metrics) {
-    private static final int PARTITIONS = 6;
-    private static final int RECORD_BYTES = 1000;
+    static final int PARTITIONS = 6;
+    static final int RECORD_BYTES = 1000;
     private static final int CONSUME_PASSES = 5;
     private static final int LATENCY_RATE = 2000;
 
@@ -22,9 +22,9 @@ record RecordWorkloads(Options options, Clients clients, Measurement metrics) {
     /// How long the records of a cold read rest first. Moldau expects younger ones to be cached.
     private static final int COLD_AGE_SECONDS = 30;
 
-    void produce(int records, int recordBytes) throws Exception {
+    void produce(int records, int recordBytes, Map<String, ?> producerSettings) throws Exception {
         var topic = clients.createTopic(PARTITIONS);
-        var sender = new RecordSender(clients, recordBytes);
+        var sender = new RecordSender(clients, recordBytes, producerSettings);
         int step = Math.ceilDiv(records, 5);
         long warmupRecords = 0;
         long warmupNs = System.nanoTime();

@@ -12,7 +12,7 @@ import java.util.stream.Collectors;
 
 /// Renders results as a table of medians, or as JSON with every run.
 final class Report {
-    private static final String ROW = "%-20s %-34s %12s %12s %13s\n";
+    private static final String ROW = "%-24s %-36s %12s %12s %13s\n";
 
     private Report() {}
 

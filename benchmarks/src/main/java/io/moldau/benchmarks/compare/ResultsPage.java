@@ -46,7 +46,7 @@ final class ResultsPage {
         var nodes = options.nodes == 1 ? "1 node" : options.nodes + " nodes";
         var parts = new ArrayList<>(List.of(workload.toString(), nodes));
         if (options.tls) {
-            parts.add("TLS");
+            parts.add(options.tlsReplication ? "TLS with replication" : "TLS");
         }
         Stream.concat(
                         options.brokerSettings.keySet().stream(),

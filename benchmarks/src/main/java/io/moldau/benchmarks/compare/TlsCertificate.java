@@ -6,7 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 
-/// A self-signed certificate that all brokers present and all clients trust. It names no host.
+/// A self-signed certificate that all brokers present and all clients trust. It names 127.0.0.1.
 record TlsCertificate(Path pem) {
     static TlsCertificate create(Path directory) throws IOException {
         return new TlsCertificate(
@@ -15,6 +15,21 @@ record TlsCertificate(Path pem) {
 
     Map<String, String> brokerSettings() {
         return Map.of("ssl.keystore.type", "PEM", "ssl.keystore.location", pem.toString());
+    }
+
+    Map<String, String> replicationSettings(BrokerType system) {
+        var file = pem.toString();
+        return switch (system) {
+            case KAFKA -> Map.of("ssl.truststore.type", "PEM", "ssl.truststore.location", file);
+            case MOLDAU ->
+                    Map.of(
+                            "cluster.tls.certificate",
+                            file,
+                            "cluster.tls.key",
+                            file,
+                            "cluster.tls.trusted",
+                            file);
+        };
     }
 
     /// The clients offer one cipher suite, so that both systems use the same.

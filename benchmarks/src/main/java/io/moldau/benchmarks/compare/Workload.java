@@ -6,6 +6,7 @@ import java.util.Locale;
 enum Workload {
     PRODUCE,
     PRODUCE_SMALL,
+    PRODUCE_LARGE_BATCHES,
     CONSUME,
     LATENCY,
     LATENCY_UNBATCHED,
@@ -18,7 +19,12 @@ enum Workload {
     PARTITIONS,
     FAILOVER,
     FAILOVER_CONTROLLER,
+    FAILOVER_COMMITS,
     STARTUP,
+    IDLE,
+    PRODUCE_AFTER_START,
+    COMMITS_AFTER_START,
+    TRANSACTIONS_AFTER_START,
     SCALE_OUT,
     PUBSUB,
     PUBSUB_LATENCY;
@@ -27,6 +33,7 @@ enum Workload {
     boolean hasSteadyState() {
         return switch (this) {
             case PRODUCE,
+                    PRODUCE_LARGE_BATCHES,
                     PRODUCE_SMALL,
                     CONSUME,
                     LATENCY,
@@ -39,12 +46,35 @@ enum Workload {
                     PUBSUB,
                     PUBSUB_LATENCY ->
                     true;
-            case COLD_READ, PARTITIONS, FAILOVER, FAILOVER_CONTROLLER, STARTUP, SCALE_OUT -> false;
+            case COLD_READ,
+                    PARTITIONS,
+                    FAILOVER,
+                    FAILOVER_CONTROLLER,
+                    FAILOVER_COMMITS,
+                    STARTUP,
+                    IDLE,
+                    PRODUCE_AFTER_START,
+                    COMMITS_AFTER_START,
+                    TRANSACTIONS_AFTER_START,
+                    SCALE_OUT ->
+                    false;
         };
     }
 
+    /// Returns true if the workload measures a warm cluster, and then the same load after a
+    /// restart.
+    boolean isAfterStart() {
+        return this == PRODUCE_AFTER_START
+                || this == COMMITS_AFTER_START
+                || this == TRANSACTIONS_AFTER_START;
+    }
+
     boolean supports(int nodes) {
-        return nodes >= 3 || (this != FAILOVER && this != FAILOVER_CONTROLLER && this != SCALE_OUT);
+        return nodes >= 3
+                || (this != FAILOVER
+                        && this != FAILOVER_CONTROLLER
+                        && this != FAILOVER_COMMITS
+                        && this != SCALE_OUT);
     }
 
     @Override

@@ -9,15 +9,21 @@ final class WorkloadDispatcher {
     /// Runs the workload and returns its metrics. On success, all nodes are running afterwards.
     static Map<String, Double> run(Workload workload, Options options, Cluster cluster)
             throws Exception {
-        var metrics = new Measurement(cluster, options.steady && workload.hasSteadyState());
+        var metrics =
+                new Measurement(
+                        cluster,
+                        workload.isAfterStart() || (options.steady && workload.hasSteadyState()));
         try (var clients = new Clients(cluster.bootstrapServers(), options)) {
             var records = new RecordWorkloads(options, clients, metrics);
             var commits = new CommitWorkloads(options, clients, metrics);
             var share = new ShareWorkloads(options, clients, metrics);
             var availability = new AvailabilityWorkloads(options, cluster, clients, metrics);
+            var restart = new RestartWorkloads(options, cluster, clients, metrics);
             switch (workload) {
-                case PRODUCE -> records.produce(options.records, 1000);
-                case PRODUCE_SMALL -> records.produce(options.records * 4, 100);
+                case PRODUCE -> records.produce(options.records, 1000, Map.of());
+                case PRODUCE_LARGE_BATCHES ->
+                        records.produce(options.records, 1000, Map.of("batch.size", 170_000));
+                case PRODUCE_SMALL -> records.produce(options.records * 4, 100, Map.of());
                 case CONSUME -> records.consume();
                 case LATENCY -> records.latency(Map.of());
                 case LATENCY_UNBATCHED -> records.latency(Map.of("linger.ms", 0));
@@ -40,6 +46,12 @@ final class WorkloadDispatcher {
                 case PARTITIONS -> availability.partitions();
                 case FAILOVER -> availability.failover(/* killController= */ false);
                 case FAILOVER_CONTROLLER -> availability.failover(/* killController= */ true);
+                case FAILOVER_COMMITS -> availability.failoverUnderCommits();
+                case IDLE -> restart.idle();
+                case PRODUCE_AFTER_START -> restart.loadAfterStart(ContinuousLoad.Kind.PRODUCE);
+                case COMMITS_AFTER_START -> restart.loadAfterStart(ContinuousLoad.Kind.COMMITS);
+                case TRANSACTIONS_AFTER_START ->
+                        restart.loadAfterStart(ContinuousLoad.Kind.TRANSACTIONS);
                 case STARTUP -> availability.startup();
                 case SCALE_OUT -> new ScaleOutWorkload(options, cluster, clients, metrics).run();
                 case PUBSUB -> new PubSubWorkloads(options, clients, metrics).throughput();

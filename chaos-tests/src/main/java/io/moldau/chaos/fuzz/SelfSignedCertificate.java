@@ -15,18 +15,23 @@ import java.util.Locale;
 
 /// Generates a private key and a self-signed certificate for a test broker.
 ///
-/// See RFC 5280, section 4.1. All optional fields are omitted.
+/// See RFC 5280, section 4.1. The only extension names the address 127.0.0.1.
 public final class SelfSignedCertificate {
     private static final int SEQUENCE = 0x30;
     private static final int SET = 0x31;
     private static final int INTEGER = 0x02;
     private static final int BIT_STRING = 0x03;
+    private static final int OCTET_STRING = 0x04;
     private static final int OBJECT = 0x06;
     private static final int UTF8 = 0x0c;
     private static final int UTC_TIME = 0x17;
+    private static final int VERSION = 0xa0;
+    private static final int EXTENSIONS = 0xa3;
+    private static final int IP_ADDRESS = 0x87;
     private static final int LONG_LENGTH = 0x82;
 
     private static final byte[] ECDSA_WITH_SHA256 = {42, -122, 72, -50, 61, 4, 3, 2};
+    private static final byte[] SUBJECT_ALT_NAME = {85, 29, 17};
     private static final byte[] COMMON_NAME = {85, 4, 3};
     private static final DateTimeFormatter TIME =
             DateTimeFormatter.ofPattern("yyMMddHHmmss'Z'", Locale.ROOT).withZone(ZoneOffset.UTC);
@@ -43,15 +48,19 @@ public final class SelfSignedCertificate {
             var commonName = der(SEQUENCE, der(OBJECT, COMMON_NAME), der(UTF8, bytes("node")));
             var name = der(SEQUENCE, der(SET, commonName));
             var validity = der(SEQUENCE, time(Duration.ofDays(-1)), time(Duration.ofDays(60)));
+            var loopback = der(SEQUENCE, der(IP_ADDRESS, new byte[] {127, 0, 0, 1}));
+            var altName = der(SEQUENCE, der(OBJECT, SUBJECT_ALT_NAME), der(OCTET_STRING, loopback));
             var content =
                     der(
                             SEQUENCE,
+                            der(VERSION, der(INTEGER, new byte[] {2})),
                             der(INTEGER, new byte[] {1}),
                             algorithm,
                             name,
                             validity,
                             name,
-                            keys.getPublic().getEncoded());
+                            keys.getPublic().getEncoded(),
+                            der(EXTENSIONS, der(SEQUENCE, altName)));
             var signature = Signature.getInstance("SHA256withECDSA");
             signature.initSign(keys.getPrivate());
             signature.update(content);
