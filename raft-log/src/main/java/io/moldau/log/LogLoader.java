@@ -128,10 +128,10 @@ final class LogLoader {
     }
 
     private void listFiles() {
-        SegmentSwap.recover(context, directory, config.indexIntervalBytes());
+        var names = SegmentSwap.recover(context, directory, config.indexIntervalBytes());
         long nowMs = context.clock().wallMs();
         boolean leftovers = false;
-        for (var name : context.disk().list(directory)) {
+        for (var name : names) {
             if (AsyncFileDeleter.isLeftover(name)) {
                 leftovers = true;
                 if (name.endsWith(SegmentNames.DELETED)) { // May be large, so delete it later.

@@ -46,9 +46,14 @@ final class SegmentSwap {
     }
 
     /// Completes swaps that a crash interrupted. Must run before the segments are loaded.
-    static void recover(LogContext context, Path directory, int indexIntervalBytes) {
+    ///
+    /// @return the names of the directory's files afterwards
+    static List<String> recover(LogContext context, Path directory, int indexIntervalBytes) {
         var disk = context.disk();
         var names = disk.list(directory);
+        if (names.stream().noneMatch(name -> name.endsWith(SegmentNames.SWAP))) {
+            return names;
+        }
         var logs = new ArrayList<Long>();
         var swaps = new ArrayList<Long>();
         for (var name : names) {
@@ -72,6 +77,7 @@ final class SegmentSwap {
         if (changed) {
             disk.syncDirectory(directory);
         }
+        return disk.list(directory);
     }
 
     private static void recover(

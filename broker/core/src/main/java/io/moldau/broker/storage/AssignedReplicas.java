@@ -38,8 +38,11 @@ public final class AssignedReplicas implements AutoCloseable {
     private static final String FILE = "assigned-replicas";
     private static final long CLOSE_TIMEOUT_MS = 5_000;
 
-    /// Changes within this time share one write.
-    private static final long WRITE_DELAY_MS = 20;
+    /// Changes within the delay share one write. It grows with the list, because each write has the
+    /// whole list and an fsync, which also waits for the directories that are being created.
+    private static final long WRITE_DELAY_MS_MIN = 20;
+
+    private static final long WRITE_DELAY_MS_MAX = 500;
 
     /// A virtual thread that waits for a disk would block a carrier thread, which others need.
     private static final ThreadFactory WRITER = DaemonThreads.named("assigned-replicas").factory();
@@ -54,13 +57,7 @@ public final class AssignedReplicas implements AutoCloseable {
 
     private final Set<Id> replicas = ConcurrentHashMap.newKeySet();
     private final @Nullable Path file;
-    private final CoalescedWrite writes =
-            new CoalescedWrite(
-                    CompletableFuture.delayedExecutor(
-                            WRITE_DELAY_MS,
-                            TimeUnit.MILLISECONDS,
-                            task -> WRITER.newThread(task).start()),
-                    this::write);
+    private final CoalescedWrite writes = new CoalescedWrite(this::runAfterDelay, this::write);
     private volatile long metadataIndex;
     private volatile boolean dirty;
     private volatile boolean closed;
@@ -150,6 +147,16 @@ public final class AssignedReplicas implements AutoCloseable {
         if (file != null && !closed) {
             writes.request(() -> {});
         }
+    }
+
+    private void runAfterDelay(Runnable write) {
+        long delayMs =
+                closed
+                        ? 0
+                        : Math.clamp(replicas.size() / 2, WRITE_DELAY_MS_MIN, WRITE_DELAY_MS_MAX);
+        CompletableFuture.delayedExecutor(
+                        delayMs, TimeUnit.MILLISECONDS, task -> WRITER.newThread(task).start())
+                .execute(write);
     }
 
     private void write() {
