@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 /// it. The deadline remains until the image shows the node as fenced or the node has a session, so
 /// a lost command is submitted again.
 final class NodeLivenessTracker {
-    private static final long PROBE_RETRY_MS = 25;
+    private static final long PROBE_RETRY_MS = 10;
 
     /// One node's session.
     private static final class LiveSession {
