@@ -3,6 +3,7 @@ package io.moldau.metadata;
 import io.moldau.metadata.link.Links;
 import io.moldau.metadata.share.ShareGroupsImage;
 import io.moldau.metadata.streams.StreamsGroupImage;
+import io.moldau.metadata.tier.TieredLogs;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
@@ -52,6 +53,7 @@ public final class ClusterImage {
             PMap<String, TokenImage> tokens,
             Acls acls,
             Links links,
+            TieredLogs tieredLogs,
             BalancerImage balancer,
             PMap<QuotaEntity, PMap<QuotaKey, Double>> quotas,
             ImportImage kafkaImport) {
@@ -76,6 +78,7 @@ public final class ClusterImage {
                         HashTreePMap.empty(),
                         Acls.EMPTY,
                         Links.EMPTY,
+                        TieredLogs.EMPTY,
                         BalancerImage.EMPTY,
                         HashTreePMap.empty(),
                         ImportImage.NONE);
@@ -344,6 +347,10 @@ public final class ClusterImage {
 
     public Links links() {
         return parts.links;
+    }
+
+    public TieredLogs tieredLogs() {
+        return parts.tieredLogs;
     }
 
     public BalancerImage balancer() {

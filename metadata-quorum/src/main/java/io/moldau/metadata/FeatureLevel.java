@@ -73,10 +73,12 @@ public enum FeatureLevel {
     IMPORTED_SHARE_GROUPS(8),
 
     /// Impairments of nodes and data directories, which move leadership to other replicas.
-    IMPAIRMENTS(8);
+    IMPAIRMENTS(8),
+    /// Tiered storage, and the producer state that a leader sends to an empty follower.
+    TIERED_STORAGE(9);
 
     /// The highest level that this build supports. It also supports all lower levels.
-    public static final int NEWEST = 8;
+    public static final int NEWEST = 9;
 
     /// The name under which ApiVersions reports the level.
     public static final String FEATURE_NAME = "moldau.version";

@@ -5,6 +5,7 @@ import static io.moldau.env.Invariant.check;
 import io.moldau.metadata.link.Links;
 import io.moldau.metadata.share.ShareGroupsImage;
 import io.moldau.metadata.streams.StreamsGroupImage;
+import io.moldau.metadata.tier.TieredLogs;
 import java.util.Map;
 import java.util.Objects;
 import org.apache.kafka.common.Uuid;
@@ -38,6 +39,7 @@ public final class ImageEdit {
     private Acls acls;
     private ImportImage kafkaImport;
     private Links links;
+    private TieredLogs tieredLogs;
     private BalancerImage balancer;
     private PMap<QuotaEntity, PMap<QuotaKey, Double>> quotas;
 
@@ -65,6 +67,7 @@ public final class ImageEdit {
         acls = parts.acls();
         kafkaImport = parts.kafkaImport();
         links = parts.links();
+        tieredLogs = parts.tieredLogs();
         balancer = parts.balancer();
         quotas = parts.quotas();
     }
@@ -311,6 +314,16 @@ public final class ImageEdit {
         return this;
     }
 
+    public ImageEdit tieredLogs(TieredLogs changed) {
+        tieredLogs = changed;
+        return this;
+    }
+
+    /// Returns the state of tiered storage including the edits so far.
+    public TieredLogs tieredLogs() {
+        return tieredLogs;
+    }
+
     public ClusterImage build() {
         var parts =
                 new ClusterImage.Parts(
@@ -333,6 +346,7 @@ public final class ImageEdit {
                         tokens,
                         acls,
                         links,
+                        tieredLogs,
                         balancer,
                         quotas,
                         kafkaImport);

@@ -6,6 +6,7 @@ import io.moldau.metadata.share.SharePartitionUpdate;
 import io.moldau.metadata.share.ShareStartOffset;
 import io.moldau.metadata.streams.StreamsGroupChange;
 import io.moldau.proto.link.LinkChange;
+import io.moldau.proto.tiering.TieringChange;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -462,6 +463,10 @@ public sealed interface MetadataCommand {
             return "ChangeLink[%s, %s]".formatted(change.getLink(), change.getKindCase());
         }
     }
+
+    /// Changes the state of tiered storage; see `tiering.proto`. Requires
+    /// [FeatureLevel#TIERED_STORAGE].
+    record ChangeTiering(TieringChange change) implements MetadataCommand {}
 
     /// Changes the balancer's state, or starts its moves. Requires [FeatureLevel#BALANCER].
     record ChangeBalancer(BalancerCommand change) implements MetadataCommand {}

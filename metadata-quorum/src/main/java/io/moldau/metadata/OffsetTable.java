@@ -183,6 +183,7 @@ public final class OffsetTable implements CommittedOffsets {
                     MetadataCommand.ExpireTransactionalIds _,
                     MetadataCommand.ShareCommand _,
                     MetadataCommand.ChangeLink _,
+                    MetadataCommand.ChangeTiering _,
                     MetadataCommand.ChangeBalancer _,
                     MetadataCommand.SecurityCommand _ -> {}
         }

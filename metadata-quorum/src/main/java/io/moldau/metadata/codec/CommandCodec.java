@@ -161,6 +161,7 @@ public final class CommandCodec {
             case CreateAcl(var acl) -> proto.setCreateAcl(AclCodec.encode(acl));
             case DeleteAcl(var acl) -> proto.setDeleteAcl(AclCodec.encode(acl));
             case ChangeLink(var change) -> proto.setChangeLink(change);
+            case MetadataCommand.ChangeTiering(var change) -> proto.setChangeTiering(change);
             case MetadataCommand.ChangeBalancer(var change) ->
                     proto.setChangeBalancer(BalancerCodec.encode(change));
             case AlterQuotas alter -> proto.setAlterQuotas(QuotaCodec.encode(alter));
@@ -245,6 +246,7 @@ public final class CommandCodec {
                     new RemoveExpiredTokens(proto.getRemoveExpiredTokens().getExpiredBeforeMs());
             case CREATE_ACL -> new CreateAcl(AclCodec.decode(proto.getCreateAcl()));
             case DELETE_ACL -> new DeleteAcl(AclCodec.decode(proto.getDeleteAcl()));
+            case CHANGE_TIERING -> new MetadataCommand.ChangeTiering(proto.getChangeTiering());
             case CHANGE_LINK -> new ChangeLink(proto.getChangeLink());
             case CHANGE_BALANCER ->
                     new MetadataCommand.ChangeBalancer(

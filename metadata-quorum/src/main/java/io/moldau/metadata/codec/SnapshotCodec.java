@@ -20,6 +20,7 @@ import io.moldau.metadata.link.Links;
 import io.moldau.metadata.machine.MetadataState;
 import io.moldau.metadata.share.command.ShareGroupCodec;
 import io.moldau.metadata.streams.command.StreamsGroupCodec;
+import io.moldau.metadata.tier.TieredLogs;
 import io.moldau.proto.metadata.GroupOffsets;
 import io.moldau.proto.metadata.Node;
 import io.moldau.proto.metadata.OffsetHistory;
@@ -42,7 +43,7 @@ import org.apache.kafka.common.config.ConfigResource;
 /// ```
 /// header | nodes | topics | trash | configs | groups | offsets by group and topic | transactions
 ///     | users | delegation tokens | ACLs | quotas | links | consumer groups | share groups
-///     | streams groups | balancer | offset history | end
+///     | streams groups | balancer | tiered storage | offset history | end
 /// ```
 ///
 /// Records are sorted by key, so that equal states are encoded as equal bytes. The offset history
@@ -146,6 +147,7 @@ public final class SnapshotCodec {
         if (!image.balancer().equals(BalancerImage.EMPTY)) {
             write(SnapshotRecord.newBuilder().setBalancer(BalancerCodec.encode(image.balancer())));
         }
+        writeTieredLogs(image.tieredLogs());
         for (var group : offsets.history().entrySet()) {
             var history = OffsetHistory.newBuilder().setGroup(group.getKey());
             group.getValue()
@@ -154,6 +156,15 @@ public final class SnapshotCodec {
             write(SnapshotRecord.newBuilder().setOffsetHistory(history));
         }
         write(SnapshotRecord.newBuilder().setEnd(SnapshotEnd.newBuilder().setRecordCount(count)));
+    }
+
+    private void writeTieredLogs(TieredLogs logs) throws IOException {
+        if (logs.state().getLastGeneration() > 0) {
+            write(SnapshotRecord.newBuilder().setTieringState(logs.state()));
+        }
+        for (var topic : new TreeMap<>(logs.topics()).values()) {
+            write(SnapshotRecord.newBuilder().setTieredTopic(topic.toSnapshot()));
+        }
     }
 
     private void writeTransactions(TransactionsImage transactions) throws IOException {

@@ -15,6 +15,7 @@ import io.moldau.metadata.link.Links;
 import io.moldau.metadata.machine.MetadataState;
 import io.moldau.metadata.share.command.ShareGroupCodec;
 import io.moldau.metadata.streams.command.StreamsGroupCodec;
+import io.moldau.metadata.tier.TieredTopic;
 import io.moldau.proto.metadata.GroupOffsets;
 import io.moldau.proto.metadata.Node;
 import io.moldau.proto.metadata.SnapshotHeader;
@@ -108,6 +109,10 @@ final class SnapshotReader {
                             QuotaCodec.decode(record.getQuotas().getEntity()),
                             QuotaCodec.values(record.getQuotas()));
             case BALANCER -> edit.balancer(BalancerCodec.decode(record.getBalancer()));
+            case TIERING_STATE -> edit.tieredLogs(edit.tieredLogs().with(record.getTieringState()));
+            case TIERED_TOPIC ->
+                    edit.tieredLogs(
+                            edit.tieredLogs().with(TieredTopic.of(record.getTieredTopic())));
             case LINKS -> edit.links(Links.of(record.getLinks()));
             case CONSUMER_GROUP -> edit.put(ConsumerGroupCodec.decode(record.getConsumerGroup()));
             case SHARE_GROUP ->

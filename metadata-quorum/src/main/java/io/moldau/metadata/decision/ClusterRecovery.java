@@ -1,12 +1,14 @@
 package io.moldau.metadata.decision;
 
 import io.moldau.metadata.ClusterImage;
+import io.moldau.metadata.FeatureLevel;
 import io.moldau.metadata.ImageEdit;
 import io.moldau.metadata.MetadataCommand;
 import io.moldau.metadata.PartitionImage;
 import io.moldau.metadata.ProducerEpoch;
 import io.moldau.metadata.TopicImage;
 import io.moldau.metadata.TransactionImage;
+import io.moldau.metadata.tier.TieredLogs;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -69,6 +71,9 @@ public final class ClusterRecovery {
         var edit = new ImageEdit(abortTransactions(image, nowMs));
         recovery.recoverNodes(edit, directoryId);
         recovery.recoverProducers(edit, nowMs);
+        if (image.supports(FeatureLevel.TIERED_STORAGE)) {
+            edit.tieredLogs(recovery.recoverTieredLogs());
+        }
         image.topics().stream()
                 .sorted(Comparator.comparing(TopicImage::name))
                 .forEach(topic -> edit.put(recovery.recoverTopic(topic)));
@@ -128,6 +133,23 @@ public final class ClusterRecovery {
                             null));
         }
         edit.nextProducerId(next);
+    }
+
+    /// The lost quorum may have committed later segments, which each leader must adopt. It may also
+    /// have used later generations.
+    private TieredLogs recoverTieredLogs() {
+        var logs = before.tieredLogs();
+        for (var tiered : logs.topics().values()) {
+            var trashed = before.trash().get(tiered.id());
+            var topic = trashed != null ? trashed.topic() : before.topic(tiered.id());
+            var adopting = tiered;
+            for (int i = 0; i < topic.partitions().size(); i++) {
+                adopting = adopting.with(tiered.log(i).toBuilder().setAdopting(true).build());
+            }
+            logs = logs.with(adopting);
+        }
+        long generation = logs.state().getLastGeneration() + EPOCH_INCREMENT;
+        return logs.with(logs.state().toBuilder().setLastGeneration(generation).build());
     }
 
     private TopicImage recoverTopic(TopicImage topic) {

@@ -97,6 +97,11 @@ public final class FeatureDecisions {
                 && !image.supports(FeatureLevel.IMPAIRMENTS)) {
             return levelTooLow("Impairments require");
         }
+        if (!image.supports(FeatureLevel.TIERED_STORAGE)
+                && (command instanceof MetadataCommand.ChangeTiering
+                        || TieredTopicTracker.enables(command))) {
+            return levelTooLow("Tiered storage requires");
+        }
         if (command instanceof ChangeLink && !image.supports(FeatureLevel.CLUSTER_LINKS)) {
             return levelTooLow("Cluster links require");
         }

@@ -48,6 +48,8 @@ import io.moldau.metadata.decision.LeaderDecisions;
 import io.moldau.metadata.decision.NodeDecisions;
 import io.moldau.metadata.decision.ReassignmentDecisions;
 import io.moldau.metadata.decision.SecurityDecisions;
+import io.moldau.metadata.decision.TieredTopicTracker;
+import io.moldau.metadata.decision.TieringDecisions;
 import io.moldau.metadata.decision.TopicDecisions;
 import io.moldau.metadata.decision.TransactionDecisions;
 import io.moldau.metadata.decision.TrashDecisions;
@@ -70,6 +72,10 @@ public final class MetadataMachine {
     ///
     /// A "validate only" request calls this method without submitting the command.
     public static Decision decide(MetadataCommand command, ClusterImage image) {
+        return TieredTopicTracker.update(command, image, dispatch(command, image));
+    }
+
+    private static Decision dispatch(MetadataCommand command, ClusterImage image) {
         return switch (command) {
             case SetClusterId setId -> setClusterId(setId, image);
             case RaiseFeatureLevel raise -> FeatureDecisions.raise(raise, image);
@@ -109,6 +115,8 @@ public final class MetadataMachine {
                     TransactionDecisions.expireTransactionalIds(expire, image);
             case MetadataCommand.ImportFromKafka(var step) -> ImportDecisions.decide(step, image);
             case MetadataCommand.ShareCommand share -> ShareGroupDecisions.decide(share, image);
+            case MetadataCommand.ChangeTiering(var change) ->
+                    TieringDecisions.decide(change, image);
             case ChangeLink change -> LinkDecisions.decide(change, image);
             case MetadataCommand.ChangeBalancer change -> BalancerDecisions.decide(change, image);
             case SecurityCommand security -> SecurityDecisions.decide(security, image);

@@ -1,0 +1,44 @@
+package io.moldau.metadata.tier;
+
+import io.moldau.proto.tiering.TieredLog;
+
+/// The prefixes of a cluster's keys in the object store.
+///
+/// ```
+/// <cluster id>/topics/<topic id>/<generation>/<partition>/    the segments of a partition
+/// <cluster id>/markers/<generation>/                          the markers of the store
+/// ```
+public final class KeyPrefixes {
+    private KeyPrefixes() {}
+
+    public static String ofTopics(String clusterId) {
+        return ofCluster(clusterId) + "topics/";
+    }
+
+    public static String ofTopic(String clusterId, String topicId, long generation) {
+        return ofTopics(clusterId) + topicId + "/" + generation + "/";
+    }
+
+    public static String ofLog(String clusterId, TieredLog log) {
+        return ofTopic(clusterId, log.getTopicId(), log.getGeneration()) + log.getPartition() + "/";
+    }
+
+    public static String ofMarkers(String clusterId, long storeGeneration) {
+        return ofCluster(clusterId) + "markers/" + storeGeneration + "/";
+    }
+
+    /// An operator may choose any text as the cluster ID. Characters that Kafka's IDs do not have
+    /// are escaped, so that no cluster's prefix is within that of another.
+    public static String ofCluster(String clusterId) {
+        var prefix = new StringBuilder();
+        for (int i = 0; i < clusterId.length(); i++) {
+            char c = clusterId.charAt(i);
+            if (c == '-' || c == '_' || (c < 128 && Character.isLetterOrDigit(c))) {
+                prefix.append(c);
+            } else {
+                prefix.append('=').append(Integer.toHexString(c)).append('=');
+            }
+        }
+        return prefix.append('/').toString();
+    }
+}

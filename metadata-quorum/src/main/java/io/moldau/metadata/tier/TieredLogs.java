@@ -1,0 +1,73 @@
+package io.moldau.metadata.tier;
+
+import io.moldau.proto.tiering.TieredLog;
+import io.moldau.proto.tiering.TieringState;
+import org.apache.kafka.common.Uuid;
+import org.jspecify.annotations.Nullable;
+import org.pcollections.HashTreePMap;
+import org.pcollections.PMap;
+
+/// The state of tiered storage. Immutable. `tiering.proto` documents the fields of the values.
+public record TieredLogs(PMap<Uuid, TieredTopic> topics, TieringState state) {
+    public static final TieredLogs EMPTY =
+            new TieredLogs(HashTreePMap.empty(), TieringState.getDefaultInstance());
+
+    /// Returns null unless the topic is tiered.
+    public @Nullable TieredLog log(Uuid topicId, int partition) {
+        var topic = topics.isEmpty() ? null : topics.get(topicId);
+        return topic == null ? null : topic.log(partition);
+    }
+
+    /// Returns the size of the records in the log's segments, including those of the oldest segment
+    /// that are below the start offset.
+    public static long sizeBytes(TieredLog log) {
+        var oldest = log.getOldest();
+        return log.hasOldest()
+                ? log.getEndPosition() - oldest.getEndPosition() + oldest.getRecordsBytes()
+                : 0;
+    }
+
+    public static long segmentCount(TieredLog log) {
+        return log.hasOldest() ? log.getNextNumber() - log.getOldest().getNumber() : 0;
+    }
+
+    public TieredLogs with(TieredTopic topic) {
+        return new TieredLogs(topics.plus(topic.id(), topic), state);
+    }
+
+    public TieredLogs with(TieringState changed) {
+        return new TieredLogs(topics, changed);
+    }
+
+    /// Adds a topic in a new generation.
+    public TieredLogs withEnabled(Uuid topicId) {
+        long generation = state.getLastGeneration() + 1;
+        var changed = state.toBuilder().setLastGeneration(generation);
+        if (state.getStoreGeneration() == 0) {
+            changed.setStoreGeneration(generation);
+        }
+        return with(TieredTopic.of(topicId, generation)).with(changed.build());
+    }
+
+    /// Removes a topic and queues the deletion of its objects.
+    public TieredLogs without(TieredTopic topic, String clusterId) {
+        var prefix = KeyPrefixes.ofTopic(clusterId, topic.id().toString(), topic.generation());
+        return new TieredLogs(
+                topics.minus(topic.id()), state.toBuilder().addDroppedPrefixes(prefix).build());
+    }
+
+    /// Ends the deletion of a prefix. When no other objects remain, the markers are deleted too.
+    public TieredLogs withoutPrefix(String prefix, String clusterId) {
+        var remaining =
+                state.getDroppedPrefixesList().stream()
+                        .filter(other -> !other.equals(prefix))
+                        .toList();
+        var changed = state.toBuilder().clearDroppedPrefixes().addAllDroppedPrefixes(remaining);
+        if (remaining.isEmpty() && topics.isEmpty() && state.getStoreGeneration() != 0) {
+            changed.addDroppedPrefixes(KeyPrefixes.ofMarkers(clusterId, state.getStoreGeneration()))
+                    .clearStoreGeneration()
+                    .clearMarker();
+        }
+        return with(changed.build());
+    }
+}
