@@ -1,5 +1,6 @@
 package io.moldau.log;
 
+import io.moldau.log.clean.RetentionPolicy;
 import java.util.Map;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.config.TopicConfig;
@@ -40,7 +41,8 @@ public record LogConfig(
         long maxCompactionLagMs,
         int maxDecompressedMessageBytes,
         int maxDecompressedBatchBytes,
-        int maxProducerIds) {
+        int maxProducerIds,
+        TieredConfig tiered) {
     private static final LogConfig DEFAULTS =
             new LogConfig(
                     1 << 30,
@@ -69,7 +71,8 @@ public record LogConfig(
                     Long.MAX_VALUE,
                     Integer.MAX_VALUE - 8,
                     100 << 20,
-                    1_000_000);
+                    1_000_000,
+                    TieredConfig.DEFAULTS);
 
     /// Returns Kafka's defaults.
     public static LogConfig defaults() {
@@ -128,14 +131,15 @@ public record LogConfig(
                 longOr(settings, TopicConfig.MAX_COMPACTION_LAG_MS_CONFIG, maxCompactionLagMs),
                 intOr(settings, "max.decompressed.message.bytes", maxDecompressedMessageBytes),
                 intOr(settings, "max.decompressed.batch.bytes", maxDecompressedBatchBytes),
-                intOr(settings, "max.producer.ids.per.partition", maxProducerIds));
+                intOr(settings, "max.producer.ids.per.partition", maxProducerIds),
+                tiered.with(settings));
     }
 
     private static int intOr(Map<String, String> settings, String name, int current) {
         return settings.containsKey(name) ? Integer.parseInt(settings.get(name)) : current;
     }
 
-    private static long longOr(Map<String, String> settings, String name, long current) {
+    static long longOr(Map<String, String> settings, String name, long current) {
         return settings.containsKey(name) ? Long.parseLong(settings.get(name)) : current;
     }
 
@@ -159,9 +163,9 @@ public record LogConfig(
     }
 
     /// Returns true if the cleanup policy includes `compact`, in which case records must have a
-    /// key.
+    /// key. A tiered topic is never compacted, even if the default policy changes.
     public boolean compacts() {
-        return cleanupPolicy.contains(TopicConfig.CLEANUP_POLICY_COMPACT);
+        return !tiered.enabled() && cleanupPolicy.contains(TopicConfig.CLEANUP_POLICY_COMPACT);
     }
 
     /// Returns the maximum age of the active segment. In a compacted topic it must also be rolled
@@ -173,6 +177,16 @@ public record LogConfig(
     /// Returns true if retention may delete segments.
     public boolean deletes() {
         return cleanupPolicy.contains(TopicConfig.CLEANUP_POLICY_DELETE);
+    }
+
+    /// Returns the retention of the topic's records, wherever they are stored.
+    public RetentionPolicy retention() {
+        return deletes() ? new RetentionPolicy(retentionMs, retentionBytes) : RetentionPolicy.NONE;
+    }
+
+    /// Returns the retention of the segments on the local disk.
+    public RetentionPolicy localRetention() {
+        return tiered.localRetention(retention());
     }
 
     /// Returns true if the broker sets the record timestamps (`LogAppendTime`).

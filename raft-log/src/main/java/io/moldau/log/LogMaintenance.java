@@ -15,6 +15,7 @@ final class LogMaintenance {
 
     private LogConfig config;
     private boolean epochPruningPending;
+    private long lastDeletableEnd;
     private long dueMs; // The next time that work is due; 0 if it must be recomputed.
 
     LogMaintenance(LogBounds bounds, LoadedLog loaded, LogAppender appender) {
@@ -41,7 +42,10 @@ final class LogMaintenance {
         if (epochPruningPending) {
             pruneOldEpochs();
         }
-        if (nowMs < dueMs) {
+        // In a tiered log, segments beyond the size limit wait for their upload.
+        boolean wasUploaded = config.tiered().enabled() && highWatermark != lastDeletableEnd;
+        lastDeletableEnd = highWatermark;
+        if (nowMs < dueMs && !wasUploaded) {
             return false;
         }
         var states = producers.loaded();
@@ -68,9 +72,7 @@ final class LogMaintenance {
     }
 
     private RetentionPolicy retention() {
-        return config.deletes()
-                ? new RetentionPolicy(config.retentionMs(), config.retentionBytes())
-                : RetentionPolicy.NONE;
+        return config.localRetention();
     }
 
     private long rollDueMs() {

@@ -2,6 +2,7 @@ package io.moldau.log;
 
 import io.moldau.log.batch.BatchLayout;
 import io.moldau.log.segment.AbortedTransaction;
+import io.moldau.log.segment.BatchScanner;
 import io.moldau.log.segment.CorruptLogException;
 import io.moldau.log.segment.Segment;
 import io.moldau.log.segment.TimestampAndOffset;
@@ -105,19 +106,30 @@ record LogReader(LogSegments segments, RecentPositions positions) {
                 if (last < end.lastOffset() && last >= end.baseOffset()) {
                     positions.onRead(last + 1, end.position());
                 }
-                return new ScannedBatches(segment, batches, end.lastOffset() + 1);
+                return new ScannedBatches(segment::slice, batches, end.lastOffset() + 1);
             }
         }
         scrubber.onMissing(first);
         return new ScannedBatches(null, List.of(), limit);
     }
 
-    /// Returns at least one batch. The caller skips a batch without data records instead of sending
-    /// it to a client that verifies it, so its CRC is verified here.
+    /// Returns at least one batch.
     private static List<ScannedBatches.Batch> headersFrom(
             Segment segment, int position, long first, long last, long limit, int maxBytes) {
-        var found = new ArrayList<ScannedBatches.Batch>();
         var batches = segment.batchesFrom(position);
+        var found = headers(batches, last, limit, maxBytes);
+        if (found.isEmpty()) {
+            throw segment.corruptionError(batches, first);
+        }
+        return found;
+    }
+
+    /// The caller skips a batch without data records instead of sending it to a client that
+    /// verifies it, so its CRC is verified here.
+    static List<ScannedBatches.Batch> headers(
+            BatchScanner batches, long last, long limit, int maxBytes) {
+        var found = new ArrayList<ScannedBatches.Batch>();
+        long position = batches.position();
         while ((found.isEmpty() || found.getLast().lastOffset() < last) && batches.next()) {
             boolean fits =
                     batches.baseOffset() < limit
@@ -139,9 +151,6 @@ record LogReader(LogSegments segments, RecentPositions positions) {
                             batches.sizeBytes(),
                             batches.hasDataRecords(),
                             producerId));
-        }
-        if (found.isEmpty()) {
-            throw segment.corruptionError(batches, first);
         }
         return found;
     }

@@ -228,7 +228,8 @@ public final class PartitionLog {
         producers.setOnlyCopy(onlyCopy);
     }
 
-    /// Thread-safe.
+    /// Returns the first offset of the local log. A tiered topic may have earlier records in the
+    /// object store. Thread-safe.
     public long logStartOffset() {
         return bounds.startOffset();
     }

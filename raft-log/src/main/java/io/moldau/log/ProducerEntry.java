@@ -78,6 +78,17 @@ final class ProducerEntry {
         lastTimestampMs = timestampMs;
     }
 
+    /// Returns a copy with only the batches below `offset`, and without an open transaction.
+    ProducerEntry copyBelow(long offset) {
+        var copy = new ProducerEntry(producerId, epoch);
+        for (int age = count - 1; age >= 0 && lastOffset(age) < offset; age--) {
+            copy.add(lastSequence(age), lastOffset(age), offsetDelta(age), timestamp(age));
+        }
+        copy.coordinatorEpoch = coordinatorEpoch;
+        copy.acceptsAnySequence = acceptsAnySequence;
+        return copy;
+    }
+
     /// Moves to a new producer epoch and discards the retained batches.
     void toEpoch(short newEpoch) {
         epoch = newEpoch;

@@ -182,6 +182,16 @@ final class ProducerStore {
         removeLater(other -> other != offset && !segments.hasBaseOffset(other));
     }
 
+    /// Replaces the state of an empty log that starts at `offset`, and makes it durable.
+    void install(long offset, List<ProducerEntry> entries, long nowMs) {
+        var installed = new ProducerStates();
+        entries.forEach(entry -> installed.restore(entry, nowMs));
+        states = installed;
+        write(offset, entries);
+        var file = file(offset);
+        deferredOps.add(() -> AtomicFile.force(disk, file));
+    }
+
     private void write(long offset, Collection<ProducerEntry> entries) {
         var content = ProducerSnapshot.encode(entries);
         var file = file(offset);

@@ -2,8 +2,8 @@ package io.moldau.log;
 
 import io.moldau.env.Invariant;
 import io.moldau.log.segment.AbortedTransaction;
+import io.moldau.log.segment.BatchFile;
 import io.moldau.log.segment.FileSlice;
-import io.moldau.log.segment.Segment;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -27,12 +27,17 @@ public final class ScannedBatches {
         }
     }
 
-    private final @Nullable Segment segment;
+    /// The file that has the batches.
+    interface Source {
+        FileSlice slice(int position, int length);
+    }
+
+    private final @Nullable Source source;
     private final List<Batch> batches;
     private final long endOffset;
 
-    ScannedBatches(@Nullable Segment segment, List<Batch> batches, long endOffset) {
-        this.segment = segment;
+    ScannedBatches(@Nullable Source source, List<Batch> batches, long endOffset) {
+        this.source = source;
         this.batches = batches;
         this.endOffset = endOffset;
     }
@@ -47,6 +52,27 @@ public final class ScannedBatches {
     public static ScannedBatches of(
             PartitionLog log, long first, long last, long limit, int maxBytes) {
         return log.reader.scan(first, last, limit, maxBytes, log.scrubber());
+    }
+
+    /// Like [#of(PartitionLog, long, long, long, int)], for a file that has a batch which ends
+    /// above `first`.
+    public static ScannedBatches of(
+            BatchFile file, long first, long last, long limit, int maxBytes) {
+        var scanner = file.batchesFrom(file.positionOf(first));
+        var batches = LogReader.headers(scanner, last, limit, maxBytes);
+        if (batches.isEmpty()) {
+            throw file.corruptionError(scanner, first);
+        }
+        batches.removeIf(batch -> batch.lastOffset() >= limit);
+        return new ScannedBatches(
+                file::slice,
+                batches,
+                batches.isEmpty() ? first : batches.getLast().lastOffset() + 1);
+    }
+
+    /// Returns the result of a scan that has found no batch up to `endOffset`.
+    public static ScannedBatches noneBelow(long endOffset) {
+        return new ScannedBatches(null, List.of(), endOffset);
     }
 
     /// Returns the aborted transactions that overlap these batches.
@@ -78,6 +104,6 @@ public final class ScannedBatches {
             }
         }
         Invariant.check(from >= 0, "no batch has an offset from %s to %s", first, last);
-        return Objects.requireNonNull(segment).slice(from, to - from);
+        return Objects.requireNonNull(source).slice(from, to - from);
     }
 }

@@ -5,8 +5,8 @@ import io.moldau.log.batch.RecordReader;
 import java.nio.ByteBuffer;
 import java.util.Optional;
 
-/// Finds a record by timestamp within one batch.
-final class RecordSearch {
+/// Finds a record by timestamp within one batch, or within batches in memory.
+public final class RecordSearch {
     /// Receives each record in turn. Returns true to continue.
     private interface Visitor {
         boolean visit(long timestampMs, long offset);
@@ -58,13 +58,54 @@ final class RecordSearch {
         return found.result();
     }
 
+    /// Searches valid batches, from 0 to the buffer's limit, among the records from `fromOffset` up
+    /// to `endOffset` whose timestamp is at least `timestampMs`.
+    ///
+    /// @param largest true for the first of them with the largest timestamp, false for the first
+    public static Optional<TimestampAndOffset> find(
+            ByteBuffer batches,
+            long timestampMs,
+            long fromOffset,
+            long endOffset,
+            boolean largest) {
+        Optional<TimestampAndOffset> result = Optional.empty();
+        for (int at = 0; at < batches.limit() && (largest || result.isEmpty()); ) {
+            var batch = batches.slice(at, (int) BatchLayout.sizeBytes(batches, at));
+            at += batch.limit();
+            long minimumMs = result.map(best -> best.timestampMs() + 1).orElse(timestampMs);
+            if (minimumMs < timestampMs || BatchLayout.maxTimestamp(batch, 0) < minimumMs) {
+                continue;
+            }
+            var found = new Match(BatchLayout.leaderEpoch(batch, 0));
+            forEachRecord(
+                    batch,
+                    (timestamp, offset) -> {
+                        boolean matches =
+                                offset >= fromOffset
+                                        && offset < endOffset
+                                        && timestamp >= minimumMs
+                                        && timestamp > found.timestampMs;
+                        if (matches) {
+                            found.set(timestamp, offset);
+                        }
+                        return largest || !matches;
+                    });
+            result = found.result().isPresent() ? found.result() : result;
+        }
+        return result;
+    }
+
     private static final class Match {
         final int leaderEpoch;
         long timestampMs = Long.MIN_VALUE;
         long offset;
 
         Match(BatchScanner batch) {
-            leaderEpoch = BatchLayout.leaderEpoch(batch.header(), batch.headerAt());
+            this(BatchLayout.leaderEpoch(batch.header(), batch.headerAt()));
+        }
+
+        Match(int leaderEpoch) {
+            this.leaderEpoch = leaderEpoch;
         }
 
         void set(long newTimestampMs, long newOffset) {

@@ -6,7 +6,9 @@ import io.moldau.log.segment.FileSlice;
 import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.PartitionId;
 import io.moldau.metadata.PartitionImage;
+import java.io.UncheckedIOException;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.errors.OffsetOutOfRangeException;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
@@ -47,6 +49,8 @@ public final class FetchItem {
     private int divergingEpoch = -1;
     private long divergingEndOffset = -1;
     private @Nullable FileSlice slice;
+    private boolean isRemote;
+    private @Nullable CompletableFuture<?> remoteLoad;
 
     /// @param bytesMax the maximum record bytes from this partition; only the first batch of the
     ///   whole response may exceed it
@@ -164,31 +168,45 @@ public final class FetchItem {
                         ? log.lastStableOffset(highWatermark)
                         : highWatermark;
         this.aborted = List.of();
-        this.logStartOffset = log.logStartOffset();
+        this.isRemote = false;
+        this.remoteLoad = null;
+        this.logStartOffset = partition.tier().startOffset(log);
+        long localStartOffset = Math.max(logStartOffset, log.logStartOffset());
         this.leaderId = leadership.leader();
         this.leaderEpoch = leadership.leaderEpoch();
         long readable = Math.min(highWatermark, log.logEndOffset());
-        if (isFollower && (fetchOffset < logStartOffset || fetchOffset > readable)) {
+        if (isFollower && (fetchOffset < localStartOffset || fetchOffset > readable)) {
             error = Errors.OFFSET_NOT_AVAILABLE;
             return;
         }
-        if (lastFetchedEpoch >= 0 && fetchOffset >= logStartOffset && diverges(log)) {
+        if (lastFetchedEpoch >= 0 && fetchOffset >= localStartOffset && diverges(log)) {
             return;
         }
         if (nearestReplica >= 0
-                && fetchOffset >= logStartOffset
+                && fetchOffset >= localStartOffset
                 && fetchOffset <= highWatermark
                 && others.canServe(nearestReplica, fetchOffset)) {
             preferredReplica = nearestReplica;
             return;
         }
+        if (fetchOffset < logStartOffset) {
+            outOfRange();
+            return;
+        }
         long endOffset = readCommitted ? lastStableOffset : highWatermark;
+        var remote = partition.tier().remoteAt(log, fetchOffset);
+        if (remote != null) {
+            readRemote(partition.tier().read(remote, log, fetchOffset), endOffset, leadership);
+            return;
+        }
+        // Offsets between the tiered end and the local start have no records.
+        long offset = Math.max(fetchOffset, localStartOffset);
         try {
             // With a negative limit, not even the one batch that may exceed the limit is returned.
             var read =
                     log.read(
-                            fetchOffset,
-                            postponed ? fetchOffset : endOffset,
+                            offset,
+                            postponed ? offset : endOffset,
                             Math.max(0, bytesMax),
                             bytesMax >= 0);
             aborted =
@@ -200,6 +218,42 @@ public final class FetchItem {
         } catch (OffsetOutOfRangeException e) {
             outOfRange();
         }
+    }
+
+    /// A failure of the cache or the store says nothing about the local log, so it is handled here.
+    private void readRemote(
+            CompletableFuture<RemoteChunk> load, long endOffset, PartitionImage leadership) {
+        remainingBytes = 0;
+        if (!load.isDone()) {
+            remoteLoad = load;
+        } else if (load.isCompletedExceptionally()) {
+            fail(PartitionTier.errorOf(load.exceptionNow()), leadership);
+        } else if (bytesMax >= 0) {
+            var chunk = load.resultNow();
+            try {
+                var file = chunk.file();
+                int from = file.positionOf(fetchOffset);
+                int to =
+                        endOffset < chunk.endOffset()
+                                ? file.positionOf(endOffset)
+                                : file.sizeBytes();
+                slice = copyIfSmall(file.read(from, to, bytesMax));
+                isRemote = slice != null;
+                aborted = readCommitted && isRemote ? chunk.abortedFrom(fetchOffset) : List.of();
+                if (from + sizeBytes() == file.sizeBytes()) {
+                    chunk.onReadToEnd();
+                }
+            } catch (UncheckedIOException e) {
+                chunk.discard(e);
+                fail(Errors.KAFKA_STORAGE_ERROR, leadership);
+            }
+        }
+    }
+
+    /// Returns the download that the last read has started or joined, if it returned no records for
+    /// that reason.
+    @Nullable CompletableFuture<?> remoteLoad() {
+        return remoteLoad;
     }
 
     private void outOfRange() {
@@ -270,7 +324,7 @@ public final class FetchItem {
 
     /// Returns true if the result must be returned immediately, regardless of its size.
     boolean mustRespondNow() {
-        return error != Errors.NONE || divergingEpoch >= 0 || preferredReplica >= 0;
+        return error != Errors.NONE || divergingEpoch >= 0 || preferredReplica >= 0 || isRemote;
     }
 
     int sizeBytes() {

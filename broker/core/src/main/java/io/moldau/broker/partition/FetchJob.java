@@ -29,6 +29,10 @@ public final class FetchJob implements FetchWaiter {
     /// How far a fetch of few partitions reads ahead if its records may not be in the page cache.
     private static final int PREFETCHED_FETCHES = 8;
 
+    /// How long a fetch that asks for no delay waits for the object store if it has no other
+    /// records.
+    private static final long REMOTE_WAIT_MS = 500;
+
     private enum Phase {
         READING,
         PARKED,
@@ -169,14 +173,39 @@ public final class FetchJob implements FetchWaiter {
             read(items.stream().filter(FetchItem::isPostponed).toList(), false);
             return;
         }
-        if (phase.get() == Phase.READING_AGAIN || canComplete()) {
+        if (phase.get() == Phase.READING_AGAIN || (canComplete() && !needsRemoteRecords())) {
             complete();
             return;
         }
-        cancelTimer = scheduler.schedule(maxWaitMs, this::wake);
+        cancelTimer =
+                scheduler.schedule(
+                        maxWaitMs > 0 && minBytes > 0 ? maxWaitMs : REMOTE_WAIT_MS, this::wake);
         phase.set(Phase.PARKED);
-        if (accumulatedBytes.get() >= minBytes) {
+        if (minBytes > 0 && accumulatedBytes.get() >= minBytes) {
             wake();
+        }
+        wakeAfterRemoteLoads();
+    }
+
+    /// Returns true if the response would be empty only because records are being downloaded.
+    private boolean needsRemoteRecords() {
+        boolean isLoading = false;
+        for (var item : items) {
+            if (item.sizeBytes() > 0 || item.mustRespondNow()) {
+                return false;
+            }
+            isLoading |= item.remoteLoad() != null;
+        }
+        return isLoading;
+    }
+
+    /// A download continues when this fetch ends, so the client's next fetch finds its result.
+    private void wakeAfterRemoteLoads() {
+        for (var item : items) {
+            var load = item.remoteLoad();
+            if (load != null) {
+                var _ = load.whenComplete((_, _) -> onReadable(item, Integer.MAX_VALUE));
+            }
         }
     }
 

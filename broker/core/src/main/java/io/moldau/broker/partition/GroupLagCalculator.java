@@ -2,12 +2,14 @@ package io.moldau.broker.partition;
 
 import io.moldau.broker.shard.Shard;
 import io.moldau.log.PartitionLog;
+import io.moldau.log.TimestampOffset;
 import io.moldau.metadata.CommittedOffsets;
 import io.moldau.metadata.GroupLag;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
@@ -212,8 +214,7 @@ public final class GroupLagCalculator {
         if (isCacheValid(position, log, highWatermark)) {
             return position.previous.at(highWatermark, nowMs);
         }
-        long from = Math.max(position.committed, log.logStartOffset());
-        var found = log.nextRecord(from, highWatermark);
+        var found = nextRecord(position.partition, log, position.committed, highWatermark);
         return new GroupLag(
                 position.group,
                 position.partition.name(),
@@ -222,6 +223,25 @@ public final class GroupLagCalculator {
                 highWatermark,
                 found.isPresent() ? found.get().timestampMs() : nowMs,
                 nowMs);
+    }
+
+    /// The timestamp of a record that only the object store has is an estimate.
+    private static Optional<TimestampOffset> nextRecord(
+            Partition partition, PartitionLog log, long committed, long highWatermark) {
+        long from = Math.max(committed, partition.tier().startOffset(log));
+        var local = log.nextRecord(Math.max(from, log.logStartOffset()), highWatermark);
+        var remote = partition.tier().remoteAt(log, from);
+        if (remote == null) {
+            return local;
+        }
+        long timestampMs =
+                partition
+                        .remoteTimestamps()
+                        .estimate(remote, from)
+                        .orElse(
+                                local.map(TimestampOffset::timestampMs)
+                                        .orElse(remote.getMaxTimestampMs()));
+        return Optional.of(new TimestampOffset(timestampMs, from, -1));
     }
 
     /// Returns true if the cached first unread record is still the first. Compaction can remove any

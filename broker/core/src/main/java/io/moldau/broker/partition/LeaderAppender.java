@@ -62,6 +62,9 @@ final class LeaderAppender {
     }
 
     private AppendResult write(ByteBuffer records, AppendOptions options) {
+        if (isAdopting()) {
+            return adopting();
+        }
         var rejection = linkCheck.check(records);
         if (rejection != null) {
             return rejection;
@@ -77,6 +80,9 @@ final class LeaderAppender {
     }
 
     private AppendResult write(DecidedTransaction decided) {
+        if (isAdopting()) {
+            return adopting();
+        }
         var result = linkCheck.interceptMarker(decided.producer());
         return result != null ? result : transactions.writeMarker(decided);
     }
@@ -167,6 +173,19 @@ final class LeaderAppender {
     void failAll(AppendResult errorResult) {
         awaitingCommit.failAll(errorResult);
         awaitingFlush.failAll(errorResult);
+    }
+
+    /// After `moldau recover`, the object store may have records at the next offsets of this log.
+    private boolean isAdopting() {
+        var tier = replica.view().tier();
+        return tier != null && tier.getAdopting();
+    }
+
+    private AppendResult adopting() {
+        return rejected(
+                Errors.NOT_ENOUGH_REPLICAS,
+                "%s accepts no writes until it has been compared with the object store after the recovery"
+                        .formatted(context.name()));
     }
 
     private AppendResult notEnoughReplicas(Errors error) {

@@ -6,6 +6,7 @@ import io.moldau.log.AppendResult;
 import io.moldau.log.LogRead;
 import io.moldau.log.PartitionLog;
 import io.moldau.log.segment.AbortedTransaction;
+import io.moldau.proto.tiering.TieredLog;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -56,15 +57,23 @@ public final class LinkedLog {
 
     private Position positionIn(PartitionLog log) {
         lastLog = log;
-        long start = log.logStartOffset();
+        var tier = partition.tier().state();
         long end = log.logEndOffset();
         long highWatermark = replica.highWatermark();
         return new Position(
-                start,
+                partition.tier().startOffset(log),
                 end,
                 highWatermark,
                 log.lastStableOffset(highWatermark),
-                end > start ? log.epochOf(end - 1).orElse(-1) : -1);
+                end > log.logStartOffset()
+                        ? log.epochOf(end - 1).orElse(-1)
+                        : lastEpochIn(tier, end));
+    }
+
+    private static int lastEpochIn(@Nullable TieredLog tier, long endOffset) {
+        return tier != null && tier.hasNewest() && tier.getEndOffset() == endOffset
+                ? tier.getNewest().getLastEpoch()
+                : -1;
     }
 
     /// Returns the end offset of the log that was last open, or -1. May be called from any thread.
@@ -100,7 +109,7 @@ public final class LinkedLog {
         if (position != null) {
             long target = Math.min(offset, position.highWatermark());
             if (target > position.startOffset()) {
-                var _ = partition.recordDeleter().deleteLocally(target);
+                partition.recordDeleter().followSourceStart(target);
             }
         }
     }
@@ -128,28 +137,57 @@ public final class LinkedLog {
                         partition.shard());
     }
 
-    /// Loads old records into the page cache, so that the shard does not wait for the disk.
+    /// Loads old records from the disk or the object store, so that the shard does not wait for
+    /// them.
     private CompletableFuture<Boolean> prefetch(long offset, int maxBytes) {
         var loaded = new CompletableFuture<Boolean>();
         var position = position();
         Runnable onLoaded = () -> loaded.complete(true);
         boolean isLoading =
                 position != null
-                        && offset >= position.startOffset()
                         && offset < position.endOffset()
-                        && partition.query(
-                                _ -> replica.logHandle().prefetch(offset, maxBytes, 1, onLoaded),
-                                false);
+                        && partition.prefetch(
+                                Math.max(offset, position.startOffset()), maxBytes, 1, onLoaded);
         // The callback is dropped if the node stops.
         return isLoading
                 ? loaded.completeOnTimeout(false, PREFETCH_TIMEOUT_S, TimeUnit.SECONDS)
                 : CompletableFuture.completedFuture(false);
     }
 
-    private StableRead readStable(PartitionLog log, long offset, int maxBytes) {
+    private @Nullable StableRead readStable(PartitionLog log, long offset, int maxBytes) {
         var position = positionIn(log);
         long from = Math.clamp(offset, position.startOffset(), position.endOffset());
-        var read = log.read(from, position.stableOffset(), maxBytes, true);
+        var remote = partition.tier().remoteAt(log, from);
+        if (remote != null) {
+            return partition
+                    .tier()
+                    .withChunk(
+                            remote,
+                            log,
+                            from,
+                            chunk -> {
+                                var file = chunk.file();
+                                var slice =
+                                        file.read(
+                                                file.positionOf(from),
+                                                file.positionOf(position.stableOffset()),
+                                                maxBytes);
+                                return new StableRead(
+                                        position,
+                                        new LogRead(
+                                                slice,
+                                                from,
+                                                position.startOffset(),
+                                                position.endOffset()),
+                                        chunk.abortedFrom(from));
+                            });
+        }
+        var read =
+                log.read(
+                        Math.max(from, log.logStartOffset()),
+                        position.stableOffset(),
+                        maxBytes,
+                        true);
         return new StableRead(
                 position, read, log.transactions().abortedIn(read, position.stableOffset()));
     }

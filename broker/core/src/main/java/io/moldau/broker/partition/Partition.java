@@ -21,6 +21,7 @@ import io.moldau.metadata.ProducerEpoch;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -47,9 +48,11 @@ public final class Partition implements MovableLog {
     private final TransactionAppender transactionAppender;
     private final LinkWriteCheck linkCheck;
     private final LeaderAppender appender;
+    private final PartitionTier tier;
     private final RecordDeleter recordDeleter;
     private final AppendsAwaitingLeadership awaitingLeadership;
     private List<Runnable> observers = List.of();
+    private @Nullable RemoteTimestamps remoteTimestamps;
 
     Partition(
             ReplicaContext context,
@@ -57,6 +60,7 @@ public final class Partition implements MovableLog {
             TopicTraffic traffic,
             Supplier<LogConfig> config,
             Supplier<ClusterImage> image,
+            Supplier<@Nullable RemoteLogs> remoteLogs,
             PartitionView view) {
         this.context = context;
         this.logManager = logManager;
@@ -65,7 +69,8 @@ public final class Partition implements MovableLog {
         this.transactionAppender = new TransactionAppender(context, replica, image);
         this.linkCheck = new LinkWriteCheck(context.name().topic(), replica, image);
         this.appender = new LeaderAppender(context, replica, transactionAppender, linkCheck);
-        this.recordDeleter = new RecordDeleter(context, replica, linkCheck);
+        this.tier = new PartitionTier(replica, remoteLogs);
+        this.recordDeleter = new RecordDeleter(context, replica, linkCheck, tier);
         this.awaitingLeadership = new AppendsAwaitingLeadership(context, replica, this::notLeader);
     }
 
@@ -89,6 +94,23 @@ public final class Partition implements MovableLog {
         return replica;
     }
 
+    /// Returns the view of the whole log, including the records that only the object store has.
+    public PartitionTier tier() {
+        return tier;
+    }
+
+    RemoteTimestamps remoteTimestamps() {
+        if (remoteTimestamps == null) {
+            remoteTimestamps = new RemoteTimestamps(this);
+        }
+        return remoteTimestamps;
+    }
+
+    /// Returns true if only a cluster link may change the log, so that retention does not apply.
+    public boolean isLinkCopy() {
+        return linkCheck.isCopy();
+    }
+
     /// Returns the topic's produce and fetch counters. May be called from any thread.
     public TopicTraffic traffic() {
         return traffic;
@@ -108,9 +130,20 @@ public final class Partition implements MovableLog {
     /// Applies new metadata. May be called from any thread. The shard applies the change before any
     /// operation that is submitted after this call.
     void applyMetadata(PartitionView next) {
+        boolean tierChanged = !Objects.equals(tier.state(), next.tier());
         replica.updateView(next);
         if (!awaitsRecovery()) {
             shard().execute(replica::applyMetadata);
+            if (tierChanged) {
+                shard().execute(this::onTierChanged);
+            }
+        }
+    }
+
+    /// An upload or a new start offset may allow local segments to be deleted.
+    private void onTierChanged() {
+        if (replica.logHandle().isOpen()) {
+            maintain();
         }
     }
 
@@ -140,9 +173,11 @@ public final class Partition implements MovableLog {
         return replica.logHandle().isOpen() ? log() : null;
     }
 
-    /// Returns the log start offset, or -1 while the log is not open. Must run on the shard thread.
+    /// Returns the start offset that clients see, or -1 while the log is not open. Must run on the
+    /// shard thread.
     long logStartOffset() {
-        return replica.logHandle().logStartOffset();
+        long local = replica.logHandle().logStartOffset();
+        return local < 0 ? local : PartitionTier.startOffset(tier.state(), local);
     }
 
     /// Returns the offset below which records are committed and readable. Must run on the shard
@@ -223,11 +258,33 @@ public final class Partition implements MovableLog {
         return canServe(item)
                 ? query(
                         log ->
-                                offset < highWatermark()
+                                offset < highWatermark() && tier.remoteAt(log, offset) == null
                                         ? log.prefetcher().uncachedBytes(offset, item.bytesMax())
                                         : 0,
                         0)
                 : 0;
+    }
+
+    /// Starts to load the records at `offset` if they are in the object store and not cached, or on
+    /// the disk and perhaps not in the page cache. Returns true in that case, and later calls
+    /// `onLoaded` on the shard. Must run on the shard thread.
+    ///
+    /// @param reads how many consecutive reads of `readBytes` to load from the disk
+    public boolean prefetch(long offset, int readBytes, int reads, Runnable onLoaded) {
+        return query(
+                log -> {
+                    var remote = tier.remoteAt(log, offset);
+                    if (remote == null) {
+                        return replica.logHandle().prefetch(offset, readBytes, reads, onLoaded);
+                    }
+                    var load = tier.read(remote, log, offset);
+                    if (load.isDone()) {
+                        return false;
+                    }
+                    var _ = load.whenComplete((_, _) -> shard().offer(onLoaded));
+                    return true;
+                },
+                false);
     }
 
     private boolean canServe(FetchItem item) {
@@ -313,8 +370,12 @@ public final class Partition implements MovableLog {
                 open -> {
                     long nowMs = context.clock().wallMs();
                     // A linked topic follows the source's log start offset instead of its own
-                    // retention.
-                    long deletableEnd = linkCheck.isCopy() ? 0 : highWatermark();
+                    // retention, unless its records stay in the object store.
+                    long deletableEnd =
+                            linkCheck.isCopy() && tier.state() == null
+                                    ? 0
+                                    : tier.deletableEnd(open, highWatermark());
+                    recordDeleter.followTieredStart();
                     boolean deletedSegments = open.maintain(nowMs, deletableEnd);
                     if (deletedSegments) {
                         replica.onLogStartAdvanced();

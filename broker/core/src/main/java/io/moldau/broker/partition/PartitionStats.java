@@ -44,7 +44,7 @@ public record PartitionStats(
                 image.isr().size(),
                 partition.replica().view().effectiveMinIsr(),
                 image.leader() == image.replicas().getFirst(),
-                log == null ? -1 : log.logStartOffset(),
+                partition.logStartOffset(),
                 log == null ? -1 : partition.highWatermark(),
                 log == null ? -1 : log.logEndOffset(),
                 log == null ? -1 : log.sizeBytes());

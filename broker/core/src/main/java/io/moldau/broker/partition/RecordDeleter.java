@@ -3,6 +3,7 @@ package io.moldau.broker.partition;
 import io.moldau.broker.replica.Replica;
 import io.moldau.broker.replica.ReplicaContext;
 import io.moldau.env.Tasks;
+import io.moldau.proto.tiering.TieredLog;
 import java.util.function.Consumer;
 import org.apache.kafka.common.errors.KafkaStorageException;
 import org.apache.kafka.common.protocol.Errors;
@@ -11,16 +12,23 @@ import org.slf4j.LoggerFactory;
 
 /// Handles DeleteRecords for one partition (KIP-107). The response is delayed until every replica
 /// in the ISR or ELR has advanced its log start offset, so that no deleted record reappears under
-/// the next leader. Confined to the partition's shard thread.
+/// the next leader. In a tiered topic, the quorum commits the new start offset first. Confined to
+/// the partition's shard thread.
 public final class RecordDeleter {
     private static final Logger LOGGER = LoggerFactory.getLogger(RecordDeleter.class);
     private static final long UP_TO_HIGH_WATERMARK = -1;
 
+    private final ReplicaContext context;
     private final Replica replica;
+    private final PartitionTier tier;
     private final LinkWriteCheck linkCheck;
     private final DelayedAcks<RecordDeletionResult> delayed;
+    private boolean isFollowingSource;
 
-    RecordDeleter(ReplicaContext context, Replica replica, LinkWriteCheck linkCheck) {
+    RecordDeleter(
+            ReplicaContext context, Replica replica, LinkWriteCheck linkCheck, PartitionTier tier) {
+        this.context = context;
+        this.tier = tier;
         this.linkCheck = linkCheck;
         this.replica = replica;
         this.delayed =
@@ -34,10 +42,80 @@ public final class RecordDeleter {
     /// `callback` once the low watermark has reached the new log start offset. Must run on the
     /// shard thread.
     public void delete(long offset, int timeoutMs, Consumer<RecordDeletionResult> callback) {
-        var result =
-                linkCheck.isCopy()
-                        ? RecordDeletionResult.failed(Errors.POLICY_VIOLATION)
-                        : deleteLocally(offset);
+        var state = tier.state();
+        if (linkCheck.isCopy()) {
+            callback.accept(RecordDeletionResult.failed(Errors.POLICY_VIOLATION));
+        } else if (state == null || !replica.isLeader()) {
+            respond(deleteLocally(offset), timeoutMs, callback);
+        } else {
+            deleteTiered(state, offset, timeoutMs, callback);
+        }
+    }
+
+    private void deleteTiered(
+            TieredLog state, long offset, int timeoutMs, Consumer<RecordDeletionResult> callback) {
+        long highWatermark;
+        try {
+            highWatermark = replica.highWatermark();
+        } catch (KafkaStorageException _) {
+            callback.accept(RecordDeletionResult.failed(Errors.KAFKA_STORAGE_ERROR));
+            return;
+        }
+        long target = offset == UP_TO_HIGH_WATERMARK ? highWatermark : offset;
+        if (target < 0 || target > highWatermark) {
+            callback.accept(RecordDeletionResult.failed(Errors.OFFSET_OUT_OF_RANGE));
+            return;
+        }
+        var moved =
+                tier.moveStart(state, target)
+                        .handle((_, failure) ->
+                                failure == null ? Errors.NONE : PartitionTier.errorOf(failure));
+        var timer =
+                context.shard()
+                        .schedule(
+                                Math.max(0, timeoutMs),
+                                () -> moved.complete(Errors.REQUEST_TIMED_OUT));
+        var _ =
+                moved.thenAccept(error ->
+                        context.shard()
+                                .offer(() -> {
+                                    timer.cancel();
+                                    respond(
+                                            error == Errors.NONE
+                                                    ? deleteLocally(target)
+                                                    : RecordDeletionResult.failed(error),
+                                            timeoutMs,
+                                            callback);
+                                }));
+    }
+
+    /// Deletes the committed records below the start offset of a link's source, without a response.
+    void followSourceStart(long offset) {
+        var state = tier.state();
+        if (state == null) {
+            var _ = deleteLocally(offset);
+        } else if (!isFollowingSource) {
+            isFollowingSource = true;
+            var _ =
+                    tier.moveStart(state, offset)
+                            .whenComplete((_, _) ->
+                                    context.shard().offer(() -> isFollowingSource = false));
+        }
+    }
+
+    /// Deletes the local records below the start offset that the quorum has committed.
+    void followTieredStart() {
+        var state = tier.state();
+        if (state != null && replica.isLeader()) {
+            long target = Math.min(state.getStartOffset(), replica.highWatermark());
+            if (target > replica.logHandle().logStartOffset()) {
+                var _ = deleteLocally(target);
+            }
+        }
+    }
+
+    private void respond(
+            RecordDeletionResult result, int timeoutMs, Consumer<RecordDeletionResult> callback) {
         if (result.error() != Errors.NONE || replica.lowWatermark() >= result.logStartOffset()) {
             callback.accept(result);
         } else {
@@ -46,7 +124,7 @@ public final class RecordDeleter {
     }
 
     @SuppressWarnings("CatchingUnchecked") // An Error also leaves the log state unknown.
-    RecordDeletionResult deleteLocally(long offset) {
+    private RecordDeletionResult deleteLocally(long offset) {
         if (!replica.isLeader()) {
             return RecordDeletionResult.failed(Errors.NOT_LEADER_OR_FOLLOWER);
         }
@@ -59,7 +137,7 @@ public final class RecordDeleter {
             var log = replica.logHandle().log();
             log.advanceLogStart(target);
             replica.onLogStartAdvanced();
-            return new RecordDeletionResult(log.logStartOffset(), Errors.NONE);
+            return new RecordDeletionResult(tier.startOffset(log), Errors.NONE);
         } catch (KafkaStorageException e) {
             LOGGER.atDebug()
                     .addKeyValue("partition", replica)

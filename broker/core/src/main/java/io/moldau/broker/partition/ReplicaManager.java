@@ -18,9 +18,11 @@ import io.moldau.metadata.PartitionId;
 import io.moldau.metadata.PartitionImage;
 import io.moldau.metadata.TopicImage;
 import io.moldau.metadata.decision.PartitionRules;
+import io.moldau.metadata.tier.TieredLogs;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -57,6 +59,7 @@ public final class ReplicaManager {
     private volatile ReplicationQuotas quotas = ReplicationQuotas.NONE;
     private volatile @Nullable Set<PartitionId> remainingLeaderships;
     private volatile Consumer<Partition> offsetsTopicListener = _ -> {};
+    private volatile @Nullable RemoteLogs remoteLogs;
     private volatile ClusterImage image;
     private int recoveryThreads;
 
@@ -130,6 +133,11 @@ public final class ReplicaManager {
         quotas = newQuotas;
     }
 
+    /// Gives the partitions of tiered topics access to the object store.
+    public void setRemoteLogs(RemoteLogs logs) {
+        remoteLogs = logs;
+    }
+
     /// Sets the listener for authorized fetches from `__consumer_offsets`. It must not block.
     public void setOffsetsTopicListener(Consumer<Partition> listener) {
         offsetsTopicListener = listener;
@@ -166,6 +174,7 @@ public final class ReplicaManager {
                         applyTopic(change.after(), after);
                     }
                 });
+        updateTiers(before.tieredLogs(), after);
         boolean nodesDiffer = nodesDiffer(before, after);
         if (nodesDiffer || !after.configChangesSince(before).isEmpty()) {
             updateLeaders(after, nodesDiffer);
@@ -182,6 +191,39 @@ public final class ReplicaManager {
     @SuppressWarnings("ReferenceEquality") // Images share their unchanged parts.
     private static boolean nodesDiffer(ClusterImage before, ClusterImage after) {
         return before.nodes() != after.nodes();
+    }
+
+    @SuppressWarnings("ReferenceEquality") // Images share their unchanged parts.
+    private void updateTiers(TieredLogs before, ClusterImage after) {
+        var topics = after.tieredLogs().topics();
+        if (topics == before.topics()) {
+            return;
+        }
+        topics.forEach((id, topic) -> {
+            if (topic != before.topics().get(id)) {
+                updateTiers(after.topic(id), after);
+            }
+        });
+        for (var id : before.topics().keySet()) {
+            if (!topics.containsKey(id)) {
+                updateTiers(after.topic(id), after);
+            }
+        }
+    }
+
+    private void updateTiers(@Nullable TopicImage topic, ClusterImage source) {
+        for (int i = 0; topic != null && i < topic.partitions().size(); i++) {
+            var assigned = topic.partitions().get(i);
+            var partition =
+                    isLocalReplica(assigned)
+                            ? partitions.get(new TopicPartition(topic.name(), i))
+                            : null;
+            if (partition != null
+                    && !Objects.equals(
+                            partition.tier().state(), source.tieredLogs().log(topic.id(), i))) {
+                partition.applyMetadata(viewOf(partition.name(), assigned, source));
+            }
+        }
     }
 
     private void applyTopic(TopicImage topic, ClusterImage source) {
@@ -205,14 +247,19 @@ public final class ReplicaManager {
         if (assigned.reassigning() && !PartitionRules.countsAddingReplicas(source)) {
             minIsr = Math.min(minIsr, assigned.originalReplicaCount());
         }
-        var topic = assigned.reassigning() ? source.topic(name.topic()) : null;
+        var topic = source.topic(name.topic());
         boolean isBalancerMove =
                 topic != null
+                        && assigned.reassigning()
                         && source.balancer()
                                 .moves()
                                 .containsKey(new PartitionId(topic.id(), name.partition()));
         return new PartitionView(
-                assigned, ImageNodeEpochs.of(nodeId, name, source), minIsr, isBalancerMove);
+                assigned,
+                ImageNodeEpochs.of(nodeId, name, source),
+                minIsr,
+                isBalancerMove,
+                topic == null ? null : source.tieredLogs().log(topic.id(), name.partition()));
     }
 
     private void addPartition(TopicPartition name, Uuid topicId, PartitionView view) {
@@ -227,6 +274,7 @@ public final class ReplicaManager {
                         traffic.of(name.topic()),
                         () -> configOf.apply(name.topic()),
                         this::image,
+                        () -> remoteLogs,
                         view);
         if (previous != null) {
             partition.replica().logHandle().setPredecessorDeletion(previous);

@@ -10,7 +10,9 @@ import io.moldau.broker.shard.Shard;
 import io.moldau.env.RateLimitedLogger;
 import io.moldau.log.AppendMode;
 import io.moldau.log.AppendResult;
+import io.moldau.log.LogTiering;
 import io.moldau.metadata.PartitionImage;
+import io.moldau.proto.replication.Accepted;
 import io.moldau.proto.replication.Open;
 import io.moldau.proto.replication.Update;
 import java.io.UncheckedIOException;
@@ -133,6 +135,7 @@ final class FollowerRole implements ReplicaRole, FollowerPartition {
             case ACCEPTED -> {
                 expectedOffset = update.getAccepted().getFromOffset();
                 run(new FollowerEvent.Accepted(session, expectedOffset));
+                installProducerState(update.getAccepted());
             }
             case DIVERGED -> {
                 var diverged = update.getDiverged();
@@ -162,6 +165,18 @@ final class FollowerRole implements ReplicaRole, FollowerPartition {
                         update.getLogEndOffset(),
                         update.getExpiredUpTo(),
                         records));
+    }
+
+    private void installProducerState(Accepted accepted) {
+        var state = accepted.getProducerState();
+        if (!state.isEmpty() && !ended) {
+            logHandle.runGuarded(() ->
+                    new LogTiering(logHandle.log())
+                            .installProducerState(
+                                    accepted.getFromOffset(),
+                                    state.asReadOnlyByteBuffer(),
+                                    context.clock().wallMs()));
+        }
     }
 
     /// Checks that the update starts where the previous one ended, and reopens the partition if it

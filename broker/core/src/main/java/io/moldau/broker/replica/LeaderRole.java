@@ -1,5 +1,6 @@
 package io.moldau.broker.replica;
 
+import com.google.protobuf.ByteString;
 import io.moldau.broker.replication.LeaderEffect;
 import io.moldau.broker.replication.LeaderEvent;
 import io.moldau.broker.replication.LeaderReplica;
@@ -7,6 +8,7 @@ import io.moldau.broker.replication.stream.FollowerCursor;
 import io.moldau.broker.replication.stream.FrameBuilder;
 import io.moldau.broker.replication.stream.ReadRecords;
 import io.moldau.env.RateLimitedLogger;
+import io.moldau.log.LogTiering;
 import io.moldau.log.PartitionLog;
 import io.moldau.log.SalvageReader;
 import io.moldau.metadata.MetadataCommand.AlterPartition;
@@ -34,6 +36,7 @@ final class LeaderRole implements ReplicaRole {
     private static final long REPLICA_WAIT_TIMEOUT_MS = 60_000;
     private static final long REPLICA_WAIT_RETRY_MS = 1_000;
     private static final int PREFETCHED_FRAMES = 4;
+    private static final int SENT_PRODUCERS_MAX = 2_000;
 
     private final ReplicaContext context;
     private final ReplicaLogHandle logHandle;
@@ -246,7 +249,7 @@ final class LeaderRole implements ReplicaRole {
             case LeaderEffect.Accept(var node, var session, var fromOffset) -> {
                 var follower = follower(node, session);
                 if (follower != null) {
-                    follower.accept(fromOffset);
+                    follower.accept(fromOffset, producerStateBelow(fromOffset));
                 }
             }
             case LeaderEffect.Truncate(var node, var session, var epoch, var endOffset) -> {
@@ -267,6 +270,20 @@ final class LeaderRole implements ReplicaRole {
             }
             case LeaderEffect.ProposeIsr proposal -> propose(proposal);
         }
+    }
+
+    /// With a short local retention, a producer may retry a batch that only the object store has.
+    private ByteString producerStateBelow(long offset) {
+        var log = logHandle.log();
+        if (owner.view().tier() == null
+                || offset == 0
+                || offset > log.logStartOffset()
+                || logHandle.corruption() != null) {
+            return ByteString.EMPTY;
+        }
+        return ByteString.copyFrom(
+                new LogTiering(log)
+                        .producerStateBelow(offset, SENT_PRODUCERS_MAX, context.clock().wallMs()));
     }
 
     private @Nullable FollowerCursor follower(int node, long session) {

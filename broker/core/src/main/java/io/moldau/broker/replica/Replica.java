@@ -277,6 +277,9 @@ public final class Replica {
             log.setOnlyCopy(roleManager.isLastCopy());
             highWatermark.onOpened(log, roleManager.role() instanceof ReplicaRole.SoleReplica);
             logHandle.repairEpochCache(roleManager.latestEpoch());
+            if (roleManager.role() instanceof ReplicaRole.SoleReplica) {
+                TierAlignment.align(view().tier(), logHandle, highWatermark);
+            }
         }
 
         @Override

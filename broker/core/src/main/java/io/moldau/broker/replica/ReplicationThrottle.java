@@ -3,7 +3,7 @@ package io.moldau.broker.replica;
 import io.moldau.env.RateLimit;
 import java.util.function.LongSupplier;
 
-/// Limits replication traffic to a configured rate, by default with a burst of one second. A
+/// Limits the copying of records to a configured rate, by default with a burst of one second. A
 /// transfer is never split: it may exceed the limit, and later transfers wait until the deficit is
 /// repaid. Thread-safe.
 public final class ReplicationThrottle {
@@ -32,7 +32,7 @@ public final class ReplicationThrottle {
     }
 
     /// Returns the time to wait before the next transfer, or 0 if it may start now.
-    synchronized long delayMs(long nowNanos) {
+    public synchronized long delayMs(long nowNanos) {
         updateRate(nowNanos);
         return rate < 1 ? DELAY_MS_MAX : Math.min(limit.throttleMs(nowNanos), DELAY_MS_MAX);
     }
@@ -42,7 +42,7 @@ public final class ReplicationThrottle {
         return Math.clamp(bytesPerSecond.getAsLong() / 8, CHUNK_BYTES_MIN, CHUNK_BYTES_MAX);
     }
 
-    synchronized void consume(long bytes, long nowNanos) {
+    public synchronized void consume(long bytes, long nowNanos) {
         updateRate(nowNanos);
         limit.record((double) bytes, nowNanos);
     }

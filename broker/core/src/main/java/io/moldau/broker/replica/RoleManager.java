@@ -125,7 +125,7 @@ final class RoleManager implements RoleOwner {
             transitionView = next;
             try {
                 logHandle.runGuarded(() -> maybeRestartLog(next.image()));
-                role = createRole(next.image());
+                role = createRole(next);
             } finally {
                 transitionView = null;
             }
@@ -188,8 +188,13 @@ final class RoleManager implements RoleOwner {
         };
     }
 
-    private ReplicaRole createRole(PartitionImage image) {
+    private ReplicaRole createRole(PartitionView next) {
+        var image = next.image();
         if (isSoleReplica(image)) {
+            if (logHandle.isOpen()) {
+                logHandle.runGuarded(
+                        () -> TierAlignment.align(next.tier(), logHandle, highWatermark));
+            }
             return soleReplica(image);
         }
         if (image.leader() == PartitionImage.NO_LEADER
@@ -207,6 +212,7 @@ final class RoleManager implements RoleOwner {
                 return new ReplicaRole.Offline(image.leaderEpoch());
             }
             if (image.leader() == context.nodeId()) {
+                TierAlignment.align(next.tier(), logHandle, highWatermark);
                 return new LeaderRole(context, logHandle, highWatermark, this, listener, image);
             }
             if (logHandle.corruption() != null) {

@@ -1,12 +1,12 @@
 package io.moldau.broker.share;
 
 import io.moldau.broker.partition.Partition;
+import io.moldau.broker.partition.RemoteChunk;
 import io.moldau.broker.share.core.AcquiredRange;
 import io.moldau.broker.share.core.OffsetRange;
 import io.moldau.log.PartitionLog;
 import io.moldau.log.ScannedBatches;
 import io.moldau.log.ScannedBatches.Batch;
-import io.moldau.log.TimestampOffset;
 import io.moldau.log.segment.AbortedTransaction;
 import io.moldau.log.segment.FileSlice;
 import java.nio.ByteBuffer;
@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -28,7 +29,8 @@ record ShareLogReader(Partition partition) {
     record Bounds(long logStartOffset, long readableEnd, long highWatermark) {}
 
     /// @param records the offsets of the batches that may be delivered
-    record Scan(ScannedBatches batches, List<OffsetRange> records) {
+    /// @param chunk null if the batches are in the local log
+    record Scan(ScannedBatches batches, List<OffsetRange> records, @Nullable RemoteChunk chunk) {
         /// Ends each range at the first batch boundary at which it has `batchSize` records.
         List<AcquiredRange> split(List<AcquiredRange> acquired, int batchSize) {
             var parts = new ArrayList<AcquiredRange>(acquired.size());
@@ -58,16 +60,17 @@ record ShareLogReader(Partition partition) {
         return query(log -> {
             long highWatermark = partition.highWatermark();
             return new Bounds(
-                    log.logStartOffset(),
+                    partition.tier().startOffset(log),
                     isReadCommitted ? log.lastStableOffset(highWatermark) : highWatermark,
                     highWatermark);
         });
     }
 
-    /// Resolves `share.auto.offset.reset`. The high watermark must be current.
-    @Nullable Long resetOffset(String strategy, long wallMs) {
+    /// Resolves `share.auto.offset.reset`. The high watermark must be current. Also returns null
+    /// while the object store is searched.
+    @Nullable Long resetOffset(String groupId, String strategy, long wallMs) {
         if (strategy.equals("earliest")) {
-            return query(PartitionLog::logStartOffset);
+            return query(partition.tier()::startOffset);
         }
         if (!strategy.startsWith(BY_DURATION)) {
             return query(_ -> partition.highWatermark());
@@ -75,12 +78,12 @@ record ShareLogReader(Partition partition) {
         var age = Duration.parse(strategy.substring(BY_DURATION.length()));
         long timestampMs =
                 age.compareTo(Duration.ofMillis(wallMs)) < 0 ? wallMs - age.toMillis() : 0;
-        return query(log ->
-                Math.min(
-                        partition.highWatermark(),
-                        log.offsetForTimestamp(timestampMs)
-                                .map(TimestampOffset::offset)
-                                .orElse(Long.MAX_VALUE)));
+        return query(log -> {
+            var offset = partition.tier().pollOffsetForTimestamp(log, groupId, timestampMs);
+            return offset == null
+                    ? null
+                    : Long.valueOf(Math.min(partition.highWatermark(), offset));
+        });
     }
 
     /// Returns the offset from which this log may differ from the log of an earlier leader epoch.
@@ -92,42 +95,69 @@ record ShareLogReader(Partition partition) {
         });
     }
 
-    /// Starts to load the records at `offset` if they may not be in the page cache. Returns true in
-    /// that case, and later calls `onLoaded` on the shard.
+    /// See [Partition#prefetch].
     boolean prefetch(long offset, Runnable onLoaded) {
-        return partition.query(
-                _ ->
-                        partition
-                                .replica()
-                                .logHandle()
-                                .prefetch(offset, PREFETCH_BYTES, PREFETCHED_READS, onLoaded),
-                false);
+        return partition.prefetch(offset, PREFETCH_BYTES, PREFETCHED_READS, onLoaded);
     }
 
     /// Scans the batches from `first` to `last`. A ShareFetch response has no list of aborted
     /// transactions, so with `read_committed` their batches are left out here.
     @Nullable Scan scan(long first, long last, long limit, int maxBytes, boolean isReadCommitted) {
         return query(log -> {
-            var scanned = ScannedBatches.of(log, first, last, limit, maxBytes);
-            var aborted =
-                    isReadCommitted
-                            ? scanned.abortedIn(log).stream()
-                                    .collect(Collectors.groupingBy(AbortedTransaction::producerId))
-                            : Map.<Long, List<AbortedTransaction>>of();
-            var records = new ArrayList<OffsetRange>(2);
-            for (var batch : scanned.batches()) {
-                if (batch.hasDataRecords() && !isAborted(batch, aborted)) {
-                    boolean continues =
-                            !records.isEmpty()
-                                    && records.getLast().last() + 1 == batch.baseOffset();
-                    records.add(
-                            new OffsetRange(
-                                    continues ? records.removeLast().first() : batch.baseOffset(),
-                                    batch.lastOffset()));
-                }
+            var remote = partition.tier().remoteAt(log, first);
+            if (remote != null) {
+                return partition
+                        .tier()
+                        .withChunk(
+                                remote,
+                                log,
+                                first,
+                                chunk ->
+                                        toScan(
+                                                ScannedBatches.of(
+                                                        chunk.file(), first, last, limit, maxBytes),
+                                                isReadCommitted
+                                                        ? chunk.abortedFrom(first)
+                                                        : List.of(),
+                                                chunk));
             }
-            return new Scan(scanned, records);
+            // Offsets between the tiered end and the local start have no records.
+            long from = Math.max(first, log.logStartOffset());
+            var scanned =
+                    from < limit
+                            ? ScannedBatches.of(log, from, last, limit, maxBytes)
+                            : ScannedBatches.noneBelow(limit);
+            return toScan(scanned, isReadCommitted ? scanned.abortedIn(log) : List.of(), null);
         });
+    }
+
+    private static Scan toScan(
+            ScannedBatches scanned,
+            List<AbortedTransaction> abortedTransactions,
+            @Nullable RemoteChunk chunk) {
+        var aborted =
+                abortedTransactions.isEmpty()
+                        ? Map.<Long, List<AbortedTransaction>>of()
+                        : abortedTransactions.stream()
+                                .collect(Collectors.groupingBy(AbortedTransaction::producerId));
+        var records = new ArrayList<OffsetRange>(2);
+        for (var batch : scanned.batches()) {
+            if (batch.hasDataRecords() && !isAborted(batch, aborted)) {
+                boolean continues =
+                        !records.isEmpty() && records.getLast().last() + 1 == batch.baseOffset();
+                records.add(
+                        new OffsetRange(
+                                continues ? records.removeLast().first() : batch.baseOffset(),
+                                batch.lastOffset()));
+            }
+        }
+        return new Scan(scanned, records, chunk);
+    }
+
+    private <T> @Nullable T read(Scan scan, Supplier<T> reader) {
+        return scan.chunk() == null
+                ? query(_ -> reader.get())
+                : scan.chunk().tryRead(_ -> reader.get());
     }
 
     private static boolean isAborted(Batch batch, Map<Long, List<AbortedTransaction>> aborted) {
@@ -140,7 +170,10 @@ record ShareLogReader(Partition partition) {
 
     /// The caller must release the slice.
     @Nullable FileSlice slice(Scan scan, long first, long last) {
-        return query(_ -> scan.batches().slice(first, last));
+        if (scan.chunk() != null && last + 1 >= scan.chunk().endOffset()) {
+            scan.chunk().onReadToEnd();
+        }
+        return read(scan, () -> scan.batches().slice(first, last));
     }
 
     /// Copies all scanned batches to the heap.
@@ -148,15 +181,17 @@ record ShareLogReader(Partition partition) {
         if (scan.batches().batches().isEmpty()) {
             return ByteBuffer.allocate(0);
         }
-        return query(_ -> {
-            var slice = scan.batches().slice(0, Long.MAX_VALUE);
-            try {
-                var bytes = ByteBuffer.allocate(slice.length());
-                slice.readFully(bytes);
-                return bytes.flip();
-            } finally {
-                slice.release();
-            }
-        });
+        return read(
+                scan,
+                () -> {
+                    var slice = scan.batches().slice(0, Long.MAX_VALUE);
+                    try {
+                        var bytes = ByteBuffer.allocate(slice.length());
+                        slice.readFully(bytes);
+                        return bytes.flip();
+                    } finally {
+                        slice.release();
+                    }
+                });
     }
 }

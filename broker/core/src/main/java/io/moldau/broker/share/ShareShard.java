@@ -100,7 +100,8 @@ final class ShareShard {
         var log = new ShareLogReader(partition);
         var settings = context.settingsOf(groupId);
         if (!saved.hasStartOffset()) {
-            var startOffset = log.resetOffset(settings.offsetReset(), context.clock().wallMs());
+            var startOffset =
+                    log.resetOffset(groupId, settings.offsetReset(), context.clock().wallMs());
             return startOffset == null
                     ? null
                     : new SharePartition(startOffset, List.of(), settings, context.nowMs());

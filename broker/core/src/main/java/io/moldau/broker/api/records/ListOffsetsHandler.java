@@ -5,6 +5,7 @@ import io.moldau.broker.api.RequestContext;
 import io.moldau.broker.api.RequestHandler;
 import io.moldau.broker.partition.Partition;
 import io.moldau.broker.partition.PartitionLookup;
+import io.moldau.broker.partition.PartitionTier;
 import io.moldau.broker.partition.ReplicaManager;
 import io.moldau.log.PartitionLog;
 import io.moldau.log.TimestampOffset;
@@ -30,9 +31,9 @@ import org.apache.kafka.common.requests.ListOffsetsRequest;
 /// - v5: OFFSET_NOT_AVAILABLE while a new leader does not know its high watermark (KIP-207)
 /// - v6: flexible versions
 /// - v7: the offset with the largest timestamp (KIP-734)
-/// - v8: the earliest local offset (KIP-405); without tiered storage it equals the earliest offset
+/// - v8: the earliest local offset (KIP-405)
 /// - v9: the last tiered offset (KIP-1005), and in v11 the earliest offset pending upload
-///   (KIP-1023); neither exists without tiered storage
+///   (KIP-1023); neither exists unless the topic is tiered
 public record ListOffsetsHandler(ReplicaManager replicaManager)
         implements RequestHandler<ListOffsetsRequestData, ListOffsetsResponseData> {
     private static final byte READ_COMMITTED = 1;
@@ -123,35 +124,62 @@ public record ListOffsetsHandler(ReplicaManager replicaManager)
             TopicPartition name, ListOffsetsPartition query, boolean committedOnly) {
         return switch (replicaManager.findLeader(name, query.currentLeaderEpoch())) {
             case PartitionLookup.Found(var partition) ->
-                    CompletableFuture.supplyAsync(
-                            () -> find(partition, query, committedOnly), partition.shard());
+                    CompletableFuture.completedFuture(query)
+                            .thenComposeAsync(
+                                    _ -> find(partition, query, committedOnly), partition.shard());
             case PartitionLookup.Unavailable(var error, _, _) ->
                     CompletableFuture.completedFuture(partitionError(query, error));
         };
     }
 
-    private static ListOffsetsPartitionResponse find(
+    private static CompletableFuture<ListOffsetsPartitionResponse> find(
             Partition partition, ListOffsetsPartition query, boolean committedOnly) {
         return partition.query(
                 log -> {
                     if (needsHighWatermark(query.timestamp())
                             && !partition.isHighWatermarkCurrent()) {
-                        return partitionError(query, Errors.OFFSET_NOT_AVAILABLE);
+                        return CompletableFuture.completedFuture(
+                                partitionError(query, Errors.OFFSET_NOT_AVAILABLE));
                     }
                     long highWatermark = partition.highWatermark();
                     long end = committedOnly ? log.lastStableOffset(highWatermark) : highWatermark;
-                    int epoch = partition.leadership().leaderEpoch();
-                    var found = offsetFor(log, end, epoch, query.timestamp());
-                    var result =
-                            new ListOffsetsPartitionResponse()
-                                    .setPartitionIndex(query.partitionIndex());
-                    found.ifPresent(match ->
-                            result.setOffset(match.offset())
-                                    .setTimestamp(match.timestampMs())
-                                    .setLeaderEpoch(match.leaderEpoch()));
-                    return result;
+                    return offsetFor(partition, log, end, query.timestamp())
+                            .handle((found, failure) ->
+                                    failure == null
+                                            ? result(query, found)
+                                            : partitionError(
+                                                    query, PartitionTier.errorOf(failure)));
                 },
-                partitionError(query, Errors.KAFKA_STORAGE_ERROR));
+                CompletableFuture.completedFuture(
+                        partitionError(query, Errors.KAFKA_STORAGE_ERROR)));
+    }
+
+    private static ListOffsetsPartitionResponse result(
+            ListOffsetsPartition query, Optional<TimestampOffset> found) {
+        var result = new ListOffsetsPartitionResponse().setPartitionIndex(query.partitionIndex());
+        found.ifPresent(match ->
+                result.setOffset(match.offset())
+                        .setTimestamp(match.timestampMs())
+                        .setLeaderEpoch(match.leaderEpoch()));
+        return result;
+    }
+
+    private static CompletableFuture<Optional<TimestampOffset>> offsetFor(
+            Partition partition, PartitionLog log, long end, long timestamp) {
+        if (timestamp < 0 && timestamp != ListOffsetsRequest.MAX_TIMESTAMP) {
+            return CompletableFuture.completedFuture(
+                    boundFor(
+                            partition.tier(),
+                            log,
+                            end,
+                            partition.leadership().leaderEpoch(),
+                            timestamp));
+        }
+        var found =
+                timestamp < 0
+                        ? partition.tier().maxTimestamp(log)
+                        : partition.tier().offsetForTimestamp(log, timestamp);
+        return found.thenApply(record -> record.filter(match -> match.offset() < end));
     }
 
     /// Returns true if the result depends on the high watermark, which a new leader does not know
@@ -164,24 +192,35 @@ public record ListOffsetsHandler(ReplicaManager replicaManager)
 
     /// @param leaderEpoch the current leader epoch, which starts at the log end offset while it has
     ///   no records
-    private static Optional<TimestampOffset> offsetFor(
-            PartitionLog log, long end, int leaderEpoch, long timestamp) {
+    private static Optional<TimestampOffset> boundFor(
+            PartitionTier tier, PartitionLog log, long end, int leaderEpoch, long timestamp) {
         if (timestamp == ListOffsetsRequest.LATEST_TIMESTAMP) {
             return Optional.of(new TimestampOffset(-1, end, leaderEpoch));
         }
-        if (timestamp == ListOffsetsRequest.EARLIEST_TIMESTAMP
-                || timestamp == ListOffsetsRequest.EARLIEST_LOCAL_TIMESTAMP) {
-            long start = log.logStartOffset();
+        long start = tier.startOffset(log);
+        if (timestamp == ListOffsetsRequest.EARLIEST_TIMESTAMP) {
+            return Optional.of(new TimestampOffset(-1, start, tier.startEpoch(log, leaderEpoch)));
+        }
+        if (timestamp == ListOffsetsRequest.EARLIEST_LOCAL_TIMESTAMP) {
+            long localStart = Math.max(start, log.logStartOffset());
             return Optional.of(
-                    new TimestampOffset(-1, start, log.epochOf(start).orElse(leaderEpoch)));
+                    new TimestampOffset(
+                            -1, localStart, log.epochOf(localStart).orElse(leaderEpoch)));
         }
-        if (timestamp == ListOffsetsRequest.MAX_TIMESTAMP) {
-            return log.maxTimestamp().filter(match -> match.offset() < end);
-        }
-        if (timestamp < 0) {
+        var state = tier.state();
+        if (state == null) {
             return Optional.empty();
         }
-        return log.offsetForTimestamp(timestamp).filter(match -> match.offset() < end);
+        if (timestamp == ListOffsetsRequest.LATEST_TIERED_TIMESTAMP) {
+            return state.hasNewest()
+                    ? Optional.of(
+                            new TimestampOffset(
+                                    -1, state.getEndOffset() - 1, state.getNewest().getLastEpoch()))
+                    : Optional.empty();
+        }
+        long pending = Math.max(start, state.getEndOffset());
+        return Optional.of(
+                new TimestampOffset(-1, pending, log.epochOf(pending).orElse(leaderEpoch)));
     }
 
     private static ListOffsetsPartitionResponse partitionError(

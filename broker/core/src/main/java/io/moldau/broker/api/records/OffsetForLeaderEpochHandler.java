@@ -4,7 +4,9 @@ import io.moldau.broker.api.RequestContext;
 import io.moldau.broker.api.RequestHandler;
 import io.moldau.broker.partition.Partition;
 import io.moldau.broker.partition.PartitionLookup;
+import io.moldau.broker.partition.PartitionTier;
 import io.moldau.broker.partition.ReplicaManager;
+import io.moldau.log.EpochEnd;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -54,9 +56,15 @@ public record OffsetForLeaderEpochHandler(ReplicaManager replicaManager)
             EpochEndOffset partitionResult) {
         return switch (replicaManager.findLeader(name, requested.currentLeaderEpoch())) {
             case PartitionLookup.Found(var partition) ->
-                    CompletableFuture.runAsync(
-                            () -> findIn(partition, requested.leaderEpoch(), partitionResult),
-                            partition.shard());
+                    CompletableFuture.completedFuture(requested.leaderEpoch())
+                            .thenComposeAsync(epoch -> findIn(partition, epoch), partition.shard())
+                            .handle((end, failure) ->
+                                    failure == null
+                                            ? partitionResult
+                                                    .setLeaderEpoch(end.epoch())
+                                                    .setEndOffset(end.endOffset())
+                                            : partitionResult.setErrorCode(
+                                                    PartitionTier.errorOf(failure).code()));
             case PartitionLookup.Unavailable(var error, _, _) -> {
                 partitionResult.setErrorCode(error.code());
                 yield CompletableFuture.completedFuture(null);
@@ -64,22 +72,14 @@ public record OffsetForLeaderEpochHandler(ReplicaManager replicaManager)
         };
     }
 
-    private static void findIn(
-            Partition partition, int leaderEpoch, EpochEndOffset partitionResult) {
-        boolean found =
-                partition.query(
-                        log -> {
-                            int currentEpoch = partition.leadership().leaderEpoch();
-                            var end = log.visibleEndFor(leaderEpoch, currentEpoch);
-                            partitionResult
-                                    .setLeaderEpoch(end.epoch())
-                                    .setEndOffset(end.endOffset());
-                            return true;
-                        },
-                        false);
-        if (!found) {
-            partitionResult.setErrorCode(Errors.KAFKA_STORAGE_ERROR.code());
-        }
+    private static CompletableFuture<EpochEnd> findIn(Partition partition, int leaderEpoch) {
+        return partition.query(
+                log ->
+                        partition
+                                .tier()
+                                .visibleEndFor(
+                                        log, leaderEpoch, partition.leadership().leaderEpoch()),
+                CompletableFuture.failedFuture(Errors.KAFKA_STORAGE_ERROR.exception()));
     }
 
     @Override

@@ -24,6 +24,7 @@ public final class SettingTable {
                             TokenSettings.ALL,
                             SchemaRegistrySettings.ALL,
                             ObjectStoreSettings.ALL,
+                            TieringSettings.ALL,
                             QuotaSettings.ALL,
                             LimitSettings.ALL,
                             MetricsSettings.ALL,

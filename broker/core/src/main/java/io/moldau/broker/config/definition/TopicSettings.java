@@ -137,62 +137,53 @@ final class TopicSettings {
                                     "Whether share groups may use this topic as a"
                                             + " dead-letter queue.")));
 
-    /// Kafka's settings for tiered storage. Their values are stored but have no effect.
+    /// Kafka's settings for tiered storage.
     private static final List<TopicSetting> TIERED =
             List.of(
                     withoutSynonyms(
                             ofBoolean(
-                                            "remote.storage.enable",
-                                            false,
-                                            "Whether closed segments are copied to remote storage."
-                                                    + " Tiered storage is not supported, so true is"
-                                                    + " rejected.")
-                                    .withValidator(SettingValidators.NO_REMOTE_STORAGE)),
+                                    "remote.storage.enable",
+                                    false,
+                                    "Whether closed segments are copied to the object store that remote.storage.url names.")),
                     withoutSynonyms(
                             ofLong(
                                             "local.retention.ms",
                                             -2,
                                             "How long segments that are in remote storage are also"
                                                     + " retained on local disk.")
-                                    .withValidator(Range.atLeast(-2))
-                                    .unsupported(TIERED_STORAGE)),
+                                    .withValidator(Range.atLeast(-2))),
                     withoutSynonyms(
                             ofLong(
                                             "local.retention.bytes",
                                             -2,
                                             "The total size of the segments in remote storage that"
                                                     + " are also retained on local disk.")
-                                    .withValidator(Range.atLeast(-2))
-                                    .unsupported(TIERED_STORAGE)),
+                                    .withValidator(Range.atLeast(-2))),
                     withoutSynonyms(
                             ofLong(
                                             "remote.copy.lag.ms",
                                             0,
                                             "How long the copy of a closed segment to remote"
                                                     + " storage is delayed.")
-                                    .withValidator(Range.atLeast(-1))
-                                    .unsupported(TIERED_STORAGE)),
+                                    .withValidator(Range.atLeast(-1))),
                     withoutSynonyms(
                             ofLong(
                                             "remote.copy.lag.bytes",
                                             -1,
                                             "The total size of closed segments up to which the copy"
                                                     + " to remote storage is delayed.")
-                                    .withValidator(Range.atLeast(-1))
-                                    .unsupported(TIERED_STORAGE)),
+                                    .withValidator(Range.atLeast(-1))),
                     withoutSynonyms(
                             ofBoolean(
-                                            "remote.log.copy.disable",
-                                            false,
-                                            "Whether copying segments to remote storage is paused.")
-                                    .unsupported(TIERED_STORAGE)),
+                                    "remote.log.copy.disable",
+                                    false,
+                                    "Whether copying segments to remote storage is paused.")),
                     withoutSynonyms(
                             ofBoolean(
-                                            "remote.log.delete.on.disable",
-                                            false,
-                                            "Whether remote segments are deleted when remote"
-                                                    + " storage is disabled.")
-                                    .unsupported(TIERED_STORAGE)));
+                                    "remote.log.delete.on.disable",
+                                    false,
+                                    "Whether remote segments are deleted when remote"
+                                            + " storage is disabled.")));
 
     static final List<TopicSetting> ALL =
             Stream.of(SEGMENTS, RETENTION, DURABILITY, RECORDS, GROUPS, TIERED)

@@ -1,5 +1,6 @@
 package io.moldau.broker.replication.stream;
 
+import com.google.protobuf.ByteString;
 import io.moldau.proto.replication.Accepted;
 import io.moldau.proto.replication.Diverged;
 import io.moldau.proto.replication.Rejected;
@@ -61,11 +62,17 @@ public final class FollowerCursor {
     }
 
     /// Accepts the open request and starts sending records at `fromOffset`.
-    public void accept(long fromOffset) {
+    ///
+    /// @param producerState see `Accepted` in `replication.proto`
+    public void accept(long fromOffset, ByteString producerState) {
         nextOffset = fromOffset;
         pendingResponse =
                 update ->
-                        update.setAccepted(Accepted.newBuilder().setFromOffset(fromOffset).build());
+                        update.setAccepted(
+                                Accepted.newBuilder()
+                                        .setFromOffset(fromOffset)
+                                        .setProducerState(producerState)
+                                        .build());
         scheduleSend();
     }
 

@@ -19,6 +19,7 @@ public final class FrameBuilder {
     private final int bytesMax;
     private final List<ByteBuf> records = new ArrayList<>(4);
     private int recordsBytes;
+    private int producerStateBytes;
 
     FrameBuilder(int bytesMax) {
         this.bytesMax = bytesMax;
@@ -26,7 +27,7 @@ public final class FrameBuilder {
 
     /// Returns the record bytes that still fit. A first batch is accepted even if it is larger.
     public int remainingBytes() {
-        return bytesMax - recordsBytes;
+        return bytesMax - recordsBytes - producerStateBytes;
     }
 
     boolean isEmpty() {
@@ -40,6 +41,7 @@ public final class FrameBuilder {
     /// Adds an update without records.
     public void add(Update.Builder update) {
         header.addUpdates(update);
+        producerStateBytes += update.getAccepted().getProducerState().size();
     }
 
     /// Adds an update with records, without copying them. The caller still closes `read`.
@@ -55,6 +57,7 @@ public final class FrameBuilder {
 
     private void add(Update.Builder update, ByteBuf buffer) {
         header.addUpdates(update.setRecordsBytes(buffer.readableBytes()));
+        producerStateBytes += update.getAccepted().getProducerState().size();
         records.add(buffer);
         recordsBytes += buffer.readableBytes();
     }

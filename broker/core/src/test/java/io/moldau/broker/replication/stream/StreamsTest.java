@@ -3,6 +3,7 @@ package io.moldau.broker.replication.stream;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import com.google.protobuf.ByteString;
 import io.moldau.broker.replication.stream.compat.MixedVersionTransport;
 import io.moldau.broker.shard.Shard;
 import io.moldau.broker.shard.Shards;
@@ -270,7 +271,7 @@ class StreamsTest {
                 FollowerCursor follower, int leaderEpoch, long fetchOffset, int lastFetchedEpoch) {
             cursors.add(follower);
             opened.incrementAndGet();
-            follower.accept(fetchOffset);
+            follower.accept(fetchOffset, ByteString.EMPTY);
         }
 
         @Override

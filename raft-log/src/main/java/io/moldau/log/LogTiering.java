@@ -1,0 +1,150 @@
+package io.moldau.log;
+
+import io.moldau.log.clean.RetentionPolicy;
+import io.moldau.log.segment.Segment;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Comparator;
+import org.jspecify.annotations.Nullable;
+
+/// What tiered storage needs from a local log. Must be used on the partition's shard thread.
+public record LogTiering(PartitionLog log) {
+    /// The closed segments that are not in the object store yet.
+    ///
+    /// @param oldestTimestampMs the largest timestamp of the first one; -1 if there is none
+    public record Backlog(int segments, long bytes, long oldestTimestampMs) {}
+
+    /// Returns true if [#nextUpload] has records to return.
+    public boolean isUploadDue(long offset, long stableOffset, long nowMs) {
+        return dueSegment(Math.max(offset, log.logStartOffset()), stableOffset, nowMs) >= 0;
+    }
+
+    /// Returns the next records to upload from `offset` on, or null if none are due. A segment is
+    /// due when it is closed, flushed and below the last stable offset, so that neither its records
+    /// nor the outcomes of its transactions can change.
+    public @Nullable UploadSource nextUpload(long offset, long stableOffset, long nowMs) {
+        long from = Math.max(offset, log.logStartOffset());
+        int index = dueSegment(from, stableOffset, nowMs);
+        if (index < 0) {
+            return null;
+        }
+        var segment = log.segments.get(index);
+        long end = endOffset(index);
+        int position = positionIn(segment, from);
+        var aborted = log.reader.aborted(from, end);
+        var epochs = log.epochs.rebuildIfCorrupt(log.segments).snapshot();
+        long timestampMs = segment.largestTimestampMs();
+        return new UploadSource(
+                segment.slice(position, segment.sizeBytes() - position),
+                Math.max(from, segment.baseOffset()),
+                end,
+                !log.cleaning().mayHaveGaps(),
+                epochs,
+                aborted,
+                timestampMs);
+    }
+
+    private int dueSegment(long from, long stableOffset, long nowMs) {
+        long limit = Math.min(stableOffset, log.recoveryPoint());
+        for (int i = firstIndex(from); i < log.segments.count() - 1 && endOffset(i) <= limit; i++) {
+            if (bytesFrom(i, from) > 0) {
+                return isDue(i, nowMs) ? i : -1;
+            }
+        }
+        return -1;
+    }
+
+    private boolean isDue(int index, long nowMs) {
+        long laterBytes = 0;
+        for (int i = index + 1; i < log.segments.count(); i++) {
+            laterBytes += log.segments.get(i).sizeBytes();
+        }
+        long ageMs = nowMs - log.segments.get(index).largestTimestampMs();
+        return log.config().tiered().isUploadDue(ageMs, laterBytes, log.config().localRetention());
+    }
+
+    /// Returns the size of the batches from the one that contains `offset` on.
+    public long bytesFrom(long offset) {
+        long bytes = 0;
+        for (int i = firstIndex(offset); i < log.segments.count(); i++) {
+            bytes += bytesFrom(i, offset);
+        }
+        return bytes;
+    }
+
+    public Backlog backlog(long offset) {
+        int count = 0;
+        long bytes = 0;
+        long timestampMs = -1;
+        for (int i = firstIndex(offset); i < log.segments.count() - 1; i++) {
+            int remaining = bytesFrom(i, offset);
+            if (remaining > 0 && count++ == 0) {
+                timestampMs = log.segments.get(i).largestTimestampMs();
+            }
+            bytes += remaining;
+        }
+        return new Backlog(count, bytes, timestampMs);
+    }
+
+    /// Returns the offset below which the topic's whole retention has expired the records, given
+    /// that none from `offset` on are in the object store. Returns `offset` if it has expired none.
+    public long expiredUpTo(long offset, long highWatermark, long nowMs) {
+        int first = firstIndex(offset);
+        var candidates = new ArrayList<RetentionPolicy.Candidate>();
+        for (int i = first; i < log.segments.count(); i++) {
+            candidates.add(
+                    new RetentionPolicy.Candidate(
+                            bytesFrom(i, offset), log.segments.get(i).largestTimestampMs()));
+        }
+        int expired = log.config().retention().countExpired(candidates, nowMs);
+        while (expired > 0 && endOffset(first + expired - 1) > highWatermark) {
+            expired--;
+        }
+        return expired == 0 ? offset : Math.max(offset, endOffset(first + expired - 1));
+    }
+
+    /// Returns the state of the producers' batches below `offset`, for a replica that starts there.
+    /// No transaction is open in it, because the replica receives none of their earlier records.
+    ///
+    /// @param producersMax the most producers to include; those that wrote last are preferred
+    public ByteBuffer producerStateBelow(long offset, int producersMax, long nowMs) {
+        var entries =
+                log.producers.load(log.segments, log.logEndOffset(), nowMs).entries().stream()
+                        .filter(entry ->
+                                entry.count() == 0 || entry.lastOffset(entry.count() - 1) < offset)
+                        .sorted(
+                                Comparator.comparingLong(
+                                                (ProducerEntry entry) -> -entry.lastTimestampMs)
+                                        .thenComparingLong(entry -> entry.producerId))
+                        .limit(producersMax)
+                        .map(entry -> entry.copyBelow(offset))
+                        .toList();
+        return ProducerSnapshot.encode(entries);
+    }
+
+    /// Installs the result of another replica's [#producerStateBelow], if this log is empty and
+    /// starts at `offset`.
+    public void installProducerState(long offset, ByteBuffer state, long nowMs) {
+        if (log.sizeBytes() == 0 && !log.segments.isEmpty() && log.logEndOffset() == offset) {
+            ProducerSnapshot.decode(state.slice())
+                    .ifPresent(entries -> log.producers.install(offset, entries, nowMs));
+        }
+    }
+
+    private int firstIndex(long offset) {
+        return Math.max(0, log.segments.floor(offset));
+    }
+
+    private long endOffset(int index) {
+        return log.segments.endOffset(index, log.logEndOffset());
+    }
+
+    private int bytesFrom(int index, long offset) {
+        var segment = log.segments.get(index);
+        return offset >= endOffset(index) ? 0 : segment.sizeBytes() - positionIn(segment, offset);
+    }
+
+    private static int positionIn(Segment segment, long offset) {
+        return offset <= segment.baseOffset() ? 0 : segment.positionOf(offset);
+    }
+}
