@@ -18,6 +18,7 @@
     <module>records</module>
     <module>admin</module>
     <module>migration</module>
+    <module>tiering</module>
     <module>monitoring</module>
     <module>cli</module>
     <module>server</module>

@@ -12,6 +12,7 @@
   <dependencies>
     <dependency><groupId>io.moldau</groupId><artifactId>broker-admin</artifactId></dependency>
     <dependency><groupId>io.moldau</groupId><artifactId>broker-migration</artifactId></dependency>
+    <dependency><groupId>io.moldau</groupId><artifactId>broker-tiering</artifactId></dependency>
     <dependency><groupId>io.moldau</groupId><artifactId>broker-monitoring</artifactId></dependency>
     <dependency><groupId>io.moldau</groupId><artifactId>broker-cli</artifactId></dependency>
   </dependencies>

@@ -87,7 +87,7 @@ record LogState(
         long highWatermark = partition.highWatermark();
         var transactions = log.transactions();
         return new LogState(
-                log.logStartOffset(),
+                partition.tier().startOffset(log),
                 log.logEndOffset(),
                 log.sizeBytes(),
                 log.segmentCount(),

@@ -4,8 +4,10 @@ import io.moldau.broker.api.HandlerDependencies;
 import io.moldau.broker.api.MetadataAccess;
 import io.moldau.broker.api.RequestRouter;
 import io.moldau.broker.api.StaleMetadataGate;
+import io.moldau.broker.app.remote.ObjectStoreSetup;
 import io.moldau.broker.config.BrokerConfig;
 import io.moldau.broker.config.ConfigService;
+import io.moldau.broker.config.NodeRole;
 import io.moldau.broker.config.definition.TransactionSettings;
 import io.moldau.broker.kafkaimport.ImportException;
 import io.moldau.broker.kafkaimport.ImportLoader;
@@ -122,6 +124,10 @@ public final class BrokerNode implements AutoCloseable {
         add(audit.begin(node, authentication.tokens()));
         storage = add(StorageSubsystem.start(node, directories));
         var replicas = storage.replicaManager();
+        if (config.role() != NodeRole.CONTROLLER) {
+            ObjectStoreSetup.storeConfig(config)
+                    .ifPresent(store -> add(TieringSubsystem.open(node, storage, store)));
+        }
         clusterServices = new ClusterServices(config, node.settings(), quorum, replicas, failure);
         add(components.add(clusterServices));
         var coordinators = add(CoordinatorSubsystem.open(node, replicas));

@@ -1,0 +1,107 @@
+package io.moldau.broker.app;
+
+import io.moldau.broker.config.definition.TieringSettings;
+import io.moldau.broker.disk.DataDir;
+import io.moldau.broker.disk.DiskSpaceLevel;
+import io.moldau.broker.objectstore.ObjectStore;
+import io.moldau.broker.objectstore.ObjectStores;
+import io.moldau.broker.objectstore.StoreConfig;
+import io.moldau.broker.objectstore.StoreStats;
+import io.moldau.broker.tiering.TieredStorage;
+import io.moldau.broker.tiering.TieringOptions;
+import io.moldau.broker.tiering.TieringWorkers;
+import io.moldau.env.DaemonThreads;
+import io.moldau.env.Disk;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.util.List;
+import java.util.concurrent.Executor;
+import java.util.function.LongSupplier;
+
+/// Tiered storage, on a broker that has `remote.storage.url`.
+record TieringSubsystem(
+        NodeContext node, TieredStorage tiering, ObjectStore store, StoreStats requests)
+        implements Subsystem {
+    private static final String CACHE_DIRECTORY = "remote-cache";
+    private static final long INDEX_CACHE_BYTES = 32L << 20;
+    private static final long LOW_DISK_CACHE_BYTES = 32L << 20;
+    private static final long THREAD_IDLE_S = 30;
+
+    static TieringSubsystem open(
+            NodeContext node, StorageSubsystem storage, StoreConfig storeConfig) {
+        var config = node.config();
+        var requests = new StoreStats();
+        var store = node.components().add(ObjectStores.open(storeConfig, requests));
+        var workers =
+                new TieringWorkers(
+                        pool(node, "remote-upload", config.getInt(TieringSettings.COPIER_THREADS)),
+                        pool(node, "remote-read", config.getInt(TieringSettings.READER_THREADS)),
+                        pool(
+                                node,
+                                "remote-delete",
+                                config.getInt(TieringSettings.EXPIRATION_THREADS)),
+                        node.clock(),
+                        Disk.system(),
+                        new SecureRandom()::nextLong);
+        var cacheDirectory =
+                config.find(TieringSettings.CACHE_DIR)
+                        .filter(path -> !path.isBlank())
+                        .map(Path::of)
+                        .orElseGet(() -> config.logDirs().getFirst().resolve(CACHE_DIRECTORY));
+        var options =
+                new TieringOptions(
+                        cacheDirectory,
+                        cacheBytes(
+                                config.getLong(TieringSettings.CACHE_BYTES),
+                                cacheDirectory,
+                                storage.directories()),
+                        INDEX_CACHE_BYTES,
+                        TieringOptions.OBJECT_BYTES,
+                        TieringOptions.CHUNK_BYTES,
+                        config.getLong(TieringSettings.TASK_INTERVAL_MS),
+                        config.getLong(TieringSettings.SWEEP_INTERVAL_MS),
+                        config.getLong(TieringSettings.DELETION_DELAY_MS),
+                        config.getLong(TieringSettings.LOOKUP_TIMEOUT_MS),
+                        config.getInt(TieringSettings.COPIER_THREADS),
+                        () -> node.settings().current().getLong(TieringSettings.COPY_RATE),
+                        () -> node.settings().current().getLong(TieringSettings.FETCH_RATE));
+        var tiering =
+                node.components()
+                        .add(
+                                new TieredStorage(
+                                        storage.replicaManager(),
+                                        node.quorum(),
+                                        store,
+                                        options,
+                                        workers));
+        return new TieringSubsystem(node, tiering, store, requests);
+    }
+
+    /// The threads are never interrupted, because that would close the segment files that they
+    /// share with the shards. Closing the store ends their calls.
+    private static Executor pool(NodeContext node, String name, int threads) {
+        var pool = DaemonThreads.pool(name, threads, THREAD_IDLE_S);
+        node.components().<AutoCloseable>add(pool::shutdown);
+        return pool;
+    }
+
+    /// The cache leaves the space of a data directory that is nearly full to the producers.
+    private static LongSupplier cacheBytes(long configured, Path cache, List<DataDir> directories) {
+        var shared =
+                directories.stream()
+                        .filter(directory ->
+                                cache.toAbsolutePath()
+                                        .startsWith(directory.root().toAbsolutePath()))
+                        .findFirst()
+                        .orElse(null);
+        return () ->
+                shared == null || shared.diskSpaceLevel() == DiskSpaceLevel.ENOUGH
+                        ? configured
+                        : Math.min(configured, LOW_DISK_CACHE_BYTES);
+    }
+
+    @Override
+    public void start() {
+        tiering.start();
+    }
+}

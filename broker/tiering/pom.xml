@@ -1,0 +1,17 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0">
+  <modelVersion>4.0.0</modelVersion>
+  <parent>
+    <groupId>io.moldau</groupId>
+    <artifactId>broker</artifactId>
+    <version>0.2.0</version>
+  </parent>
+  <artifactId>broker-tiering</artifactId>
+  <description>Tiered storage: uploads, retention and reads of the records in the object store</description>
+
+  <properties><test.unit.forks>1</test.unit.forks></properties>
+
+  <dependencies>
+    <dependency><groupId>io.moldau</groupId><artifactId>broker-core</artifactId></dependency>
+  </dependencies>
+</project>

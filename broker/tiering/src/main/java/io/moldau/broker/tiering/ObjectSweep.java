@@ -1,0 +1,81 @@
+package io.moldau.broker.tiering;
+
+import io.moldau.broker.objectstore.StoredObject;
+import io.moldau.broker.tiering.format.SegmentKey;
+import io.moldau.broker.tiering.format.SegmentReader;
+import java.io.IOException;
+import java.util.concurrent.atomic.LongAdder;
+import org.jspecify.annotations.Nullable;
+
+/// One pass over a partition's objects that deletes those which are not committed and never can be,
+/// or whose records are deleted. Each rule stays true however the metadata changes later, so the
+/// state may be of any age. Blocks.
+final class ObjectSweep {
+    private record Listed(SegmentKey key, StoredObject object) {}
+
+    private final SegmentReader reader;
+    private final Leadership leadership;
+    private final LongAdder deletions;
+
+    /// The last object that was kept.
+    private @Nullable Listed previous;
+
+    ObjectSweep(SegmentReader reader, Leadership leadership, LongAdder deletions) {
+        this.reader = reader;
+        this.leadership = leadership;
+        this.deletions = deletions;
+    }
+
+    /// @param whole false to stop at the log's start offset
+    void run(boolean whole) throws IOException {
+        long startOffset = leadership.log().getStartOffset();
+        reader.list(
+                leadership.log(),
+                (key, object) -> {
+                    if (key.endOffset() <= startOffset) {
+                        delete(object);
+                    } else if (whole) {
+                        check(new Listed(key, object));
+                    }
+                    return !whole && key.startOffset() >= startOffset;
+                });
+    }
+
+    private void check(Listed listed) throws IOException {
+        var log = leadership.log();
+        var key = listed.key();
+        if (key.startOffset() >= log.getEndOffset()) {
+            // An upload of the current or a later epoch may still be committed.
+            if (key.uploadEpoch() < leadership.epoch()) {
+                delete(listed.object());
+            }
+            return;
+        }
+        // A commit must start at the end offset, so this object is committed or never will be. One
+        // that is not overlaps one that is, so only overlapping objects need a look at the indexes.
+        if (key.endOffset() > log.getEndOffset()) {
+            delete(listed.object());
+        } else if (previous == null || key.startOffset() >= previous.key().endOffset()) {
+            previous = listed;
+        } else {
+            if (!isCommitted(previous.key())) {
+                delete(previous.object());
+                previous = null;
+            }
+            if (isCommitted(key)) {
+                previous = listed;
+            } else {
+                delete(listed.object());
+            }
+        }
+    }
+
+    private boolean isCommitted(SegmentKey key) throws IOException {
+        return key.equals(SegmentKey.of(reader.segmentAt(leadership.log(), key.endOffset() - 1)));
+    }
+
+    private void delete(StoredObject object) throws IOException {
+        deletions.increment();
+        reader.store().delete(object.key());
+    }
+}

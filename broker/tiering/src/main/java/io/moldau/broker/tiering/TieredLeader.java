@@ -1,0 +1,157 @@
+package io.moldau.broker.tiering;
+
+import io.moldau.broker.partition.Partition;
+import io.moldau.broker.tiering.format.LogDiscovery;
+import io.moldau.metadata.Outcome;
+import io.moldau.proto.tiering.LogChange;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+
+/// The background work for one tiered partition while this node leads it. Confined to the
+/// partition's shard thread, except where noted.
+final class TieredLeader {
+    /// Retention is checked after each upload, and otherwise in every so many task intervals.
+    private static final int RETENTION_INTERVALS = 5;
+
+    private final Partition partition;
+    private final TieringContext context;
+    private final SegmentUploader uploader;
+    private final RemoteRetention retention;
+    private final Activity deletion;
+    private final Activity adoption;
+    private long retentionDueMs = Long.MIN_VALUE;
+    private long sweepDueMs;
+
+    TieredLeader(Partition partition, TieringContext context) {
+        this.partition = partition;
+        this.context = context;
+        this.uploader =
+                new SegmentUploader(
+                        partition,
+                        context,
+                        () -> partition.shard().offer(this::onCommitted),
+                        () -> partition.shard().offer(this::onAbandoned));
+        this.retention = new RemoteRetention(partition, context);
+        this.deletion = new Activity("delete objects", partition.name(), context.clock());
+        this.adoption =
+                new Activity(
+                        "compare the recovered metadata with the object store",
+                        partition.name(),
+                        context.clock());
+        // A random start spreads the listings, and makes progress although leaders change.
+        this.sweepDueMs =
+                nowMs()
+                        + Math.floorMod(
+                                context.workers().random().getAsLong(),
+                                context.options().sweepIntervalMs());
+    }
+
+    /// Starts the work that is due.
+    void step() {
+        var leadership = Leadership.of(partition);
+        if (leadership == null) {
+            return;
+        }
+        if (leadership.log().getAdopting()) {
+            adopt(leadership);
+            return;
+        }
+        partition.query(
+                local -> {
+                    uploader.step(leadership, local);
+                    if (nowMs() >= retentionDueMs) {
+                        retentionDueMs =
+                                nowMs() + RETENTION_INTERVALS * context.options().taskIntervalMs();
+                        retention.step(leadership, local);
+                    }
+                    return true;
+                },
+                false);
+        deleteObjects(leadership);
+    }
+
+    private void onCommitted() {
+        retentionDueMs = nowMs();
+        step();
+    }
+
+    private void onAbandoned() {
+        sweepDueMs = Math.min(sweepDueMs, nowMs() + context.options().deletionDelayMs());
+    }
+
+    private void adopt(Leadership leadership) {
+        if (context.marker().isFound()) {
+            adoption.start(
+                    () ->
+                            Activity.call(
+                                            context.workers().maintenance(),
+                                            () ->
+                                                    LogDiscovery.discover(
+                                                            context.reader(), leadership.log()))
+                                    .thenCompose(found ->
+                                            submit(
+                                                    leadership,
+                                                    LogChange.newBuilder().setAdopt(found))),
+                    () -> {});
+        }
+    }
+
+    private void deleteObjects(Leadership leadership) {
+        var log = leadership.log();
+        boolean hasDeleted =
+                log.getDeletedOffset() < log.getStartOffset() && log.getNextNumber() > 0;
+        boolean sweeps = nowMs() >= sweepDueMs;
+        if ((!hasDeleted && !sweeps) || !deletion.isReady() || !context.marker().isFound()) {
+            return;
+        }
+        long intervalMs = context.options().sweepIntervalMs();
+        sweepDueMs = sweeps ? nowMs() + intervalMs : sweepDueMs;
+        var stats = context.stats().of(partition.name().topic());
+        deletion.start(
+                () ->
+                        Activity.call(
+                                        context.workers().maintenance(),
+                                        () -> {
+                                            new ObjectSweep(
+                                                            context.reader(),
+                                                            leadership,
+                                                            stats.deletions())
+                                                    .run(sweeps);
+                                            return LogChange.newBuilder()
+                                                    .setDeletedOffset(log.getStartOffset());
+                                        })
+                                .whenComplete((_, failure) -> {
+                                    if (failure != null) {
+                                        stats.deletionErrors().increment();
+                                        partition
+                                                .shard()
+                                                .offer(() ->
+                                                        sweepDueMs = sweeps ? nowMs() : sweepDueMs);
+                                    }
+                                })
+                                .thenCompose(change ->
+                                        hasDeleted
+                                                ? submit(leadership, change)
+                                                : CompletableFuture.completedFuture(null)),
+                () -> {});
+    }
+
+    private CompletableFuture<Outcome> submit(Leadership leadership, LogChange.Builder change) {
+        return context.commands().submit(leadership.log(), leadership.epoch(), change);
+    }
+
+    private long nowMs() {
+        return context.clock().monotonicMs();
+    }
+
+    /// May be called from any thread.
+    Stream<TieringFailure> failures() {
+        return Stream.of(
+                        adoption.failure(),
+                        uploader.failure(),
+                        retention.failure(),
+                        deletion.failure())
+                .filter(Objects::nonNull);
+    }
+}

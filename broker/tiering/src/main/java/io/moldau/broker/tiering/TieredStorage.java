@@ -1,0 +1,159 @@
+package io.moldau.broker.tiering;
+
+import io.moldau.broker.objectstore.ObjectStore;
+import io.moldau.broker.partition.Partition;
+import io.moldau.broker.partition.ReplicaManager;
+import io.moldau.broker.replica.ReplicationThrottle;
+import io.moldau.broker.shard.Shard;
+import io.moldau.broker.tiering.format.ChunkBuffers;
+import io.moldau.broker.tiering.format.SegmentReader;
+import io.moldau.broker.tiering.format.SegmentWriter;
+import io.moldau.broker.tiering.read.ChunkCache;
+import io.moldau.broker.tiering.read.ChunkFiles;
+import io.moldau.broker.tiering.read.ChunkReader;
+import io.moldau.broker.tiering.read.StoreCalls;
+import io.moldau.metadata.MetadataStore;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Stream;
+
+/// Tiered storage on one node. Thread-safe.
+public final class TieredStorage implements AutoCloseable {
+    private final ReplicaManager replicas;
+    private final TieringContext context;
+    private final ChunkFiles files;
+    private final ChunkCache cache;
+    private final StoreCalls reads;
+    private final RemoteLogService service;
+    private final DroppedPrefixDeleter deleter;
+    private final List<ShardLeaders> leaders = new ArrayList<>();
+    private volatile boolean isClosed;
+
+    /// Makes the remote records readable. Nothing is uploaded or deleted until [#start()]. The
+    /// metadata must have the cluster ID.
+    public TieredStorage(
+            ReplicaManager replicas,
+            MetadataStore metadata,
+            ObjectStore store,
+            TieringOptions options,
+            TieringWorkers workers) {
+        var clock = workers.clock();
+        var buffers = new ChunkBuffers(options.chunkBytes());
+        var reader =
+                new SegmentReader(store, metadata.image().clusterId(), options.indexCacheBytes());
+        var commands = new LogCommands(metadata, reader);
+        this.replicas = replicas;
+        this.context =
+                new TieringContext(
+                        options,
+                        workers,
+                        new SegmentWriter(reader, buffers, options.objectBytes()),
+                        commands,
+                        new StoreMarker(store, commands, workers),
+                        new UploadSlots(
+                                options.concurrentUploads(),
+                                new ReplicationThrottle(
+                                        options.uploadRate(), clock.monotonicNanos()),
+                                clock),
+                        new TieringStats());
+        this.files = new ChunkFiles(reader, buffers, workers.cacheDisk(), options.cacheDirectory());
+        this.reads =
+                new StoreCalls(
+                        workers.reads(),
+                        clock,
+                        new ReplicationThrottle(options.downloadRate(), clock.monotonicNanos()));
+        this.cache = new ChunkCache(files, reads, clock, options.cacheBytes());
+        this.service =
+                new RemoteLogService(context, new ChunkReader(reader, cache, reads, clock), reads);
+        this.deleter = new DroppedPrefixDeleter(replicas.nodeId(), context);
+        replicas.shards().all().forEach(shard -> leaders.add(new ShardLeaders(shard)));
+        replicas.setRemoteLogs(service);
+    }
+
+    public void start() {
+        var _ =
+                Activity.call(
+                        context.workers().maintenance(),
+                        () -> {
+                            files.clear();
+                            return true;
+                        });
+        for (var each : leaders) {
+            each.shard.repeat(
+                    () -> isClosed ? -1 : context.options().taskIntervalMs(), () -> tick(each));
+        }
+    }
+
+    /// Every shard runs the node's work too, because any one of them may be waiting for its disk.
+    private void tick(ShardLeaders each) {
+        if (isClosed) {
+            return;
+        }
+        var image = replicas.image();
+        context.stats().topics().keySet().removeIf(topic -> image.topic(topic) == null);
+        context.marker().tick();
+        context.slots().grant();
+        service.tick();
+        deleter.tick();
+        each.step(!image.tieredLogs().topics().isEmpty());
+    }
+
+    /// The tiered partitions of one shard that this node leads.
+    private final class ShardLeaders {
+        private final Shard shard;
+        private volatile Map<Partition, TieredLeader> byPartition = Map.of();
+
+        ShardLeaders(Shard shard) {
+            this.shard = shard;
+        }
+
+        void step(boolean hasTieredTopics) {
+            var current = new LinkedHashMap<Partition, TieredLeader>();
+            for (var partition : hasTieredTopics ? replicas.all() : List.<Partition>of()) {
+                if (partition.shard().equals(shard) && Leadership.of(partition) != null) {
+                    var leader = byPartition.get(partition);
+                    current.put(
+                            partition,
+                            leader != null ? leader : new TieredLeader(partition, context));
+                }
+            }
+            byPartition = current;
+            current.values().forEach(TieredLeader::step);
+        }
+    }
+
+    /// Returns the background work that keeps failing, that of the whole node first.
+    public List<TieringFailure> failures() {
+        var ofPartitions =
+                leaders.stream()
+                        .flatMap(each -> each.byPartition.values().stream())
+                        .flatMap(TieredLeader::failures);
+        return Stream.concat(
+                        Stream.of(context.marker().failure(), deleter.failure())
+                                .filter(Objects::nonNull),
+                        ofPartitions)
+                .toList();
+    }
+
+    public TieringStats stats() {
+        return context.stats();
+    }
+
+    public StoreCalls reads() {
+        return reads;
+    }
+
+    public ChunkCache cache() {
+        return cache;
+    }
+
+    /// Starts no more work. The owner of the store and the executors ends the work in progress.
+    @Override
+    public void close() {
+        isClosed = true;
+        files.close();
+    }
+}

@@ -1,0 +1,14 @@
+package io.moldau.broker.tiering.format;
+
+import java.io.IOException;
+
+/// An object does not have the bytes that were uploaded.
+public final class CorruptObjectException extends IOException {
+    private static final long serialVersionUID = 1;
+
+    CorruptObjectException(String key, String reason) {
+        super(
+                "The object %s is corrupt: %s. Restore it from a copy of the bucket, or delete its records with DeleteRecords"
+                        .formatted(key, reason));
+    }
+}

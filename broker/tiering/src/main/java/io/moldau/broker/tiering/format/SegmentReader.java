@@ -1,0 +1,211 @@
+package io.moldau.broker.tiering.format;
+
+import com.google.protobuf.InvalidProtocolBufferException;
+import io.moldau.broker.objectstore.ObjectStore;
+import io.moldau.broker.objectstore.StoreException;
+import io.moldau.broker.objectstore.StoredObject;
+import io.moldau.metadata.tier.KeyPrefixes;
+import io.moldau.proto.tiering.Chunk;
+import io.moldau.proto.tiering.RemoteSegment;
+import io.moldau.proto.tiering.SegmentIndex;
+import io.moldau.proto.tiering.SegmentRange;
+import io.moldau.proto.tiering.TieredLog;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/// Finds and reads the segments of one cluster. Every byte is compared with a checksum that the
+/// metadata or an already verified index has. Blocks. Thread-safe.
+public final class SegmentReader {
+    private static final int PAGE_OBJECTS = 1_000;
+
+    /// Receives segments in order, and returns true to stop.
+    public interface SegmentVisitor {
+        boolean visit(RemoteSegment segment) throws IOException;
+    }
+
+    /// Receives listed segments in the order of their keys, and returns true to stop.
+    public interface KeyVisitor {
+        boolean visit(SegmentKey key, StoredObject object) throws IOException;
+    }
+
+    private final ObjectStore store;
+    private final String clusterId;
+    private final IndexCache indexes;
+
+    public SegmentReader(ObjectStore store, String clusterId, long indexCacheBytes) {
+        this.store = store;
+        this.clusterId = clusterId;
+        this.indexes = new IndexCache(indexCacheBytes);
+    }
+
+    public ObjectStore store() {
+        return store;
+    }
+
+    public String keyOf(TieredLog log, RemoteSegment segment) {
+        return KeyPrefixes.ofLog(clusterId, log) + SegmentKey.of(segment).name();
+    }
+
+    void remember(String key, SegmentIndex index) {
+        indexes.put(key, index);
+    }
+
+    public SegmentIndex index(TieredLog log, RemoteSegment segment) throws IOException {
+        var key = keyOf(log, segment);
+        var index = indexes.get(key);
+        if (index == null) {
+            index =
+                    readIndex(
+                            key,
+                            segment.getRecordsBytes(),
+                            new Trailer(segment.getIndexBytes(), segment.getIndexCrc()));
+            indexes.put(key, index);
+        }
+        return index;
+    }
+
+    /// Returns the segment that a listed object contains.
+    public RemoteSegment describe(StoredObject object) throws IOException {
+        if (object.sizeBytes() < Trailer.BYTES) {
+            throw new CorruptObjectException(object.key(), "it is too short");
+        }
+        var bytes = ByteBuffer.allocate(Trailer.BYTES);
+        long trailerAt = object.sizeBytes() - Trailer.BYTES;
+        store.read(object.key(), trailerAt, bytes);
+        var trailer = Trailer.read(bytes, object.key(), object.sizeBytes());
+        var index = readIndex(object.key(), trailerAt - trailer.indexBytes(), trailer);
+        if (!object.key().endsWith("/" + SegmentKey.of(index.getSegment()).name())) {
+            throw new CorruptObjectException(object.key(), "it has the content of another key");
+        }
+        indexes.put(object.key(), index);
+        return trailer.addTo(index.getSegment());
+    }
+
+    private SegmentIndex readIndex(String key, long position, Trailer trailer) throws IOException {
+        var bytes = ByteBuffer.allocate(trailer.indexBytes());
+        readVerified(key, position, bytes, trailer.indexCrc());
+        try {
+            return SegmentIndex.parseFrom(bytes);
+        } catch (InvalidProtocolBufferException e) {
+            throw new CorruptObjectException(key, "its index is invalid: " + e.getMessage());
+        }
+    }
+
+    /// Reads a chunk into `target`, whose limit must be the chunk's size. Its position is then 0.
+    public void readChunk(TieredLog log, RemoteSegment segment, Chunk chunk, ByteBuffer target)
+            throws IOException {
+        readVerified(keyOf(log, segment), chunk.getPosition(), target, chunk.getCrc());
+    }
+
+    /// Reads twice before it reports corruption, because the transfer may have been at fault.
+    private void readVerified(String key, long position, ByteBuffer target, int crc)
+            throws IOException {
+        for (int attempt = 0; attempt < 2; attempt++) {
+            try {
+                store.read(key, position, target.rewind());
+            } catch (StoreException e) {
+                if (e.kind() == StoreException.Kind.OUT_OF_RANGE) {
+                    throw new CorruptObjectException(key, "it is shorter than it was uploaded");
+                }
+                throw e;
+            }
+            if (ChunkBuffers.crcOf(target.rewind()) == crc) {
+                return;
+            }
+        }
+        throw new CorruptObjectException(
+                key,
+                "the %s bytes at position %s do not match their checksum"
+                        .formatted(target.limit(), position));
+    }
+
+    /// Returns the segment that contains `offset`, which must be within the log.
+    public RemoteSegment segmentAt(TieredLog log, long offset) throws IOException {
+        if (offset < log.getOldest().getEndOffset()) {
+            return log.getOldest();
+        }
+        var segment = log.getNewest();
+        while (offset < segment.getStartOffset()) {
+            var key = keyOf(log, segment);
+            segment =
+                    index(log, segment).getEarlierList().stream()
+                            .map(SegmentRange::getLast)
+                            .filter(last -> last.getEndOffset() > offset)
+                            .findFirst()
+                            .orElseThrow(() ->
+                                    new CorruptObjectException(
+                                            key, "its index does not lead to offset " + offset));
+        }
+        return segment;
+    }
+
+    /// Returns the log's first segment that matches, or null; see [#visit].
+    public @Nullable RemoteSegment first(TieredLog log, Predicate<SegmentRange> mayMatch)
+            throws IOException {
+        var found = new RemoteSegment[1];
+        visit(
+                log,
+                mayMatch,
+                segment -> {
+                    found[0] = segment;
+                    return true;
+                });
+        return found[0];
+    }
+
+    /// Visits the log's segments that match, in order.
+    ///
+    /// @param mayMatch must be true for a range if it is true for any single segment in it
+    public void visit(TieredLog log, Predicate<SegmentRange> mayMatch, SegmentVisitor visitor)
+            throws IOException {
+        if (log.hasNewest()) {
+            var all =
+                    SegmentRange.newBuilder()
+                            .setStartOffset(log.getStartOffset())
+                            .setMaxTimestampMs(log.getMaxTimestampMs())
+                            .setLast(log.getNewest());
+            var _ = visit(log, all.build(), mayMatch, visitor);
+        }
+    }
+
+    private boolean visit(
+            TieredLog log,
+            SegmentRange range,
+            Predicate<SegmentRange> mayMatch,
+            SegmentVisitor visitor)
+            throws IOException {
+        var last = range.getLast();
+        if (last.getEndOffset() <= log.getStartOffset() || !mayMatch.test(range)) {
+            return false;
+        }
+        if (range.getFirstNumber() < last.getNumber()
+                && last.getStartOffset() > log.getStartOffset()) {
+            for (var part : index(log, last).getEarlierList()) {
+                if (part.getLast().getNumber() >= range.getFirstNumber()
+                        && visit(log, part, mayMatch, visitor)) {
+                    return true;
+                }
+            }
+        }
+        return mayMatch.test(SegmentHistory.rangeOf(last)) && visitor.visit(last);
+    }
+
+    /// Lists the segments under the log's prefix, whether they were committed or not.
+    public void list(TieredLog log, KeyVisitor visitor) throws IOException {
+        var prefix = KeyPrefixes.ofLog(clusterId, log);
+        var after = "";
+        for (boolean more = true; more; ) {
+            var page = store.list(prefix, after, PAGE_OBJECTS);
+            for (var object : page.objects()) {
+                var key = SegmentKey.parse(object.key().substring(prefix.length()));
+                if (key.isPresent() && visitor.visit(key.get(), object)) {
+                    return;
+                }
+                after = object.key();
+            }
+            more = page.more();
+        }
+    }
+}

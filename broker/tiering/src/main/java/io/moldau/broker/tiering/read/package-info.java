@@ -1,0 +1,2 @@
+/// Serves reads from the object store through a bounded disk cache. No method blocks its caller.
+package io.moldau.broker.tiering.read;
