@@ -6,6 +6,7 @@ import io.moldau.broker.objectstore.s3.Payload;
 import io.moldau.broker.objectstore.s3.S3Client;
 import io.moldau.broker.objectstore.s3.S3Config;
 import io.moldau.broker.objectstore.s3.S3Listing;
+import io.moldau.broker.objectstore.s3.Upload;
 import io.moldau.env.Clock;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -43,7 +44,7 @@ final class S3Store implements ObjectStore {
         var fullKey = fullKey(key);
         try {
             var upload =
-                    client.prepare(
+                    new Upload(
                             new Payload(
                                     content.sizeBytes(),
                                     (position, target) ->

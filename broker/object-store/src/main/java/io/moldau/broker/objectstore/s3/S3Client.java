@@ -33,16 +33,11 @@ public final class S3Client implements AutoCloseable {
         credentials = new CredentialCache(config.credentials(), http, clock);
     }
 
-    /// Reads the whole payload to compute its checksums.
-    public Upload prepare(Payload payload) {
-        return new Upload(payload, config.bucketUrl().getScheme().equals("http"));
-    }
-
     public void put(String key, Upload upload) throws IOException {
         var headers = new HashMap<>(config.encryptionHeaders());
         headers.put("content-md5", upload.md5());
         headers.put("content-type", "application/octet-stream");
-        var request = signed("PUT", urlOf(key), headers, upload.signedHash());
+        var request = signed("PUT", urlOf(key), headers, Signer.UNSIGNED_PAYLOAD);
         var response = checked(http.send(request, "PUT", upload.payload(), null));
         if (response.header("etag").isEmpty()) {
             throw S3Exception.of(response, S3Exception.NOT_S3, "the response has no ETag");

@@ -1,6 +1,5 @@
 package io.moldau.broker.objectstore.s3;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.net.URI;
@@ -39,14 +38,9 @@ class SignerTest {
                         "Fri, 24 May 2013 00:00:00 GMT",
                         "x-amz-storage-class",
                         "REDUCED_REDUNDANCY");
-        var upload = new Upload(Payload.of("Welcome to Amazon S3.".getBytes(UTF_8)), true);
+        var hash = "44ce7dd67c959e0d3524ffac1771dfbba87d2b6b4b4e99e42034a8b803f8b072";
 
-        assertThat(
-                        authorization(
-                                "PUT",
-                                Signer.encodePath("/test$file.text"),
-                                headers,
-                                upload.signedHash()))
+        assertThat(authorization("PUT", Signer.encodePath("/test$file.text"), headers, hash))
                 .endsWith("=98ad721746da40c64f1a55b78f14c238d841ea1380cd77a1b5971af0ece108bd");
     }
 
