@@ -11,9 +11,13 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 /// 0xF7 'M' 'L' 'F' | index of the client's event loop i32
 /// ```
 ///
+/// The connections of the metadata quorum have the index [#QUORUM]. Releases without them close a
+/// connection with a negative index.
+///
 /// HTTP/2, TLS and the shared-secret handshake each start with another byte.
 final class FramePreamble extends ChannelInboundHandlerAdapter {
     static final int BYTES = 8;
+    static final int QUORUM = -2;
 
     private static final int MAGIC = 0xF74D4C46;
 
@@ -36,7 +40,7 @@ final class FramePreamble extends ChannelInboundHandlerAdapter {
         return bytes.getByte(bytes.readerIndex()) == (byte) (MAGIC >>> 24);
     }
 
-    /// Reads a preamble and returns its event loop index, or a negative number if it is invalid.
+    /// Reads a preamble and returns its event loop index, or -1 if it is invalid.
     static int read(ByteBuf bytes) {
         return bytes.readInt() == MAGIC ? bytes.readInt() : -1;
     }

@@ -49,6 +49,8 @@ public final class PeerChannels implements AutoCloseable {
     private final PeerConnector frameSockets;
 
     private final Map<HostPort, FrameConnector> frameConnectors = new ConcurrentHashMap<>();
+    private final PeerConnector quorumSockets;
+    private final Map<HostPort, FrameConnector> quorumConnectors = new ConcurrentHashMap<>();
     private final EventLoopGroup eventLoop = PeerTransport.eventLoop("peer-client");
     private final Executor handlers = PeerTransport.handlers("peer-callback");
     private final Map<HostPort, ManagedChannel> channels = new ConcurrentHashMap<>();
@@ -59,6 +61,7 @@ public final class PeerChannels implements AutoCloseable {
     private PeerChannels(PeerProtection protection) {
         this.connector = new PeerConnector(protection);
         this.frameSockets = new PeerConnector(protection);
+        this.quorumSockets = new PeerConnector(protection);
     }
 
     /// @throws java.io.UncheckedIOException if the certificates cannot be read
@@ -95,6 +98,16 @@ public final class PeerChannels implements AutoCloseable {
         frameConnectors
                 .computeIfAbsent(address, _ -> new FrameConnector(frameSockets, address))
                 .connect(loop, loopIndex, listener);
+    }
+
+    /// Like [#connectFrames], to the service of [PeerServer#serveQuorumFrames].
+    public void connectQuorumFrames(HostPort address, EventLoop loop, FrameListener listener) {
+        if (closed) {
+            throw new IllegalStateException("the connections to other nodes are closed");
+        }
+        quorumConnectors
+                .computeIfAbsent(address, _ -> new FrameConnector(quorumSockets, address))
+                .connect(loop, FramePreamble.QUORUM, listener);
     }
 
     private ManagedChannel open(HostPort address) {

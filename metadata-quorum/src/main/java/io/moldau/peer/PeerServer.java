@@ -11,6 +11,7 @@ import io.grpc.netty.NettyServerBuilder;
 import io.grpc.util.MutableHandlerRegistry;
 import io.moldau.env.FailureCauses;
 import io.netty.channel.Channel;
+import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.ServerChannel;
 import io.netty.channel.epoll.Epoll;
@@ -27,9 +28,10 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// The server on the inter-node port: gRPC services, and one service for [FrameConnection]s.
+/// The server on the inter-node port: gRPC services, and two services for [FrameConnection]s.
 /// Services may be added while it runs; calls to a gRPC service that has not been added yet fail
 /// with UNIMPLEMENTED.
 public final class PeerServer implements AutoCloseable {
@@ -52,6 +54,7 @@ public final class PeerServer implements AutoCloseable {
     private final Server server;
     private @Nullable InetSocketAddress address;
     private volatile @Nullable FrameService frameService;
+    private volatile @Nullable FrameService quorumService;
 
     private PeerServer(InetSocketAddress listen, PeerProtection protection) {
         this.protection = protection;
@@ -81,7 +84,7 @@ public final class PeerServer implements AutoCloseable {
         port.pipeline()
                 .addLast(
                         connections,
-                        new ProtocolSelector(protection, handshakes(), () -> frameService));
+                        new ProtocolSelector(protection, handshakes(), this::frameServiceFor));
         return port;
     }
 
@@ -161,6 +164,38 @@ public final class PeerServer implements AutoCloseable {
         frameService = service;
     }
 
+    /// Serves the connections of [PeerChannels#connectQuorumFrames] on [#eventLoop()].
+    ///
+    /// @param name see [FrameService#name()]
+    public void serveQuorumFrames(String name, Supplier<FrameListener> listeners) {
+        quorumService = new SingleLoopService(name, eventLoop(), listeners);
+    }
+
+    private record SingleLoopService(String name, EventLoop loop, Supplier<FrameListener> listeners)
+            implements FrameService {
+        @Override
+        public EventLoop loopFor(int clientLoopIndex) {
+            return loop;
+        }
+
+        @Override
+        public FrameListener newListener() {
+            return listeners.get();
+        }
+    }
+
+    private @Nullable FrameService frameServiceFor(int loopIndex) {
+        if (loopIndex == FramePreamble.QUORUM) {
+            return quorumService;
+        }
+        return loopIndex < 0 ? null : frameService;
+    }
+
+    /// Returns the port's only event loop, which ends when the server is closed.
+    public EventLoop eventLoop() {
+        return eventLoop.next();
+    }
+
     public PeerProtection protection() {
         return protection;
     }
@@ -182,6 +217,7 @@ public final class PeerServer implements AutoCloseable {
     @Override
     public void close() {
         frameService = null;
+        quorumService = null;
         server.shutdownNow();
         connections.closeAll();
         try {

@@ -9,7 +9,7 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
+import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
 /// Reads the first bytes of each connection that the inter-node port accepts, and passes the
@@ -27,14 +27,14 @@ final class ProtocolSelector extends ChannelInboundHandlerAdapter {
     private final PendingPeerHandshakes silent = new PendingPeerHandshakes(SILENT_CONNECTIONS_MAX);
     private final PeerProtection protection;
     private final Consumer<Channel> installHandshakes;
-    private final Supplier<@Nullable FrameService> frameService;
+    private final IntFunction<@Nullable FrameService> frameService;
 
     /// @param installHandshakes adds the handlers that authenticate a connection to its pipeline
-    /// @param frameService returns null while the node does not serve frame connections
+    /// @param frameService returns the service for the index in a preamble, or null
     ProtocolSelector(
             PeerProtection protection,
             Consumer<Channel> installHandshakes,
-            Supplier<@Nullable FrameService> frameService) {
+            IntFunction<@Nullable FrameService> frameService) {
         this.protection = protection;
         this.installHandshakes = installHandshakes;
         this.frameService = frameService;
@@ -88,8 +88,8 @@ final class ProtocolSelector extends ChannelInboundHandlerAdapter {
         }
 
         private void onPreamble(ChannelHandlerContext ctx, int loopIndex) {
-            var service = frameService.get();
-            if (service == null || loopIndex < 0) {
+            var service = frameService.apply(loopIndex);
+            if (service == null) {
                 var _ = ctx.close();
             } else {
                 select(ctx, () -> toFrames(service, loopIndex));

@@ -1,92 +1,111 @@
 package io.moldau.quorum;
 
-import io.moldau.quorum.RaftLink.AppendStream;
+import io.moldau.quorum.QuorumStream.MessageType;
+import java.io.IOException;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
-import java.util.Queue;
-import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
-import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
-import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
-import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
-import org.apache.ratis.proto.RaftProtos.LogEntryProto;
-import org.apache.ratis.proto.RaftProtos.TermIndexProto;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.apache.ratis.protocol.Message;
 import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.server.leader.LeaderState;
 import org.apache.ratis.server.leader.LogAppender;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.server.raftlog.RaftLogIOException;
-import org.jspecify.annotations.Nullable;
+import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 
-/// Streams the log to a follower that has caught up. Entries are sent as they are appended, with
-/// several requests in flight, and the commit index is sent as soon as it advances.
+/// The leader's end of a [QuorumStream]: streams the log to a follower that has caught up, and
+/// appends the batches that the follower forwards. Entries are sent as they are appended, with
+/// several in flight, and the commit index is sent as soon as it advances.
 ///
-/// The pipeline has no thread. The thread that appends, commits or delivers a response does the
-/// work, one thread at a time ([#pump()]); usually that is the thread that appended the entry. The
-/// pipeline ends at the first rejected append, and [PipelinedAppender] then finds the index at
-/// which to resume.
-final class AppendPipeline implements RaftLink.AppendReplies {
+/// The work is done on the event loop that all of the leader's streams share, so a forwarded batch
+/// reaches the followers without a thread switch. The pipeline ends when either end closes the
+/// stream, and [PipelinedAppender] then finds the index at which to resume.
+final class AppendPipeline implements QuorumStream.Receiver {
     /// The limit on bytes in flight to one follower. A larger entry is sent alone.
     private static final int IN_FLIGHT_BYTES_MAX = 2 << 20;
 
-    /// The limit for one request, so that the follower starts writing before all entries have
-    /// arrived.
-    private static final int MESSAGE_BYTES_MAX = 512 << 10;
-
-    private record Sent(long lastIndex, int bytes, long nanos) {}
+    private record Sent(long index, int bytes, long nanos) {}
 
     private final LogAppender appender;
     private final FollowerInfo follower;
     private final LeaderState leader;
     private final RaftLog log;
-    private final Runnable onEnd;
-    private final AppendEntriesRequestProto template;
-    private final Queue<AppendEntriesReplyProto> replies = new ConcurrentLinkedQueue<>();
-    private final AtomicInteger pumping = new AtomicInteger();
-    private volatile boolean broken;
-    private volatile boolean unsupported;
+    private final RaftLink link;
+    private final RaftLink.Calls calls;
+    private final Runnable onChange;
+    private final Executor loop;
+    private final QuorumStream stream;
+    private final AtomicBoolean isStepScheduled = new AtomicBoolean();
+    private final Runnable step = this::step;
+    private volatile boolean wasOpened;
+    private volatile boolean hasEnded;
     private volatile long oldestNanos;
     private volatile int inFlightCount;
 
-    // Accessed only by the thread that is pumping.
+    // Confined to the event loop.
     private final Deque<Sent> inFlight = new ArrayDeque<>();
     private int inFlightBytes;
-    private TermIndex last;
-    private long sentCommitIndex;
-    private @Nullable AppendStream stream;
-    private boolean ended;
 
-    /// @param last the last entry in the follower's log
-    /// @param onEnd runs once, after the follower's next index has been reset to where replication
-    ///   resumes
-    AppendPipeline(LogAppender appender, TermIndex last, Runnable onEnd) {
+    private long lastSentIndex = RaftLog.INVALID_LOG_INDEX;
+
+    private long term;
+    private boolean hasStarted;
+    private long sentCommitIndex;
+
+    /// Starts to connect.
+    ///
+    /// @param onChange runs when [#wasOpened()] or [#hasEnded()] has become true
+    AppendPipeline(LogAppender appender, RaftLink link, Runnable onChange) throws IOException {
+        this.onChange = onChange;
         this.appender = appender;
         this.follower = appender.getFollower();
         this.leader = appender.getLeaderState();
         this.log = appender.getRaftLog();
-        this.last = last;
-        this.onEnd = onEnd;
-        // All requests share these fields. The follower does not need the other members' commit
-        // indexes.
-        this.template =
-                leader.newAppendEntriesRequestProto(follower, List.of(), null, 0).toBuilder()
+        this.link = link;
+        this.calls = link.calls();
+        this.loop = calls.streamLoop();
+        this.stream = new QuorumStream(loop, this);
+        calls.connect(follower.getId(), stream);
+    }
+
+    @Override
+    public void onOpened() {
+        wasOpened = true;
+        onChange.run();
+    }
+
+    /// Returns true if the follower has accepted the connection.
+    boolean wasOpened() {
+        return wasOpened;
+    }
+
+    /// Returns true if the pipeline will neither send nor update the follower's indexes again.
+    boolean hasEnded() {
+        return hasEnded;
+    }
+
+    /// Starts to send, after the connection was opened.
+    ///
+    /// @param matching the last entry in the follower's log
+    void start(TermIndex matching) {
+        // The follower does not need the other members' commit indexes.
+        var open =
+                leader.newAppendEntriesRequestProto(follower, List.of(), matching, 0).toBuilder()
                         .clearCommitInfos()
-                        .clearPreviousLog()
                         .build();
-    }
-
-    void open(AppendStream opened) {
-        stream = opened;
-        pump();
-    }
-
-    /// Returns true unless the follower has reported that it does not implement the stream.
-    boolean isSupportedByFollower() {
-        return !unsupported;
+        onLoop(() -> {
+            stream.send(MessageType.OPEN, 0, open.toByteString());
+            lastSentIndex = matching.getIndex();
+            term = open.getLeaderTerm();
+            hasStarted = true;
+            step();
+        });
     }
 
     boolean hasInFlight() {
@@ -99,79 +118,62 @@ final class AppendPipeline implements RaftLink.AppendReplies {
                 && System.nanoTime() - oldestNanos > TimeUnit.MILLISECONDS.toNanos(ms);
     }
 
-    @Override
-    public void onResponse(AppendEntriesReplyProto reply) {
-        replies.add(reply);
-        pump();
+    /// Ends the pipeline soon.
+    void end(String reason) {
+        stream.close(reason);
     }
 
     @Override
-    public void onClosed(boolean unimplemented) {
-        unsupported |= unimplemented;
-        end();
+    public void onClosed(String reason) {
+        hasEnded = true;
+        onChange.run();
     }
 
-    void end() {
-        broken = true;
-        pump();
-    }
-
-    /// Processes pending responses, then sends new entries and the commit index.
-    void pump() {
-        int seen = pumping.incrementAndGet();
-        if (seen > 1) {
-            return; // The thread that is pumping will run another pass.
-        }
-        do {
-            step();
-            seen = pumping.addAndGet(-seen);
-        } while (seen > 0);
-    }
-
-    private void step() {
-        if (ended || stream == null) {
-            return;
-        }
-        try {
-            for (var reply = replies.poll(); reply != null; reply = replies.poll()) {
-                onReply(reply);
-            }
-            boolean more = true;
-            while (more && !broken && inFlightBytes < IN_FLIGHT_BYTES_MAX) {
-                more = sendNext(stream);
-            }
-            if (!broken) {
-                sendCommitIndex(stream);
-            }
-        } catch (RaftLogIOException | RuntimeException failed) {
-            LogAppender.LOG.info(
-                    "{}: pipeline failed, falling back to single appends: {}",
-                    appender,
-                    failed.toString());
-            broken = true;
-        }
-        if (broken) {
-            finish(stream);
+    @Override
+    public void onMessage(MessageType type, long number, ByteString body) throws IOException {
+        switch (type) {
+            case SYNCED -> onSynced(number);
+            case FORWARD -> reportFailure(number, calls.localLog().append(batch(body)));
+            case FORWARD_URGENT ->
+                    reportFailure(number, calls.localLog().appendUrgent(batch(body)));
+            case OPEN, ENTRY, COMMIT, FORWARD_FAILED ->
+                    throw new IOException("unexpected message " + type);
         }
     }
 
-    private void onReply(AppendEntriesReplyProto reply) {
+    private static Message batch(ByteString body) throws IOException {
+        if (body.size() < SubmissionBatch.HEADER_BYTES) {
+            throw new IOException("the forwarded batch is truncated");
+        }
+        return () -> body;
+    }
+
+    private void reportFailure(long number, CompletableFuture<Long> appended) {
+        var _ =
+                appended.exceptionally(failure -> {
+                    var reason = ByteString.copyFromUtf8(failure.toString());
+                    stream.send(MessageType.FORWARD_FAILED, number, reason);
+                    return null;
+                });
+    }
+
+    /// The follower syncs its log in order, so all earlier entries are durable too.
+    private void onSynced(long index) throws IOException {
+        if (index > lastSentIndex) {
+            throw new IOException("entry %s was not sent on this stream".formatted(index));
+        }
         follower.updateLastRpcResponseTime();
-        if (reply.getResult() != AppendResult.SUCCESS) {
-            broken = true;
-            return;
-        }
-        // The follower syncs its log in order, so all earlier entries are durable too.
-        long match = reply.getMatchIndex();
-        for (var first = inFlight.peek();
-                first != null && first.lastIndex() <= match;
-                first = inFlight.peek()) {
-            inFlightBytes -= first.bytes();
-            inFlight.remove();
+        boolean wasFull = inFlightBytes >= IN_FLIGHT_BYTES_MAX;
+        while (!inFlight.isEmpty() && inFlight.element().index() <= index) {
+            inFlightBytes -= inFlight.remove().bytes();
         }
         updateInFlightState();
-        if (follower.updateMatchIndex(match)) {
-            leader.onFollowerSuccessAppendEntries(follower);
+        if (follower.updateMatchIndex(index)) {
+            link.onFollowerSynced(leader, follower, log);
+        }
+        sendCommitIndex();
+        if (wasFull) {
+            pump();
         }
     }
 
@@ -183,66 +185,71 @@ final class AppendPipeline implements RaftLink.AppendReplies {
         inFlightCount = inFlight.size();
     }
 
-    private boolean sendNext(AppendStream to) throws RaftLogIOException {
-        long end = log.getNextIndex();
-        long next = last.getIndex() + 1;
-        if (next >= end) {
-            return false;
+    /// Sends the commit index and new entries soon.
+    void pump() {
+        if (isStepScheduled.compareAndSet(false, true)) {
+            onLoop(step);
         }
-        var entries = new ArrayList<LogEntryProto>();
-        int bytes = 0;
-        for (; next < end && bytes < MESSAGE_BYTES_MAX; next++) {
-            var entry = log.get(next);
-            if (entry == null) {
-                throw new IllegalStateException("entry %s is no longer in the log".formatted(next));
-            }
-            if (bytes > 0 && bytes + entry.getSerializedSize() > RatisSettings.MAX_ENTRY_BYTES) {
-                break;
-            }
-            entries.add(entry);
-            bytes += entry.getSerializedSize();
-        }
-        var newest = TermIndex.valueOf(entries.getLast());
-        long committed = log.getLastCommittedIndex();
-        sentCommitIndex = Math.min(committed, follower.getMatchIndex());
-        var request = request(Math.min(committed, newest.getIndex())).addAllEntries(entries);
-        last = newest;
-        inFlight.add(new Sent(newest.getIndex(), bytes, System.nanoTime()));
-        inFlightBytes += bytes;
-        updateInFlightState();
-        follower.increaseNextIndex(newest.getIndex() + 1);
-        follower.updateLastRpcSendTime(false);
-        to.send(request.build());
-        return true;
     }
 
-    /// Sends the commit index in an empty append if no append has carried it. A follower ignores a
-    /// commit index beyond its synced entries, so the index is sent again after the follower
+    private void onLoop(Runnable task) {
+        try {
+            loop.execute(task);
+        } catch (RejectedExecutionException _) {
+            end("the node is stopping");
+        }
+    }
+
+    private void step() {
+        isStepScheduled.set(false);
+        if (hasEnded || !hasStarted) {
+            return;
+        }
+        try {
+            sendCommitIndex();
+            long end = log.getNextIndex();
+            while (inFlightBytes < IN_FLIGHT_BYTES_MAX && lastSentIndex + 1 < end) {
+                sendEntry(lastSentIndex + 1);
+            }
+        } catch (RaftLogIOException | RuntimeException failed) {
+            LogAppender.LOG.info(
+                    "{}: pipeline failed, falling back to single appends: {}",
+                    appender,
+                    failed.toString());
+            end(failed.toString());
+        }
+    }
+
+    /// A follower commits only entries that it has synced, so it is sent a later index when it
     /// responds.
-    private void sendCommitIndex(AppendStream to) {
+    private void sendCommitIndex() {
         long commitIndex = Math.min(log.getLastCommittedIndex(), follower.getMatchIndex());
-        // Record the follower's commit index for the quorum status.
-        follower.updateCommitIndex(commitIndex);
-        if (commitIndex > sentCommitIndex) {
+        if (commitIndex > sentCommitIndex && isInTerm()) {
             sentCommitIndex = commitIndex;
-            to.send(request(commitIndex).build());
+            follower.updateCommitIndex(commitIndex); // For the quorum status.
+            stream.send(MessageType.COMMIT, commitIndex);
         }
     }
 
-    private AppendEntriesRequestProto.Builder request(long committed) {
-        return template.toBuilder()
-                .setPreviousLog(
-                        TermIndexProto.newBuilder()
-                                .setTerm(last.getTerm())
-                                .setIndex(last.getIndex()))
-                .setLeaderCommit(committed);
+    /// In a later term, this node may replace its entries with those of another leader, and commit
+    /// them. To be checked after reading the log.
+    private boolean isInTerm() {
+        return appender.getServer().getInfo().getCurrentTerm() == term;
     }
 
-    private void finish(AppendStream from) {
-        ended = true;
-        inFlightCount = 0;
-        from.close();
-        follower.setNextIndex(follower.getMatchIndex() + 1);
-        onEnd.run();
+    private void sendEntry(long index) throws RaftLogIOException {
+        var entry = log.get(index);
+        if (entry == null || !isInTerm()) {
+            throw new IllegalStateException(
+                    "entry %s was purged, or the term has ended".formatted(index));
+        }
+        var bytes = entry.toByteString();
+        lastSentIndex = index;
+        inFlight.add(new Sent(index, bytes.size(), System.nanoTime()));
+        inFlightBytes += bytes.size();
+        updateInFlightState();
+        follower.increaseNextIndex(index + 1);
+        follower.updateLastRpcSendTime(false);
+        stream.send(MessageType.ENTRY, 0, bytes);
     }
 }

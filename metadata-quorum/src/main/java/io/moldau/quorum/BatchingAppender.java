@@ -9,6 +9,8 @@ import java.util.List;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ForkJoinPool;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongSupplier;
@@ -18,12 +20,15 @@ import org.jspecify.annotations.Nullable;
 
 /// Group commit on the quorum leader. Batches that arrive while an entry is being replicated are
 /// combined into the next entry, regardless of the node that sent them. Whatever its size, an entry
-/// costs every node a write, a sync and about a dozen thread switches.
+/// costs every node a write, a sync and several thread switches.
 ///
 /// Callers that receive their responses together send their next requests at slightly different
-/// times. If entries are slow, the next entry therefore lingers briefly until as many batches are
-/// waiting as the previous entry contained. Only one entry is in flight unless many bytes are
-/// waiting.
+/// times. With several callers, the next entry therefore lingers until as many further batches have
+/// arrived as the previous entry contained, but no longer than that entry took. Only one entry is
+/// in flight unless many bytes are waiting.
+///
+/// An urgent batch neither lingers nor waits for the entries in flight. It overtakes all waiting
+/// batches except those of its own submitter.
 ///
 /// Shortly after the last entry, an empty entry (a commit marker) records that all earlier entries
 /// are committed.
@@ -34,6 +39,9 @@ final class BatchingAppender implements EntryAppender {
     /// The maximum number of entries in flight, used only if many bytes are waiting.
     private static final int IN_FLIGHT_ENTRIES_MAX = 4;
 
+    /// The maximum number of entries in flight for urgent batches.
+    private static final int URGENT_IN_FLIGHT_ENTRIES_MAX = 2 * IN_FLIGHT_ENTRIES_MAX;
+
     private static final int PIPELINING_THRESHOLD_BYTES = 128 * 1024;
     private static final int MAX_BYTES = 900 * 1024;
 
@@ -42,10 +50,16 @@ final class BatchingAppender implements EntryAppender {
 
     private static final long TICK_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-    /// The appender does not linger if the previous entry took less than this.
-    private static final long SLOW_ENTRY_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
+    /// Fewer batches are often the consecutive steps of one transaction, which lingering would only
+    /// delay.
+    private static final int LINGER_BATCHES_MIN = 4;
 
     private static final long LINGER_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(2);
+
+    /// Runs a task once after a delay.
+    interface Timer {
+        Future<?> schedule(long nanos, Runnable task);
+    }
 
     private record Waiting(ByteString content, CompletableFuture<Long> index) {}
 
@@ -54,24 +68,28 @@ final class BatchingAppender implements EntryAppender {
     private final EntryAppender log;
     private final LongSupplier commitIndex;
     private final Runnable onIdle;
+    private final Timer lingerTimer;
     private final AtomicInteger sending = new AtomicInteger();
 
     // Guarded by this object's lock.
     private final Queue<Waiting> waiting = new ArrayDeque<>();
+    private final Queue<Waiting> urgent = new ArrayDeque<>();
     private long waitingBytes;
     private int inFlight;
     private boolean commitMarkerDue;
     private boolean tickScheduled;
     private final Set<Sent> entries = new HashSet<>();
-    private int lastCount;
+    private int expectedCount;
     private long lastNanos;
-    private boolean lingering;
+    private @Nullable Future<?> linger;
     private long round;
 
     /// @param log appends to this node's own log
     /// @param commitIndex returns the commit index
     /// @param onIdle runs when an entry has been applied and no other entry is in flight
-    BatchingAppender(EntryAppender log, LongSupplier commitIndex, Runnable onIdle) {
+    BatchingAppender(
+            EntryAppender log, LongSupplier commitIndex, Runnable onIdle, Timer lingerTimer) {
+        this.lingerTimer = lingerTimer;
         this.log = log;
         this.commitIndex = commitIndex;
         this.onIdle = onIdle;
@@ -84,6 +102,26 @@ final class BatchingAppender implements EntryAppender {
         synchronized (this) {
             waiting.add(new Waiting(content, index));
             waitingBytes += content.size();
+        }
+        sendAll();
+        return index;
+    }
+
+    @Override
+    public CompletableFuture<Long> appendUrgent(Message batch) {
+        var content = batch.getContent();
+        long submitter = SubmissionBatch.submitterOf(content);
+        var index = new CompletableFuture<Long>();
+        synchronized (this) {
+            for (var each = waiting.iterator(); each.hasNext(); ) {
+                var earlier = each.next();
+                if (SubmissionBatch.submitterOf(earlier.content()) == submitter) {
+                    each.remove();
+                    waitingBytes -= earlier.content().size();
+                    urgent.add(earlier);
+                }
+            }
+            urgent.add(new Waiting(content, index));
         }
         sendAll();
         return index;
@@ -103,40 +141,52 @@ final class BatchingAppender implements EntryAppender {
     }
 
     private synchronized @Nullable List<Waiting> next() {
-        int allowed = waitingBytes >= PIPELINING_THRESHOLD_BYTES ? IN_FLIGHT_ENTRIES_MAX : 1;
-        if (waiting.isEmpty() || inFlight >= allowed || shouldLinger()) {
+        if (!urgent.isEmpty()) {
+            return inFlight < URGENT_IN_FLIGHT_ENTRIES_MAX ? take(urgent) : null;
+        }
+        boolean isFull = waitingBytes >= PIPELINING_THRESHOLD_BYTES;
+        if (waiting.isEmpty() || inFlight >= (isFull ? IN_FLIGHT_ENTRIES_MAX : 1)) {
             return null;
         }
+        if (!isFull && expectedCount >= LINGER_BATCHES_MIN && waiting.size() < expectedCount) {
+            startLingering();
+            return null;
+        }
+        var group = take(waiting);
+        for (var each : group) {
+            waitingBytes -= each.content().size();
+        }
+        return group;
+    }
+
+    private List<Waiting> take(Queue<Waiting> from) {
         var group = new ArrayList<Waiting>();
         int bytes = 0;
-        for (var first = waiting.peek(); first != null; first = waiting.peek()) {
+        for (var first = from.peek(); first != null; first = from.peek()) {
             bytes += first.content().size() + SubmissionBatch.LENGTH_BYTES;
             if (!group.isEmpty() && bytes > MAX_BYTES) {
                 break;
             }
-            group.add(first);
-            waiting.remove();
-            waitingBytes -= first.content().size();
+            group.add(from.remove());
         }
         inFlight++;
-        lastCount = group.size();
-        lingering = false;
         round++;
+        expectedCount = 0;
+        if (linger != null) {
+            linger.cancel(false);
+            linger = null;
+        }
         return group;
     }
 
-    private boolean shouldLinger() {
-        if (lingering) {
-            return waiting.size() < lastCount && waitingBytes < PIPELINING_THRESHOLD_BYTES;
+    private void startLingering() {
+        if (linger == null) {
+            long lingerRound = round;
+            linger =
+                    lingerTimer.schedule(
+                            Math.min(lastNanos, LINGER_NANOS_MAX),
+                            () -> onLingerExpired(lingerRound));
         }
-        if (waiting.size() >= lastCount || lastNanos < SLOW_ENTRY_NANOS) {
-            return false;
-        }
-        lingering = true;
-        long lingerRound = round;
-        long nanos = Math.min(lastNanos / 4, LINGER_NANOS_MAX);
-        schedule("quorum-patience", nanos, () -> onLingerExpired(lingerRound));
-        return true;
     }
 
     private void onLingerExpired(long lingerRound) {
@@ -144,14 +194,17 @@ final class BatchingAppender implements EntryAppender {
             if (round != lingerRound) {
                 return; // The batches have already been sent.
             }
-            lingering = false;
-            lastCount = 0;
+            linger = null;
+            expectedCount = 0;
         }
         sendAll();
     }
 
     private void send(List<Waiting> group) {
-        var batches = group.stream().map(Waiting::content).toList();
+        var batches = new ArrayList<ByteString>(group.size());
+        for (var each : group) {
+            batches.add(each.content());
+        }
         var entry = Message.valueOf(SubmissionBatch.entry(commitIndex.getAsLong(), batches));
         long startNanos = System.nanoTime();
         var result = log.append(entry);
@@ -162,16 +215,17 @@ final class BatchingAppender implements EntryAppender {
         }
         var _ =
                 result.whenComplete((index, failure) -> {
-                    recordCompletion(sent);
+                    recordCompletion(sent, group.size());
                     completeBatches(group, index, failure);
                 });
     }
 
-    private synchronized void recordCompletion(Sent sent) {
+    private synchronized void recordCompletion(Sent sent, int batches) {
         entries.remove(sent);
         inFlight--;
         check(inFlight >= 0, "a log entry completed twice");
         lastNanos = System.nanoTime() - sent.startNanos();
+        expectedCount = inFlight == 0 ? batches + waiting.size() : 0;
     }
 
     private void completeBatches(
@@ -200,11 +254,12 @@ final class BatchingAppender implements EntryAppender {
     private synchronized void scheduleTick() {
         if (!tickScheduled) {
             tickScheduled = true;
-            schedule("quorum-tick", TICK_NANOS, this::tick);
+            var _ = scheduleOnVirtualThread(TICK_NANOS, this::tick);
         }
     }
 
     private void tick() {
+
         var expired = new ArrayList<Sent>();
         boolean idleNow;
         synchronized (this) {
@@ -244,11 +299,11 @@ final class BatchingAppender implements EntryAppender {
         send(List.of());
     }
 
-    private static void schedule(String name, long nanos, Runnable task) {
-        CompletableFuture.delayedExecutor(
+    static Future<?> scheduleOnVirtualThread(long nanos, Runnable task) {
+        return ForkJoinPool.commonPool()
+                .schedule(
+                        () -> Thread.ofVirtual().name("quorum-timer").start(task),
                         nanos,
-                        TimeUnit.NANOSECONDS,
-                        due -> Thread.ofVirtual().name(name).start(due))
-                .execute(task);
+                        TimeUnit.NANOSECONDS);
     }
 }

@@ -31,12 +31,16 @@ import org.jspecify.annotations.Nullable;
 /// the current leader; [AppliedBatches] discards duplicates. The submitter learns the outcome of a
 /// batch and its commands when this node applies it.
 ///
+/// [Urgent][Submission#isUrgent()] commands keep their order among themselves, but overtake the
+/// other commands that are not in a batch yet. Their batches do not wait for space in the window.
+///
 /// This class has no thread. The thread that submits a command or completes a batch sends what is
 /// ready, one thread at a time ([#pump()]), which preserves the order.
 final class CommandSubmitter {
     /// The maximum number of batches in flight.
     private static final int IN_FLIGHT_BATCHES_MAX = 4;
 
+    private static final int URGENT_IN_FLIGHT_BATCHES_MAX = 2 * IN_FLIGHT_BATCHES_MAX;
     private static final int MAX_COMMANDS = 1000;
     private static final int MAX_BATCH_BYTES = 900 * 1024;
 
@@ -58,6 +62,7 @@ final class CommandSubmitter {
     private final Supplier<@Nullable EntryAppender> leaderAppender;
     private final IntSupplier featureLevel;
     private final Queue<Submission> waiting = new ConcurrentLinkedQueue<>();
+    private final Queue<Submission> urgent = new ConcurrentLinkedQueue<>();
     private final AtomicInteger pumping = new AtomicInteger();
     private final AtomicBoolean ticking = new AtomicBoolean();
     private final CommitTimes commitTimes = new CommitTimes();
@@ -115,7 +120,7 @@ final class CommandSubmitter {
     }
 
     private CompletableFuture<Outcome> enqueue(Submission submission) {
-        waiting.add(submission);
+        (submission.isUrgent() ? urgent : waiting).add(submission);
         pump();
         return submission.future();
     }
@@ -147,7 +152,8 @@ final class CommandSubmitter {
 
     private void sendAll() {
         if (stopReason != null) {
-            failWaiting();
+            failAll(urgent);
+            failAll(waiting);
             return;
         }
         var appender = leaderAppender.get();
@@ -159,8 +165,8 @@ final class CommandSubmitter {
         scheduleTick();
     }
 
-    private void failWaiting() {
-        for (var next = waiting.poll(); next != null; next = waiting.poll()) {
+    private void failAll(Queue<Submission> queue) {
+        for (var next = queue.poll(); next != null; next = queue.poll()) {
             next.fail(new QuorumUnavailableException(String.valueOf(stopReason)));
         }
     }
@@ -174,8 +180,11 @@ final class CommandSubmitter {
             window.forEach(SubmissionBatch::markUnsent);
         }
         var batch = firstUnsent();
-        if (batch == null && window.size() < IN_FLIGHT_BATCHES_MAX && !waiting.isEmpty()) {
-            batch = new SubmissionBatch(id, ++lastSequence, takeSubmissions());
+        boolean isUrgent = !urgent.isEmpty();
+        var queue = isUrgent ? urgent : waiting;
+        int batchesMax = isUrgent ? URGENT_IN_FLIGHT_BATCHES_MAX : IN_FLIGHT_BATCHES_MAX;
+        if (batch == null && window.size() < batchesMax && !queue.isEmpty()) {
+            batch = new SubmissionBatch(id, ++lastSequence, takeSubmissions(queue));
             check(
                     window.isEmpty() || window.getLast().sequence() == lastSequence - 1,
                     "batch %s does not follow the previous batch",
@@ -198,17 +207,17 @@ final class CommandSubmitter {
         return null;
     }
 
-    private List<Submission> takeSubmissions() {
+    private List<Submission> takeSubmissions(Queue<Submission> queue) {
         var submissions = new ArrayList<Submission>();
         int bytes = 0;
-        for (var next = waiting.peek(); next != null; next = waiting.peek()) {
+        for (var next = queue.peek(); next != null; next = queue.peek()) {
             bytes += next.bytes();
             if (!submissions.isEmpty()
                     && (bytes > MAX_BATCH_BYTES || submissions.size() == MAX_COMMANDS)) {
                 break;
             }
             submissions.add(next);
-            waiting.remove();
+            queue.remove();
         }
         return CommandCodec.supportsIsrBatches(featureLevel.getAsInt())
                 ? CommandCoalescer.coalesce(submissions)
@@ -216,7 +225,7 @@ final class CommandSubmitter {
     }
 
     private void send(SubmissionBatch batch, EntryAppender appender) {
-        var response = appender.append(batch);
+        var response = batch.isUrgent() ? appender.appendUrgent(batch) : appender.append(batch);
         boolean alreadyApplied;
         synchronized (this) {
             alreadyApplied = !batch.isInFlight();
@@ -337,7 +346,7 @@ final class CommandSubmitter {
     private void scheduleTick() {
         boolean idle;
         synchronized (this) {
-            idle = window.isEmpty() && waiting.isEmpty();
+            idle = window.isEmpty() && waiting.isEmpty() && urgent.isEmpty();
         }
         if (!idle && ticking.compareAndSet(false, true)) {
             schedule(
@@ -366,11 +375,13 @@ final class CommandSubmitter {
                     batch.abandon();
                 }
             }
-            for (var next = waiting.peek();
-                    next != null && next.deadlineNanos() - now <= 0;
-                    next = waiting.peek()) {
-                expired.add(next);
-                waiting.remove();
+            for (var queue : List.of(urgent, waiting)) {
+                for (var next = queue.peek();
+                        next != null && next.deadlineNanos() - now <= 0;
+                        next = queue.peek()) {
+                    expired.add(next);
+                    queue.remove();
+                }
             }
         }
         timedOut.forEach(batch ->

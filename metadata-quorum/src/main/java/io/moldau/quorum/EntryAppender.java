@@ -10,4 +10,9 @@ interface EntryAppender {
     ///
     /// @return the entry's index, once the leader has applied it; fails if the outcome is unknown
     CompletableFuture<Long> append(Message entry);
+
+    /// Like [#append], for a batch that should not wait for those of other submitters.
+    default CompletableFuture<Long> appendUrgent(Message batch) {
+        return append(batch);
+    }
 }

@@ -1,33 +1,35 @@
 package io.moldau.quorum;
 
-import com.google.protobuf.UnsafeByteOperations;
-import io.grpc.Channel;
-import io.grpc.stub.StreamObserver;
-import io.moldau.proto.quorum.AppendRequest;
-import io.moldau.proto.quorum.AppendResponse;
-import io.moldau.proto.quorum.ForwardGrpc;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import org.apache.ratis.protocol.Message;
 import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 
-/// Forwards entries to the leader over one stream. When the stream ends, the outcome of all
-/// in-flight entries is unknown.
-final class ForwardingAppender implements EntryAppender, StreamObserver<AppendResponse> {
+/// Forwards batches to the leader over one connection. The leader responds only to report a
+/// failure. When the connection ends, the outcome of all in-flight batches is unknown.
+final class ForwardingAppender implements EntryAppender {
+    /// Called by one thread at a time.
+    interface Connection {
+        /// @param number identifies the batch in [#onFailed]
+        void forward(long number, ByteString batch, boolean isUrgent);
+
+        void close();
+    }
+
     private final RaftPeerId leader;
-    private final String clusterId;
-    private final StreamObserver<AppendRequest> requests;
     private final Map<Long, CompletableFuture<Long>> inFlight = new HashMap<>();
+    private final Connection connection;
     private long lastNumber;
     private boolean ended;
 
-    ForwardingAppender(RaftPeerId leader, Channel channel, String clusterId) {
+    /// @param connect opens a connection that reports to the given appender
+    ForwardingAppender(RaftPeerId leader, Function<ForwardingAppender, Connection> connect) {
         this.leader = leader;
-        this.clusterId = clusterId;
-        // Handling a response only sends queued entries, so it can run on the event loop.
-        this.requests = ForwardGrpc.newStub(channel).withExecutor(Runnable::run).append(this);
+        this.connection = connect.apply(this);
     }
 
     synchronized boolean isOpenTo(RaftPeerId peer) {
@@ -35,59 +37,43 @@ final class ForwardingAppender implements EntryAppender, StreamObserver<AppendRe
     }
 
     @Override
-    public CompletableFuture<Long> append(Message entry) {
-        var future = new CompletableFuture<Long>();
-        synchronized (this) {
-            if (ended) {
-                return CompletableFuture.failedFuture(connectionLost());
-            }
-            long number = ++lastNumber;
-            inFlight.put(number, future);
-            var _ = future.whenComplete((_, _) -> removeInFlight(number));
-            requests.onNext(
-                    AppendRequest.newBuilder()
-                            .setClusterId(clusterId)
-                            .setCorrelationId(lastNumber)
-                            .setRespondOnlyOnFailure(true)
-                            .setEntry(
-                                    UnsafeByteOperations.unsafeWrap(
-                                            entry.getContent().asReadOnlyByteBuffer()))
-                            .build());
+    public CompletableFuture<Long> append(Message batch) {
+        return forward(batch, false);
+    }
+
+    @Override
+    public CompletableFuture<Long> appendUrgent(Message batch) {
+        return forward(batch, true);
+    }
+
+    private synchronized CompletableFuture<Long> forward(Message batch, boolean isUrgent) {
+        if (ended) {
+            return CompletableFuture.failedFuture(connectionLost());
         }
+        var future = new CompletableFuture<Long>();
+        Long number = ++lastNumber;
+        inFlight.put(number, future);
+        var _ = future.whenComplete((_, _) -> removeInFlight(number));
+        connection.forward(number, batch.getContent(), isUrgent);
         return future;
     }
 
-    private synchronized void removeInFlight(long number) {
+    private synchronized void removeInFlight(Long number) {
         inFlight.remove(number);
     }
 
-    @Override
-    public void onNext(AppendResponse reply) {
+    void onFailed(long number, String reason) {
         CompletableFuture<Long> future;
         synchronized (this) {
-            future = inFlight.remove(reply.getCorrelationId());
+            future = inFlight.remove(number);
         }
-        if (future == null) {
-            return;
-        }
-        if (reply.getFailure().isEmpty()) {
-            future.complete(reply.getIndex());
-        } else {
-            future.completeExceptionally(new QuorumUnavailableException(reply.getFailure()));
+        if (future != null) {
+            future.completeExceptionally(new QuorumUnavailableException(reason));
         }
     }
 
-    @Override
-    public void onError(Throwable error) {
-        end();
-    }
-
-    @Override
-    public void onCompleted() {
-        end();
-    }
-
-    private void end() {
+    /// Called when the connection has ended.
+    void end() {
         List<CompletableFuture<Long>> pending;
         synchronized (this) {
             ended = true;
@@ -106,7 +92,7 @@ final class ForwardingAppender implements EntryAppender, StreamObserver<AppendRe
         synchronized (this) {
             if (!ended) {
                 ended = true;
-                requests.onError(new QuorumUnavailableException("the leader has changed"));
+                connection.close();
             }
         }
         end();

@@ -205,7 +205,8 @@ public final class MetadataQuorum implements MetadataStore, AutoCloseable {
     }
 
     /// Replicates and applies `command`. Concurrent commands share one log entry. This node's
-    /// commands are applied once each and in submission order, regardless of leader changes.
+    /// commands are applied once each and in submission order, regardless of leader changes. The
+    /// exception is that elections and changes of a node's state may overtake other commands.
     ///
     /// The future completes on the apply thread, so dependent actions must be short or run on
     /// another executor. On completion the command is durable and its effect is visible in this

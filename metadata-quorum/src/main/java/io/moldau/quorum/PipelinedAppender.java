@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.util.Comparator;
 import java.util.UUID;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import org.apache.ratis.io.CorruptedFileException;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
@@ -24,8 +25,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Its thread catches the follower up with one request at a time: it finds the point of divergence
 /// and sends the missing entries, or a snapshot if they have been purged. Once the logs match, an
-/// [AppendPipeline] takes over and the thread only sends heartbeats. Nodes of the first release do
-/// not implement the append stream and always receive one request at a time.
+/// [AppendPipeline] takes over and the thread only sends heartbeats. A node of a release without
+/// the [QuorumStream] closes the connection, and always receives one request at a time.
 final class PipelinedAppender extends LogAppenderBase {
     /// If an append takes longer, for example on a slow disk, the pipeline ends and the append is
     /// retried.
@@ -38,10 +39,19 @@ final class PipelinedAppender extends LogAppenderBase {
     /// The backoff after a stream has ended: the follower may be down or not running Ratis.
     private static final long STREAM_BACKOFF_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
+    /// The backoff after the follower has not accepted the connection.
+    private static final long CONNECT_BACKOFF_NANOS = TimeUnit.SECONDS.toNanos(1);
+
     private final RaftLink link;
+
+    /// Replaces Ratis's signal, which is lost if the thread is not waiting yet.
+    private final Semaphore work = new Semaphore(0);
+
     private volatile @Nullable AppendPipeline pipeline;
-    private volatile boolean streamSupported = true;
-    private volatile long streamAfterNanos = System.nanoTime();
+
+    // Confined to the appender's thread.
+    private @Nullable AppendPipeline connecting;
+    private long streamAfterNanos = System.nanoTime();
     private int failures;
 
     PipelinedAppender(
@@ -76,7 +86,7 @@ final class PipelinedAppender extends LogAppenderBase {
     public void notifyLogAppender() {
         var active = pipeline;
         if (active == null) {
-            super.notifyLogAppender();
+            wakeUp();
         } else {
             active.pump();
         }
@@ -85,7 +95,17 @@ final class PipelinedAppender extends LogAppenderBase {
     @Override
     public void triggerHeartbeat() {
         super.triggerHeartbeat();
-        getEventAwaitForSignal().signal();
+        wakeUp();
+    }
+
+    private void wakeUp() {
+        if (work.availablePermits() == 0) {
+            work.release();
+        }
+    }
+
+    private void awaitWork(long timeoutMs) throws InterruptedException {
+        var _ = work.tryAcquire(timeoutMs, TimeUnit.MILLISECONDS);
     }
 
     /// A long election timeout does not make heartbeats less frequent, because they also show which
@@ -123,7 +143,10 @@ final class PipelinedAppender extends LogAppenderBase {
         } finally {
             var active = pipeline;
             if (active != null) {
-                active.end();
+                active.end("the appender has stopped");
+            }
+            if (connecting != null) {
+                connecting.end("the appender has stopped");
             }
         }
     }
@@ -133,17 +156,15 @@ final class PipelinedAppender extends LogAppenderBase {
         if (snapshot != null && snapshots().isLatestCorrupt()) {
             snapshots().replaceLatest();
             var _ = send(newAppendEntriesRequest(CallId.getAndIncrement(), true));
-            getEventAwaitForSignal().await(getHeartbeatWaitTimeMs(), TimeUnit.MILLISECONDS);
+            awaitWork(getHeartbeatWaitTimeMs());
             return;
         } else if (snapshot != null) {
             install(snapshot);
         } else if (shouldSendAppendEntries()) {
             appendOnce();
         }
-        if (streamSupported && System.nanoTime() - streamAfterNanos >= 0 && isCaughtUp()) {
-            openPipeline();
-        } else if (!hasAppendEntries()) {
-            getEventAwaitForSignal().await(getHeartbeatWaitTimeMs(), TimeUnit.MILLISECONDS);
+        if (!tryStartPipeline() && !hasAppendEntries()) {
+            awaitWork(getHeartbeatWaitTimeMs());
         }
     }
 
@@ -159,44 +180,63 @@ final class PipelinedAppender extends LogAppenderBase {
                 && !getLeaderState().isFollowerBootstrapping(follower);
     }
 
-    private void openPipeline() throws IOException {
-        var last = getPrevious(getFollower().getNextIndex());
+    /// Connects without waiting, so that the follower receives single requests in the meantime.
+    private boolean tryStartPipeline() throws IOException {
+        var next = connecting;
+        if (next == null) {
+            if (System.nanoTime() - streamAfterNanos >= 0 && isCaughtUp()) {
+                connecting = new AppendPipeline(this, link, this::wakeUp);
+            }
+            return false;
+        }
+        if (next.hasEnded()) {
+            connecting = null;
+            backOff(next);
+            return false;
+        }
+        var last =
+                next.wasOpened() && isCaughtUp() ? getPrevious(getFollower().getNextIndex()) : null;
         if (last == null) {
-            return;
+            return false;
         }
-        var opened = new AppendPipeline(this, last, this::onPipelineEnd);
-        pipeline = opened;
-        try {
-            opened.open(link.calls().openAppends(getFollowerId(), opened));
-        } catch (IOException unreachable) {
-            pipeline = null;
-            throw unreachable;
-        }
+        connecting = null;
+        pipeline = next;
+        next.start(last);
+        return true;
     }
 
-    private void onPipelineEnd() {
-        var ended = pipeline;
-        streamSupported = ended == null || ended.isSupportedByFollower();
-        streamAfterNanos = System.nanoTime() + STREAM_BACKOFF_NANOS;
-        pipeline = null;
-        getEventAwaitForSignal().signal();
+    private void backOff(AppendPipeline ended) {
+        streamAfterNanos =
+                System.nanoTime()
+                        + (ended.wasOpened() ? STREAM_BACKOFF_NANOS : CONNECT_BACKOFF_NANOS);
     }
 
     private void monitor(AppendPipeline active) throws InterruptedException, IOException {
+        if (active.hasEnded()) {
+            pipeline = null;
+            backOff(active);
+            getFollower().setNextIndex(getFollower().getMatchIndex() + 1);
+            return;
+        }
         if (active.isStuckFor(RESPONSE_TIMEOUT_MS)) {
             LOG.warn("{}: no append response for {} ms", this, RESPONSE_TIMEOUT_MS);
-            active.end();
+            end(active, "the follower does not respond");
             return;
         }
         long waitMs = getHeartbeatWaitTimeMs();
         if (waitMs > 0) {
-            getEventAwaitForSignal().await(waitMs, TimeUnit.MILLISECONDS);
+            awaitWork(waitMs);
             return;
         }
         var reply = send(newAppendEntriesRequest(CallId.getAndIncrement(), true));
         if (reply != null && !isSuccess(reply)) {
-            active.end();
+            end(active, "the follower has rejected a heartbeat");
         }
+    }
+
+    private void end(AppendPipeline active, String reason) throws InterruptedException {
+        active.end(reason);
+        awaitWork(HEARTBEAT_INTERVAL_MS);
     }
 
     private static boolean isSuccess(AppendEntriesReplyProto reply) {
@@ -250,7 +290,6 @@ final class PipelinedAppender extends LogAppenderBase {
         if (failures++ % FAILURES_PER_WARNING == 0) {
             LOG.warn("{}: follower is unreachable: {}", this, reason.getMessage());
         }
-        streamSupported = true; // The follower may restart with another version.
         getServer().properties().rpcSleepTime().sleep();
     }
 

@@ -43,6 +43,12 @@ final class QuorumElections {
         if (successor == null) {
             return CompletableFuture.completedFuture(null);
         }
+        var ended = new CompletableFuture<Void>();
+        node.link().reportResponsesUntil(ended);
+        return transferTo(node, successor).whenComplete((_, _) -> ended.complete(null));
+    }
+
+    private static CompletableFuture<Void> transferTo(RaftNode node, RaftPeerId successor) {
         var request =
                 new TransferLeadershipRequest(
                         ClientId.randomId(),

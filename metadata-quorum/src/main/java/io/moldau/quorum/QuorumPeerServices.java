@@ -26,7 +26,8 @@ final class QuorumPeerServices {
     private final PeerAddressRegistry addresses;
     private final String clusterId;
     private final Supplier<EntryAppender> local;
-    private @Nullable ForwardingAppender remote;
+    private @Nullable ForwardingAppender onStream;
+    private @Nullable ForwardingAppender onCall;
     private boolean closed;
 
     /// @param local appends to this node's log; it rejects entries if this node is not the leader
@@ -45,10 +46,12 @@ final class QuorumPeerServices {
         this.addresses = addresses;
         this.clusterId = clusterId;
         this.local = local;
-        link.open(new RaftCalls(channels, addresses, link, ownAddress));
+        link.open(new RaftCalls(channels, addresses, link, ownAddress, server.eventLoop(), local));
         var raft = new RaftService(addresses, link);
         server.serveOnPlatformThreads(raft.unaryCalls());
-        server.serveOnEventLoop(raft.streams());
+        server.serveQuorumFrames(
+                RaftService.SERVICE,
+                () -> new AppendReceiver(server.eventLoop(), link, this::onLeaderStream).stream());
         server.serveOnEventLoop(new ForwardService().bindService());
         server.serve(new QuorumStatusService(clusterId, status).bindService());
         server.serve(new ProgressService(clusterId, progress).bindService());
@@ -66,45 +69,73 @@ final class QuorumPeerServices {
         }
     }
 
+    private void onLeaderStream(ForwardingAppender opened) {
+        ForwardingAppender replaced;
+        synchronized (this) {
+            replaced = onStream;
+            onStream = opened;
+        }
+        close(replaced);
+    }
+
     /// Fails the entries in flight to another node, so that they are resent. That node may never
     /// respond.
     void stopForwarding() {
-        ForwardingAppender existing;
+        ForwardingAppender stream;
+        ForwardingAppender call;
         synchronized (this) {
-            existing = remote;
-            remote = null;
+            stream = onStream;
+            call = onCall;
+            onStream = null;
+            onCall = null;
         }
-        if (existing != null) {
-            existing.close();
-        }
+        close(stream);
+        close(call);
     }
 
-    /// Returns an appender that forwards to `leader`, and closes the one for a previous leader.
+    /// Returns an appender that forwards to `leader`, and closes those for a previous leader.
     synchronized @Nullable EntryAppender appenderTo(RaftPeerId leader) {
-        var existing = remote;
-        if (existing != null && existing.isOpenTo(leader)) {
-            return existing;
-        }
-        if (existing != null) {
-            existing.close();
-        }
+        onStream = retainIfOpenTo(leader, onStream);
+        onCall = retainIfOpenTo(leader, onCall);
         if (closed) {
             return null;
         }
-        try {
-            remote = new ForwardingAppender(leader, channels.to(addresses.of(leader)), clusterId);
-        } catch (RuntimeException unreachable) {
-            remote = null; // The leader's address is unknown, or this node is stopping.
+        if (onStream != null) {
+            return onStream;
         }
-        return remote;
+        if (onCall == null) {
+            try {
+                var channel = channels.to(addresses.of(leader));
+                onCall =
+                        new ForwardingAppender(
+                                leader, appender -> new ForwardCall(appender, channel, clusterId));
+            } catch (RuntimeException unreachable) {
+                return null; // The leader's address is unknown, or this node is stopping.
+            }
+        }
+        return onCall;
     }
 
-    synchronized void close() {
-        closed = true;
-        var existing = remote;
-        if (existing != null) {
-            existing.close();
+    private static @Nullable ForwardingAppender retainIfOpenTo(
+            RaftPeerId leader, @Nullable ForwardingAppender appender) {
+        if (appender != null && appender.isOpenTo(leader)) {
+            return appender;
         }
+        close(appender);
+        return null;
+    }
+
+    private static void close(@Nullable ForwardingAppender appender) {
+        if (appender != null) {
+            appender.close();
+        }
+    }
+
+    void close() {
+        synchronized (this) {
+            closed = true;
+        }
+        stopForwarding();
     }
 
     /// Appends entries that other nodes forward to this one. It runs on the event loop, which is

@@ -7,21 +7,20 @@ import io.grpc.ClientInterceptor;
 import io.grpc.ClientInterceptors;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
-import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.MetadataUtils;
-import io.grpc.stub.StreamObserver;
 import io.moldau.env.HostPort;
 import io.moldau.peer.PeerChannels;
-import io.moldau.quorum.RaftLink.AppendReplies;
-import io.moldau.quorum.RaftLink.AppendStream;
+import io.netty.channel.EventLoop;
 import java.io.IOException;
 import java.io.InterruptedIOException;
+import java.util.NoSuchElementException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
@@ -46,6 +45,8 @@ final class RaftCalls implements RaftLink.Calls {
     private final PeerChannels channels;
     private final PeerAddressRegistry addresses;
     private final RaftLink link;
+    private final EventLoop streamLoop;
+    private final Supplier<EntryAppender> localLog;
     private final ClientInterceptor addressHeader;
 
     /// The timeout of votes and heartbeats.
@@ -58,7 +59,11 @@ final class RaftCalls implements RaftLink.Calls {
             PeerChannels channels,
             PeerAddressRegistry addresses,
             RaftLink link,
-            @Nullable HostPort ownAddress) {
+            @Nullable HostPort ownAddress,
+            EventLoop streamLoop,
+            Supplier<EntryAppender> localLog) {
+        this.streamLoop = streamLoop;
+        this.localLog = localLog;
         this.channels = channels;
         this.addresses = addresses;
         this.link = link;
@@ -153,49 +158,22 @@ final class RaftCalls implements RaftLink.Calls {
     }
 
     @Override
-    public AppendStream openAppends(RaftPeerId follower, AppendReplies replies) throws IOException {
+    public EventLoop streamLoop() {
+        return streamLoop;
+    }
+
+    @Override
+    public void connect(RaftPeerId follower, QuorumStream stream) {
         try {
-            var peerChannel = channels.to(addresses.of(follower));
-            var options = CallOptions.DEFAULT.withExecutor(MoreExecutors.directExecutor());
-            var call =
-                    ClientInterceptors.intercept(peerChannel, addressHeader)
-                            .newCall(RaftService.APPENDS, options);
-            return new ClientAppendStream(
-                    ClientCalls.asyncBidiStreamingCall(call, new ResponseObserver(replies)));
-        } catch (RuntimeException failed) {
-            throw new IOException(failed.getMessage(), failed);
+            channels.connectQuorumFrames(addresses.of(follower), streamLoop, stream);
+        } catch (NoSuchElementException | IllegalStateException unreachable) {
+            stream.onClosed(unreachable.toString());
         }
     }
 
-    private record ClientAppendStream(StreamObserver<AppendEntriesRequestProto> call)
-            implements AppendStream {
-        @Override
-        public void send(AppendEntriesRequestProto append) {
-            call.onNext(append);
-        }
-
-        @Override
-        public void close() {
-            call.onError(Status.CANCELLED.asRuntimeException());
-        }
-    }
-
-    private record ResponseObserver(AppendReplies replies)
-            implements StreamObserver<AppendEntriesReplyProto> {
-        @Override
-        public void onNext(AppendEntriesReplyProto reply) {
-            replies.onResponse(reply);
-        }
-
-        @Override
-        public void onError(Throwable error) {
-            replies.onClosed(Status.fromThrowable(error).getCode() == Status.Code.UNIMPLEMENTED);
-        }
-
-        @Override
-        public void onCompleted() {
-            replies.onClosed(false);
-        }
+    @Override
+    public EntryAppender localLog() {
+        return localLog.get();
     }
 
     private static RaftPeerId target(RaftRpcRequestProto request) {

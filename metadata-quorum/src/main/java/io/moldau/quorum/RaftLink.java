@@ -11,12 +11,18 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Future;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
+import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.proto.RaftProtos.StartLeaderElectionReplyProto;
 import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
@@ -27,6 +33,7 @@ import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.server.leader.LeaderState;
 import org.apache.ratis.server.leader.LogAppender;
 import org.apache.ratis.server.protocol.RaftServerProtocol;
+import org.apache.ratis.server.raftlog.RaftLog;
 import org.jspecify.annotations.Nullable;
 
 /// Connects Ratis to the inter-node port. A single-node quorum has no port: gRPC is then not
@@ -35,6 +42,7 @@ final class RaftLink {
     private final Map<RaftPeerId, CommitIndexNotifier> followers = new ConcurrentHashMap<>();
     private final Set<RaftPeerId> followersWithAppender = new HashSet<>();
     private final RaftCallGate gate = new RaftCallGate();
+    private final AtomicInteger leadershipTransfers = new AtomicInteger();
     private final QuorumConfig.Timeouts timeouts;
     private final LongSupplier stalledMs;
     private final LeadershipNotifier leadership;
@@ -44,7 +52,8 @@ final class RaftLink {
     private volatile @Nullable RaftStorageSync storageSync;
 
     /// A running instance of Ratis. Appends must go through `appends`.
-    record Serving(RaftServer server, DivisionInfo info, SyncedAppends appends) {
+    record Serving(
+            RaftServer server, DivisionInfo info, SyncedAppends appends, RatisShortcuts shortcuts) {
         boolean isNewTerm(AppendEntriesRequestProto append) {
             return append.getLeaderTerm() > info.getCurrentTerm();
         }
@@ -55,26 +64,14 @@ final class RaftLink {
         /// Sends an empty append that carries the commit index, without waiting for the response.
         void sendCommitNotification(AppendEntriesRequestProto notification);
 
-        /// Opens a stream of appends to a follower.
-        AppendStream openAppends(RaftPeerId follower, AppendReplies replies) throws IOException;
-    }
+        /// Returns the event loop of all [QuorumStream]s.
+        ScheduledExecutorService streamLoop();
 
-    /// Appends arrive in the order in which they are sent.
-    interface AppendStream {
-        void send(AppendEntriesRequestProto append);
+        /// Connects `stream` to a follower, without waiting. A failure closes the stream.
+        void connect(RaftPeerId follower, QuorumStream stream);
 
-        void close();
-    }
-
-    /// Receives the responses on an [AppendStream]. Every append with entries has a response; an
-    /// empty append has one only if it is rejected.
-    interface AppendReplies {
-        void onResponse(AppendEntriesReplyProto reply);
-
-        /// Called when the stream has ended.
-        ///
-        /// @param unimplemented true if the follower does not implement the stream
-        void onClosed(boolean unimplemented);
+        /// Returns the appender for the batches that arrive on a stream.
+        EntryAppender localLog();
     }
 
     /// @param stalledMs see [MetadataQuorum#stalledMs()]
@@ -144,6 +141,20 @@ final class RaftLink {
         leadership.update(append.getLeaderTerm(), PeerIds.nodeId(leader), false);
     }
 
+    /// Runs `task` after `nanos`, on the event loop of the streams if there is one: the task
+    /// usually sends an entry, and is usually scheduled and cancelled there.
+    Future<?> schedule(long nanos, Runnable task) {
+        var attached = calls;
+        try {
+            if (attached != null) {
+                return attached.streamLoop().schedule(task, nanos, TimeUnit.NANOSECONDS);
+            }
+        } catch (RejectedExecutionException _) {
+            // The port is closed.
+        }
+        return BatchingAppender.scheduleOnVirtualThread(nanos, task);
+    }
+
     /// Attaches the port: from now on, peers are reached through `opened`.
     void open(Calls opened) {
         calls = opened;
@@ -195,7 +206,13 @@ final class RaftLink {
     void serve(RaftServer started) throws IOException {
         var onlyGroup = started.getGroupIds().iterator().next();
         var division = started.getDivision(onlyGroup);
-        serving = new Serving(started, division.getInfo(), new SyncedAppends(division));
+        var appends = new SyncedAppends(division);
+        serving =
+                new Serving(
+                        started,
+                        division.getInfo(),
+                        appends,
+                        new RatisShortcuts(division, appends, this::highestMatchIndex));
     }
 
     void stopServing(RaftServer stopped) {
@@ -216,6 +233,49 @@ final class RaftLink {
         return current;
     }
 
+    /// Like [#serving()], but rejects a call for another peer. An address may have been reused by
+    /// another node, or by the same node with a new disk.
+    Serving servingFor(RaftRpcRequestProto header) throws IOException {
+        var current = serving();
+        var self = current.server().getId();
+        var target = RaftPeerId.valueOf(header.getReplyId());
+        if (!target.equals(self)) {
+            throw new IOException("peer id mismatch: this is %s, not %s".formatted(self, target));
+        }
+        if (current.info().getLifeCycleState().isClosingOrClosed()) {
+            throw new IOException("the node is stopping"); // Ratis would log this as an error.
+        }
+        return current;
+    }
+
+    /// On the leader: commits what a majority has synced, after the match index of `follower` has
+    /// advanced. Does not wait for a disk.
+    void onFollowerSynced(LeaderState leader, FollowerInfo follower, RaftLog log) {
+        if (leadershipTransfers.get() > 0 || !tryCommit(follower.getMatchIndex(), log)) {
+            leader.onFollowerSuccessAppendEntries(follower);
+        }
+    }
+
+    private boolean tryCommit(long matchIndex, RaftLog log) {
+        // The leader commits only entries that it has synced, and tries again after each sync.
+        if (Math.min(matchIndex, log.getFlushIndex()) <= log.getLastCommittedIndex()) {
+            return true;
+        }
+        try {
+            return stalledMs() == 0
+                    && gate.callWithoutWaiting(serving().shortcuts()::tryCommitAsLeader);
+        } catch (IOException blocked) {
+            return false;
+        }
+    }
+
+    /// Reports every response of a follower to Ratis until `transfer` completes, because a transfer
+    /// of leadership waits for the successor's response.
+    void reportResponsesUntil(CompletableFuture<?> transfer) {
+        leadershipTransfers.incrementAndGet();
+        var _ = transfer.whenComplete((_, _) -> leadershipTransfers.decrementAndGet());
+    }
+
     /// Returns true for the first appender that `leader`, which represents this node in one term,
     /// creates for `follower`.
     synchronized boolean isFirstAppender(LeaderState leader, RaftPeerId follower) {
@@ -231,6 +291,14 @@ final class RaftLink {
     /// @param sendOnStream see [CommitIndexNotifier]
     void registerFollower(LogAppender appender, BooleanSupplier sendOnStream) {
         followers.put(appender.getFollowerId(), new CommitIndexNotifier(appender, sendOnStream));
+    }
+
+    private long highestMatchIndex() {
+        long highest = RaftLog.INVALID_LOG_INDEX;
+        for (var notifier : followers.values()) {
+            highest = Math.max(highest, notifier.follower().getMatchIndex());
+        }
+        return highest;
     }
 
     @Nullable FollowerInfo follower(RaftPeerId id) {

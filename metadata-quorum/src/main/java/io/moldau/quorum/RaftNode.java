@@ -31,7 +31,8 @@ final class RaftNode {
                 new BatchingAppender(
                         new LocalAppender(division, link),
                         () -> division.getRaftLog().getLastCommittedIndex(),
-                        link::broadcastCommitIndex);
+                        link::broadcastCommitIndex,
+                        link::schedule);
     }
 
     /// Starts from the state on disk.

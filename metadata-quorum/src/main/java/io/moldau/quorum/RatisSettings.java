@@ -68,8 +68,11 @@ final class RatisSettings {
         // repeated append from being acknowledged before its sync.
         Log.setAppendEntriesComposeEnabled(properties, false);
         // A full queue of the log writer blocks the appending thread, which on a follower is the
-        // event loop of the inter-node port. The queue's limit of 64 MB still applies, and the
-        // leader sends less than that before it waits for a response.
+        // event loop of the inter-node port. A leader sends far less than the byte limit before
+        // it waits for a response. On the leader, Ratis accepts at most 64 MB that are not yet
+        // applied. Its queue must never be full, because the appending thread would wait with the
+        // lock that the log writer needs to commit.
+        Log.setQueueByteLimit(properties, SizeInBytes.valueOf("128MB"));
         Log.setQueueElementLimit(properties, Integer.MAX_VALUE);
         Log.setPurgeGap(properties, 1);
         Log.setPurgeUptoSnapshotIndex(properties, true);

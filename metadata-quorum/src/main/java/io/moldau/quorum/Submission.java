@@ -1,6 +1,13 @@
 package io.moldau.quorum;
 
 import io.moldau.metadata.MetadataCommand;
+import io.moldau.metadata.MetadataCommand.BeginControlledShutdown;
+import io.moldau.metadata.MetadataCommand.ElectLeaders;
+import io.moldau.metadata.MetadataCommand.FenceNode;
+import io.moldau.metadata.MetadataCommand.RegisterNode;
+import io.moldau.metadata.MetadataCommand.SetImpairments;
+import io.moldau.metadata.MetadataCommand.UnfenceNode;
+import io.moldau.metadata.MetadataCommand.UnregisterNode;
 import io.moldau.metadata.Outcome;
 import io.moldau.proto.metadata.Command;
 import java.util.concurrent.CompletableFuture;
@@ -15,6 +22,17 @@ record Submission(
         @Nullable Command encoded,
         CompletableFuture<Outcome> future,
         long deadlineNanos) {
+
+    /// Returns true if the command moves leaderships, or must stay in order with one that does.
+    boolean isUrgent() {
+        return command instanceof FenceNode
+                || command instanceof ElectLeaders
+                || command instanceof BeginControlledShutdown
+                || command instanceof SetImpairments
+                || command instanceof RegisterNode
+                || command instanceof UnfenceNode
+                || command instanceof UnregisterNode;
+    }
 
     int bytes() {
         return encoded == null ? 0 : encoded.getSerializedSize();

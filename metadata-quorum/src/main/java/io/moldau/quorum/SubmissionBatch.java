@@ -1,6 +1,6 @@
 package io.moldau.quorum;
 
-import com.google.protobuf.CodedInputStream;
+import com.google.protobuf.CodedOutputStream;
 import io.moldau.metadata.MetadataCommand;
 import io.moldau.metadata.codec.CommandCodec;
 import io.moldau.proto.metadata.CommandBatch;
@@ -62,7 +62,13 @@ final class SubmissionBatch implements Message {
 
     private ByteString content(CommandBatch commands) {
         var bytes = ByteBuffer.allocate(HEADER_BYTES + commands.getSerializedSize());
-        bytes.putLong(submitter).putLong(sequence).put(commands.toByteArray());
+        bytes.putLong(submitter).putLong(sequence);
+        try {
+            commands.writeTo(
+                    CodedOutputStream.newInstance(bytes.array(), HEADER_BYTES, bytes.remaining()));
+        } catch (IOException impossible) {
+            throw new UncheckedIOException("a batch exceeds its calculated size", impossible);
+        }
         return UnsafeByteOperations.unsafeWrap(bytes.array());
     }
 
@@ -77,6 +83,11 @@ final class SubmissionBatch implements Message {
 
     List<Submission> submissions() {
         return submissions;
+    }
+
+    /// A batch has only urgent submissions or none.
+    boolean isUrgent() {
+        return !submissions.isEmpty() && submissions.getFirst().isUrgent();
     }
 
     boolean isSent() {
@@ -157,8 +168,10 @@ final class SubmissionBatch implements Message {
     /// @param body the encoded commands
     record Part(long submitter, long sequence, ByteString body) {
         private static Part of(ByteString batch) {
-            var header = batch.asReadOnlyByteBuffer();
-            return new Part(header.getLong(), header.getLong(), batch.substring(HEADER_BYTES));
+            return new Part(
+                    submitterOf(batch),
+                    read(batch, Long.BYTES, Long.BYTES),
+                    batch.substring(HEADER_BYTES));
         }
 
         List<MetadataCommand> commands() {
@@ -166,18 +179,29 @@ final class SubmissionBatch implements Message {
         }
     }
 
+    static long submitterOf(ByteString batch) {
+        return read(batch, 0, Long.BYTES);
+    }
+
+    /// Reads a big-endian number of `length` bytes.
+    private static long read(ByteString bytes, int position, int length) {
+        long value = 0;
+        for (int i = position; i < position + length; i++) {
+            value = value << Byte.SIZE | Byte.toUnsignedInt(bytes.byteAt(i));
+        }
+        return value;
+    }
+
     /// Returns the batches of a log entry in order.
     static List<Part> parts(ByteString entry) {
-        var bytes = entry.asReadOnlyByteBuffer();
-        if (bytes.getLong() != NO_SUBMITTER) {
+        if (submitterOf(entry) != NO_SUBMITTER) {
             return List.of(Part.of(entry));
         }
-        bytes.position(HEADER_BYTES);
         var parts = new ArrayList<Part>();
-        while (bytes.hasRemaining()) {
-            int length = bytes.getInt();
-            parts.add(Part.of(entry.substring(bytes.position(), bytes.position() + length)));
-            bytes.position(bytes.position() + length);
+        for (int position = HEADER_BYTES; position < entry.size(); ) {
+            int start = position + LENGTH_BYTES;
+            position = start + (int) read(entry, position, LENGTH_BYTES);
+            parts.add(Part.of(entry.substring(start, position)));
         }
         return parts;
     }
@@ -198,7 +222,7 @@ final class SubmissionBatch implements Message {
         }
         var entry = ByteBuffer.allocate(size).putLong(NO_SUBMITTER).putLong(committed);
         for (var batch : batches) {
-            entry.putInt(batch.size()).put(batch.asReadOnlyByteBuffer());
+            batch.copyTo(entry.putInt(batch.size()));
         }
         return UnsafeByteOperations.unsafeWrap(entry.array());
     }
@@ -211,7 +235,9 @@ final class SubmissionBatch implements Message {
 
     private static List<MetadataCommand> decode(ByteString body) {
         try {
-            var in = CodedInputStream.newInstance(body.asReadOnlyByteBuffer());
+            var in =
+                    com.google.protobuf.UnsafeByteOperations.unsafeWrap(body.toByteArray())
+                            .newCodedInput();
             in.enableAliasing(true); // Avoids copying the commands' bytes fields.
             var batch = CommandBatch.parseFrom(in);
             var commands = new ArrayList<MetadataCommand>(batch.getCommandsCount());

@@ -8,6 +8,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
 import org.apache.ratis.protocol.Message;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.junit.jupiter.api.Test;
@@ -25,9 +27,11 @@ class BatchingAppenderTest {
 
     private final List<Appended> log = new ArrayList<>();
     private final List<String> idle = new ArrayList<>();
+    private final List<FutureTask<?>> timers = new ArrayList<>();
     private long committed;
     private final BatchingAppender appender =
-            new BatchingAppender(this::append, () -> committed, () -> idle.add("idle"));
+            new BatchingAppender(
+                    this::append, () -> committed, () -> idle.add("idle"), this::schedule);
 
     private CompletableFuture<Long> append(Message entry) {
         var result = new CompletableFuture<Long>();
@@ -35,12 +39,21 @@ class BatchingAppenderTest {
         return result;
     }
 
+    private Future<?> schedule(long nanos, Runnable task) {
+        timers.add(new FutureTask<>(task, nanos));
+        return timers.getLast();
+    }
+
     private CompletableFuture<Long> appendBatch(long sequence, int bytes) {
+        return appender.append(batch(7, sequence, bytes));
+    }
+
+    private static Message batch(long submitter, long sequence, int bytes) {
         var batch =
                 ByteBuffer.allocate(SubmissionBatch.HEADER_BYTES + bytes)
-                        .putLong(7)
+                        .putLong(submitter)
                         .putLong(sequence);
-        return appender.append(Message.valueOf(ByteString.copyFrom(batch.array())));
+        return Message.valueOf(ByteString.copyFrom(batch.array()));
     }
 
     @Test
@@ -111,5 +124,57 @@ class BatchingAppenderTest {
         assertThat(log.get(1).sequences()).isEmpty();
         log.get(1).result().complete(21L);
         assertThat(log).hasSize(2);
+    }
+
+    @Test
+    void lingersUntilTheCallersOfThePreviousEntryHaveSentAgain() {
+        completeOneBatchWhileThreeWait();
+
+        var _ = appendBatch(5, 10);
+
+        assertThat(log.get(1).sequences()).containsExactly(2L, 3L, 4L, 5L);
+        assertThat(timers).singleElement().matches(Future::isCancelled);
+    }
+
+    @Test
+    void stopsLingeringWhenItsTimerExpires() {
+        completeOneBatchWhileThreeWait();
+
+        timers.getFirst().run();
+
+        assertThat(log.get(1).sequences()).containsExactly(2L, 3L, 4L);
+    }
+
+    private void completeOneBatchWhileThreeWait() {
+        for (int sequence = 1; sequence <= 4; sequence++) {
+            var _ = appendBatch(sequence, 10);
+        }
+        log.getFirst().result().complete(20L);
+        assertThat(log).hasSize(1);
+    }
+
+    @Test
+    void doesNotLingerForASingleCaller() {
+        var _ = appendBatch(1, 10);
+        log.getFirst().result().complete(20L);
+
+        var _ = appendBatch(2, 10);
+
+        assertThat(log).hasSize(2);
+        assertThat(timers).isEmpty();
+    }
+
+    @Test
+    void anUrgentBatchOvertakesAllButTheBatchesOfItsSubmitter() {
+        for (int sequence = 1; sequence <= 10; sequence++) {
+            var _ = appendBatch(sequence, LARGE);
+        }
+        var _ = appender.append(batch(8, 101, 10));
+        assertThat(log).hasSize(4);
+
+        var _ = appender.appendUrgent(batch(8, 102, 10));
+
+        assertThat(log).hasSize(5);
+        assertThat(log.getLast().sequences()).containsExactly(101L, 102L);
     }
 }

@@ -49,7 +49,10 @@ class CommandSubmitterTest {
         var submitter = new CommandSubmitter[1];
         EntryAppender faulty =
                 new BatchingAppender(
-                        entry -> append(entry, random, submitter[0]), () -> 0, () -> {});
+                        entry -> append(entry, random, submitter[0]),
+                        () -> 0,
+                        () -> {},
+                        BatchingAppender::scheduleOnVirtualThread);
         submitter[0] = new CommandSubmitter(() -> faulty, () -> 1);
 
         var outcomes = new ArrayList<CompletableFuture<Outcome>>();

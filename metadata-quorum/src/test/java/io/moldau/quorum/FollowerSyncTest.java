@@ -14,6 +14,8 @@ import java.util.UUID;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import org.apache.kafka.common.Uuid;
 import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
@@ -40,6 +42,7 @@ import org.apache.ratis.server.storage.RaftStorage;
 import org.apache.ratis.statemachine.StateMachineStorage;
 import org.apache.ratis.statemachine.impl.BaseStateMachine;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
+import org.apache.ratis.util.CodeInjectionForTesting;
 import org.apache.ratis.util.LifeCycle;
 import org.apache.ratis.util.MD5FileUtil;
 import org.apache.ratis.util.ProtoUtils;
@@ -58,6 +61,9 @@ class FollowerSyncTest {
     private static final RaftPeer FOLLOWER = peer(2);
     private static final ByteString SNAPSHOT = ByteString.copyFromUtf8("the state");
     private static final ClientId CLIENT = ClientId.randomId();
+
+    /// The point after which Ratis has put the entries of an append into its log.
+    private static final String LOG_SYNC = "RaftServerImpl.appendEntries.logComplete";
 
     /// How long a wrong response is given to appear.
     private static final Duration OBSERVATION = Duration.ofMillis(100);
@@ -220,6 +226,98 @@ class FollowerSyncTest {
         assertThat(heartbeat.join().getFollowerCommit()).isEqualTo(5);
     }
 
+    /// The vote has read the log before the append, and raises the term after the sync.
+    @Test
+    void holdsBackAResponseWhileAVoteIsDecided() throws Exception {
+        var voteHasStarted = new CompletableFuture<Void>();
+        var isInLog = new CompletableFuture<Void>();
+        CodeInjectionForTesting.put(
+                LOG_SYNC,
+                (_, _, _) -> {
+                    isInLog.complete(null);
+                    voteHasStarted.join();
+                    return true;
+                });
+        var sending = new FutureTask<>(() -> send(after(1, 5, entries(1, 6, 6))).join());
+        try {
+            Thread.ofPlatform().daemon().start(sending);
+            isInLog.join();
+            synchronized (server.getDivision(GROUP)) {
+                voteHasStarted.complete(null);
+                waitUntil(() -> log.getFlushIndex() == 6);
+                assertThatThrownBy(() -> sending.get(OBSERVATION.toMillis(), TimeUnit.MILLISECONDS))
+                        .isInstanceOf(TimeoutException.class);
+                voteInTerm(2);
+            }
+        } finally {
+            CodeInjectionForTesting.remove(LOG_SYNC);
+        }
+
+        assertThat(sending.get().getResult()).isEqualTo(AppendResult.NOT_LEADER);
+    }
+
+    @Test
+    void acknowledgesOnAStreamOnlyAfterTheSync() {
+        try (var leader = new TestLeaderStream(link, after(1, 5, request(1)).build())) {
+            disk.holdLog();
+
+            leader.send(entries(1, 6, 6).getEntries(0));
+
+            assertHeldBack(leader.synced());
+            disk.release();
+            assertThat(leader.synced()).succeedsWithin(TIMEOUT).isEqualTo(6L);
+        }
+    }
+
+    @Test
+    void acknowledgesNothingOnAStreamWhoseTermHasEndedBeforeTheSync() throws IOException {
+        try (var leader = new TestLeaderStream(link, after(1, 5, request(1)).build())) {
+            disk.holdLog();
+            leader.send(entries(1, 6, 6).getEntries(0));
+            waitUntil(disk::isHoldingASync);
+            voteInTerm(2);
+
+            disk.release();
+
+            assertThat(leader.closed()).succeedsWithin(TIMEOUT);
+            assertThat(leader.synced()).isNotDone();
+        }
+    }
+
+    @Test
+    void commitsTheEntriesThatItHasAcknowledgedOnAStream() {
+        try (var leader = new TestLeaderStream(link, after(1, 5, request(1)).build())) {
+            leader.send(entries(1, 6, 6).getEntries(0));
+
+            leader.commit(leader.synced().join());
+
+            waitUntil(() -> division.getInfo().getLastAppliedIndex() == 6);
+        }
+    }
+
+    /// The leader's last entry has the same index as the follower's, but another term.
+    @Test
+    void commitsNoEntryOfAnotherLeaderOnAStream() throws IOException {
+        voteInTerm(2);
+        try (var leader = new TestLeaderStream(link, after(2, 5, request(2)).build())) {
+            leader.commit(5);
+
+            assertThat(leader.closed()).succeedsWithin(TIMEOUT);
+            assertThat(log.getLastCommittedIndex()).isLessThan(5);
+        }
+    }
+
+    @Test
+    void respondsOnTheThreadThatHasSyncedTheLog() throws IOException {
+        disk.holdLog();
+        var thread = send(after(1, 5, entries(1, 6, 6))).thenApply(_ -> Thread.currentThread());
+
+        disk.release();
+
+        waitUntil(thread::isDone);
+        assertThat(thread.join()).isIn(RatisThreads.logWriters(division));
+    }
+
     /// The test holds the lock as Ratis does when it steps down or starts an election.
     @Test
     void learnsOfTheLeaderWhileRatisWritesTheTermOnItsOwnThread() throws IOException {
@@ -368,7 +466,7 @@ class FollowerSyncTest {
                 .isEqualTo(AppendResult.SUCCESS);
     }
 
-    private static void assertHeldBack(CompletableFuture<AppendEntriesReplyProto> response) {
+    private static void assertHeldBack(CompletableFuture<?> response) {
         assertThat(response.copy()).failsWithin(OBSERVATION);
         assertThat(response).isNotDone();
     }

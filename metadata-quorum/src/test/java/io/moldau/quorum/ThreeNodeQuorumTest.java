@@ -9,18 +9,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
-import io.grpc.Metadata;
-import io.grpc.ServerCall;
-import io.grpc.ServerCallHandler;
-import io.grpc.ServerServiceDefinition;
-import io.grpc.Status;
 import io.moldau.metadata.GroupImage;
 import io.moldau.metadata.MetadataCommand;
+import io.moldau.metadata.MetadataCommand.ElectLeaders;
+import io.moldau.metadata.MetadataCommand.ElectionType;
+import io.moldau.metadata.MetadataCommand.FenceNode;
 import io.moldau.metadata.MetadataCommand.SaveGroup;
 import io.moldau.metadata.Outcome;
 import io.moldau.metadata.Outcome.NodeRegistered;
 import io.moldau.metadata.Outcome.TopicPlaced;
 import io.moldau.peer.PeerTestCertificates;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -28,11 +27,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
-import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -77,6 +75,44 @@ class ThreeNodeQuorumTest {
                 late += System.nanoTime() - startNanos > 400_000_000L ? 1 : 0;
             }
             assertThat(late).isLessThanOrEqualTo(4);
+        }
+    }
+
+    /// A submitter has four batches in flight, and these contain one commit each.
+    @Test
+    void fencesNodesAndElectsLeadersBeforeTheCommitsThatAreWaiting() {
+        try (var cluster = new TestCluster(temp).bootstrap(3)) {
+            submitAndWait(cluster.leader(), node(1, 1, null));
+            submitAndWait(cluster.leader(), topic("t", 1, 3, 1));
+            cluster.running().forEach(node -> node.quorum().readBarrier().join());
+            cluster.running().forEach(node -> node.disk.holdLog());
+            var commits = new ArrayList<CompletableFuture<Outcome>>();
+            var committedBefore = new ArrayList<CompletableFuture<Long>>();
+            for (var node : cluster.running()) {
+                var group = "g" + node.id;
+                for (int offset = 1; offset <= 2000; offset++) {
+                    commits.add(node.quorum().submit(commit(group, 0, offset)));
+                }
+                var own = List.copyOf(commits.subList(commits.size() - 2000, commits.size()));
+                for (var command :
+                        List.of(
+                                new FenceNode(9, 1),
+                                new ElectLeaders(ElectionType.PREFERRED, null))) {
+                    committedBefore.add(
+                            node.quorum()
+                                    .submit(command)
+                                    .thenApply(_ -> own.stream().filter(Future::isDone).count()));
+                }
+            }
+
+            cluster.running().forEach(node -> node.disk.release());
+
+            assertThat(committedBefore)
+                    .allSatisfy(count -> assertThat(count.join()).isLessThanOrEqualTo(4));
+            assertThat(commits).allSatisfy(commit -> assertThat(commit).succeedsWithin(TIMEOUT));
+            assertThat(cluster.leader().quorum().readBarrier()).succeedsWithin(TIMEOUT);
+            assertThat(cluster.leader().quorum().offsets().get("g1", "t", 0).offset())
+                    .isEqualTo(2000);
         }
     }
 
@@ -260,18 +296,15 @@ class ThreeNodeQuorumTest {
         try (var cluster = new TestCluster(temp).bootstrap(3)) {
             // given
             var opened = new AtomicInteger();
-            ServerCallHandler<AppendEntriesRequestProto, AppendEntriesReplyProto> rejecting =
-                    (call, _) -> {
-                        opened.incrementAndGet();
-                        call.close(Status.FAILED_PRECONDITION, new Metadata());
-                        return new ServerCall.Listener<>() {};
-                    };
             for (var node : cluster.running()) {
                 node.server()
-                        .serve(
-                                ServerServiceDefinition.builder(RaftService.STREAMS)
-                                        .addMethod(RaftService.APPENDS, rejecting)
-                                        .build());
+                        .serveQuorumFrames(
+                                RaftService.SERVICE,
+                                () -> {
+                                    opened.incrementAndGet();
+                                    return new QuorumStream(
+                                            node.server().eventLoop(), new Rejecting());
+                                });
             }
 
             // when
@@ -285,6 +318,20 @@ class ThreeNodeQuorumTest {
             long elapsedMs = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos);
             assertThat(opened.get()).isLessThanOrEqualTo((int) (2 * (elapsedMs / 100 + 2)));
         }
+    }
+
+    private static final class Rejecting implements QuorumStream.Receiver {
+        @Override
+        public void onMessage(
+                QuorumStream.MessageType type,
+                long number,
+                org.apache.ratis.thirdparty.com.google.protobuf.ByteString body)
+                throws IOException {
+            throw new IOException("rejected");
+        }
+
+        @Override
+        public void onClosed(String reason) {}
     }
 
     @Test

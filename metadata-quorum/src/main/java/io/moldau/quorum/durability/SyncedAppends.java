@@ -34,6 +34,8 @@ public final class SyncedAppends {
         final long lastIndex;
         final CompletableFuture<AppendEntriesReplyProto> response = new CompletableFuture<>();
 
+        volatile boolean isOrderedWithVotes;
+
         // Both are null until Ratis has finished the append.
         volatile @Nullable AppendEntriesReplyProto reply;
         volatile @Nullable Throwable failure;
@@ -77,10 +79,19 @@ public final class SyncedAppends {
                     .thenApply(this::withOwnCommitIndex);
         }
         var append = new Append(request);
-        var _ =
-                submit(append, request)
-                        .whenComplete((reply, failure) -> onFinished(append, reply, failure));
+        var finished = submit(append, request);
+        // Ratis decides a vote under this lock. A later vote sees the entries, which are in the log
+        // by now, and an earlier one has raised the term when the lock is free.
+        synchronized (division) {
+            append.isOrderedWithVotes = true;
+        }
+        var _ = finished.whenComplete((reply, failure) -> onFinished(append, reply, failure));
         return append.response;
+    }
+
+    /// Returns true while the calling thread passes entries to Ratis.
+    public boolean isAppendingOnThisThread() {
+        return Thread.holdsLock(appendLock);
     }
 
     private CompletableFuture<AppendEntriesReplyProto> submit(
@@ -161,12 +172,8 @@ public final class SyncedAppends {
 
     private void onFinished(
             Append append, @Nullable AppendEntriesReplyProto reply, @Nullable Throwable failure) {
-        // Ratis decides a vote under this lock. A later vote sees the entries, and an earlier one
-        // has raised the term when the lock is free.
-        synchronized (division) {
-            append.reply = reply;
-            append.failure = failure;
-        }
+        append.reply = reply;
+        append.failure = failure;
         respondToFinished();
     }
 
@@ -191,7 +198,7 @@ public final class SyncedAppends {
 
     private boolean isFinished(Append append) {
         var reply = append.reply;
-        if (reply == null) {
+        if (reply == null || !append.isOrderedWithVotes) {
             return append.failure != null;
         }
         return reply.getResult() != AppendResult.SUCCESS

@@ -1,0 +1,176 @@
+package io.moldau.quorum;
+
+import io.moldau.quorum.QuorumStream.MessageType;
+import io.moldau.quorum.progress.RaftCallGate;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.proto.RaftProtos.TermIndexProto;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.server.raftlog.RaftLog;
+import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
+import org.jspecify.annotations.Nullable;
+
+/// The follower's end of a [QuorumStream]: passes the entries of an [AppendPipeline] to Ratis, and
+/// forwards this node's batches.
+///
+/// It runs on the event loop. The leader opens a stream only after this node has caught up, so an
+/// append only goes to the log cache and the log writer and does not block. A rejection ends the
+/// stream, and the leader continues with calls that may wait.
+final class AppendReceiver implements QuorumStream.Receiver, ForwardingAppender.Connection {
+    /// What the leader's first message determines.
+    private record Opened(
+            RaftLink.Serving target,
+            AppendEntriesRequestProto template,
+            ForwardingAppender forwarder) {}
+
+    private final RaftLink link;
+    private final Consumer<ForwardingAppender> onForwarder;
+    private final QuorumStream stream;
+
+    /// The last entry that was acknowledged on this stream.
+    private final AtomicLong synced = new AtomicLong(RaftLog.INVALID_LOG_INDEX);
+
+    // Confined to the event loop.
+    private @Nullable Opened opened;
+    private final List<LogEntryProto> received = new ArrayList<>();
+
+    /// The last entry that was passed to Ratis.
+    private TermIndexProto last = TermIndexProto.getDefaultInstance();
+
+    /// @param onForwarder receives the appender that forwards batches on this stream
+    AppendReceiver(Executor loop, RaftLink link, Consumer<ForwardingAppender> onForwarder) {
+        this.link = link;
+        this.onForwarder = onForwarder;
+        this.stream = new QuorumStream(loop, this);
+    }
+
+    QuorumStream stream() {
+        return stream;
+    }
+
+    @Override
+    public void onMessage(MessageType type, long number, ByteString body) throws IOException {
+        var current = opened;
+        if (current == null && type == MessageType.OPEN) {
+            open(AppendEntriesRequestProto.parseFrom(body));
+            return;
+        }
+        if (current == null) {
+            throw new IOException("unexpected first message " + type);
+        }
+        switch (type) {
+            case ENTRY -> received.add(parseEntry(body));
+            case COMMIT -> commit(current, number);
+            case FORWARD_FAILED -> current.forwarder().onFailed(number, body.toStringUtf8());
+            case OPEN, SYNCED, FORWARD, FORWARD_URGENT ->
+                    throw new IOException("unexpected message " + type);
+        }
+    }
+
+    private void open(AppendEntriesRequestProto template) throws IOException {
+        var header = template.getServerRequest();
+        var target = link.servingFor(header);
+        var forwarder =
+                new ForwardingAppender(RaftPeerId.valueOf(header.getRequestorId()), _ -> this);
+        opened = new Opened(target, template, forwarder);
+        last = template.getPreviousLog();
+        onForwarder.accept(forwarder);
+    }
+
+    private static LogEntryProto parseEntry(ByteString body) throws IOException {
+        var in = body.newCodedInput();
+        in.enableAliasing(true); // Avoids copying the batches.
+        return LogEntryProto.parser().parseFrom(in);
+    }
+
+    @Override
+    public void onFrameEnd() throws IOException {
+        var current = opened;
+        if (current == null || received.isEmpty()) {
+            return;
+        }
+        var append = request(current, RaftLog.INVALID_LOG_INDEX).addAllEntries(received).build();
+        var newest = received.getLast();
+        received.clear();
+        last =
+                TermIndexProto.newBuilder()
+                        .setTerm(newest.getTerm())
+                        .setIndex(newest.getIndex())
+                        .build();
+        append(current, append);
+    }
+
+    private AppendEntriesRequestProto.Builder request(Opened current, long commitIndex) {
+        return AppendEntriesRequestProto.newBuilder()
+                .setServerRequest(current.template().getServerRequest())
+                .setLeaderTerm(current.template().getLeaderTerm())
+                .setPreviousLog(last)
+                .setLeaderCommit(commitIndex);
+    }
+
+    private void append(Opened current, AppendEntriesRequestProto append) throws IOException {
+        var target = current.target();
+        if (target.info().isCandidate() || target.isNewTerm(append)) {
+            throw new RaftCallGate.BlockedException();
+        }
+        boolean hasEntries = append.getEntriesCount() > 0;
+        var _ =
+                link.gate()
+                        .callWithoutWaiting(() -> target.appends().append(append))
+                        .whenComplete((reply, failure) -> respond(hasEntries, reply, failure));
+    }
+
+    private void respond(
+            boolean hasEntries,
+            @Nullable AppendEntriesReplyProto reply,
+            @Nullable Throwable failure) {
+        if (reply == null || reply.getResult() != AppendResult.SUCCESS) {
+            stream.close(Objects.toString(failure, "the append was rejected"));
+        } else if (hasEntries) {
+            synced.accumulateAndGet(reply.getMatchIndex(), Math::max);
+            stream.send(MessageType.SYNCED, reply.getMatchIndex());
+        }
+    }
+
+    private void commit(Opened current, long index) throws IOException {
+        if (index > synced.get()) {
+            // Only the entries up to an acknowledged one are known to be those of the leader. For
+            // others, Ratis compares the logs.
+            append(current, request(current, index).build());
+            return;
+        }
+        link.gate()
+                .callWithoutWaiting(() -> {
+                    current.target()
+                            .shortcuts()
+                            .commitAsFollower(index, current.template().getLeaderTerm());
+                    return true;
+                });
+    }
+
+    @Override
+    public void onClosed(String reason) {
+        if (opened != null) {
+            opened.forwarder().end();
+        }
+    }
+
+    @Override
+    public void forward(long number, ByteString batch, boolean isUrgent) {
+        stream.send(isUrgent ? MessageType.FORWARD_URGENT : MessageType.FORWARD, number, batch);
+    }
+
+    @Override
+    public void close() {
+        stream.close("the leader has changed");
+    }
+}
