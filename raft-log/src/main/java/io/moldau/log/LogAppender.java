@@ -39,6 +39,7 @@ final class LogAppender {
     private BatchRules rules;
     private BatchRules transactionRules;
     private @Nullable Compression codec;
+    private long segmentMsMax;
     private long lastAppendMs;
 
     /// True if the active segment has an aborted transaction that is not yet in its index file.
@@ -65,6 +66,7 @@ final class LogAppender {
     void reconfigure(LogConfig newConfig) {
         config = newConfig;
         codec = newConfig.codec();
+        segmentMsMax = newConfig.segmentMsMax();
         rules =
                 new BatchRules(
                         newConfig.compacts(),
@@ -374,7 +376,7 @@ final class LogAppender {
 
     /// Returns the age at which the segment is rolled.
     long segmentMs(Segment segment) {
-        return config.segmentMsMax() - jitterMs(segment.baseOffset());
+        return segmentMsMax - jitterMs(segment.baseOffset());
     }
 
     /// Returns a pseudo-random but deterministic jitter, which spreads segment rolls over time.

@@ -16,6 +16,11 @@ import org.jspecify.annotations.Nullable;
 public final class FilePool implements AutoCloseable {
     private static final Duration IDLE = Duration.ofSeconds(30);
 
+    /// How long a file that is in use may bypass the cache, which then does not see that it is
+    /// used.
+    private static final long BYPASS_NANOS_MAX = Duration.ofSeconds(1).toNanos();
+
+    private final Ticker ticker;
     private final Cache<PooledFile, OpenFile> open;
     private final Consumer<Path> onSyncFailure;
 
@@ -27,6 +32,7 @@ public final class FilePool implements AutoCloseable {
 
     FilePool(int maxOpenFiles, Consumer<Path> onSyncFailure, Ticker ticker) {
         this.onSyncFailure = onSyncFailure;
+        this.ticker = ticker;
         this.open =
                 Caffeine.newBuilder()
                         .maximumSize(maxOpenFiles)
@@ -43,7 +49,24 @@ public final class FilePool implements AutoCloseable {
                         .build();
     }
 
+    /// Returns the file's latest descriptor if possible, because the cache's bookkeeping costs more
+    /// than the Java code of a write. An [eviction][#evict] changes the generation.
     OpenFile acquire(PooledFile key) {
+        long nowNanos = ticker.read();
+        var latest = key.latest;
+        if (latest != null
+                && nowNanos - latest.lookedUpNanos < BYPASS_NANOS_MAX
+                && latest.generation() == key.generation()
+                && latest.tryRetain()) {
+            return latest;
+        }
+        var file = lookUp(key);
+        file.lookedUpNanos = nowNanos;
+        key.latest = file;
+        return file;
+    }
+
+    private OpenFile lookUp(PooledFile key) {
         while (true) {
             var cached = open.getIfPresent(key);
             var file = cached != null ? cached : openAndCache(key);
@@ -83,7 +106,7 @@ public final class FilePool implements AutoCloseable {
     /// created another file of the same name.
     private @Nullable OpenFile openAndCache(PooledFile key) {
         int generation = key.generation();
-        var fresh = key.open();
+        var fresh = key.open(generation);
         var current = open.get(key, owner -> owner.generation() == generation ? fresh : null);
         if (current != fresh) {
             fresh.release();

@@ -14,9 +14,14 @@ public final class OpenFile implements ByteSource {
     private final PooledFile owner;
     private final Path path;
     private final FileChannel channel;
+    private final int generation;
     private final AtomicInteger references = new AtomicInteger(1);
 
-    OpenFile(PooledFile owner, Path path, FileChannel channel) {
+    /// When the pool last found this file in its cache.
+    volatile long lookedUpNanos;
+
+    OpenFile(PooledFile owner, Path path, FileChannel channel, int generation) {
+        this.generation = generation;
         this.owner = owner;
         this.path = path;
         this.channel = channel;
@@ -24,6 +29,11 @@ public final class OpenFile implements ByteSource {
 
     public FileChannel channel() {
         return channel;
+    }
+
+    /// Returns the [generation][PooledFile#generation()] of the owner before this file was opened.
+    int generation() {
+        return generation;
     }
 
     /// Adds a reference. Returns false if the file is already closed and must not be used.

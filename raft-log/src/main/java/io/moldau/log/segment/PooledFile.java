@@ -7,6 +7,7 @@ import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.concurrent.atomic.AtomicIntegerFieldUpdater;
+import org.jspecify.annotations.Nullable;
 
 /// A segment file that is kept open only while it is in use or was used recently.
 ///
@@ -36,6 +37,9 @@ public final class PooledFile implements ByteSource {
     private volatile int generation;
     private volatile int descriptors;
     private boolean hasNoOtherLinks; // Checked before the first modification, by the owner.
+
+    /// The descriptor that the pool returned last, until a descriptor is closed.
+    volatile @Nullable OpenFile latest;
 
     /// @param extension the file extension from [SegmentNames], such as `.log`
     /// @param stateSuffix the suffix after the extension while the file is not yet or no longer in
@@ -82,13 +86,14 @@ public final class PooledFile implements ByteSource {
     }
 
     /// Opens the file for the pool. Synchronized against a concurrent rename.
-    synchronized OpenFile open() {
-        var opened = new OpenFile(this, path(), disk.open(path()));
+    synchronized OpenFile open(int forGeneration) {
+        var opened = new OpenFile(this, path(), disk.open(path()), forGeneration);
         DESCRIPTORS.incrementAndGet(this);
         return opened;
     }
 
     void onClosed() {
+        latest = null;
         DESCRIPTORS.decrementAndGet(this);
     }
 

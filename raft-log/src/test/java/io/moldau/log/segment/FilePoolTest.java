@@ -96,6 +96,24 @@ class FilePoolTest {
     }
 
     @Test
+    void doesNotReturnAReplacedFileThatIsStillInUse() {
+        // given
+        var file = file(0);
+        var old = file.acquire();
+
+        // when
+        file.remove();
+        file.create();
+        file.write(ByteBuffer.wrap(new byte[] {8}), 0);
+
+        // then
+        var found = ByteBuffer.allocate(1);
+        old.read(found, 0);
+        old.release();
+        assertThat(found.get(0)).isEqualTo((byte) 7);
+    }
+
+    @Test
     void slowOpenDoesNotBlockOtherFiles() {
         // given
         var slow = file(0);

@@ -206,10 +206,30 @@ public record ProduceHandler(
     /// If a partition appears more than once, keeps only its last records, as Kafka does. The
     /// response has one entry per partition.
     private static void removeDuplicatePartitions(ProduceRequestData request) {
-        if (request.topicData().size() == 1
-                && request.topicData().iterator().next().partitionData().size() == 1) {
-            return;
+        if (mayHaveDuplicates(request)) {
+            keepLastOfEachPartition(request);
         }
+    }
+
+    /// Rules out duplicates without a map for the usual request, which has a few partitions of one
+    /// topic.
+    private static boolean mayHaveDuplicates(ProduceRequestData request) {
+        if (request.topicData().size() != 1) {
+            return true;
+        }
+        var partitions = request.topicData().iterator().next().partitionData();
+        long seen = 0;
+        for (int i = 0; i < partitions.size(); i++) {
+            long bit = 1L << partitions.get(i).index(); // Modulo 64.
+            if ((seen & bit) != 0) {
+                return true;
+            }
+            seen |= bit;
+        }
+        return false;
+    }
+
+    private static void keepLastOfEachPartition(ProduceRequestData request) {
         var remaining = new HashMap<PartitionKey, Integer>();
         int count = 0;
         for (var topic : request.topicData()) {
