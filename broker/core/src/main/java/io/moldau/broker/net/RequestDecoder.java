@@ -80,28 +80,28 @@ final class RequestDecoder {
         if (handler == null) {
             return new Decoded.Rejected("API key " + apiKey + " is not supported");
         }
-        if (authenticator.isPresent() && !authenticator.get().accepts(handler.key())) {
+        var key = handler.key();
+        if (authenticator.isPresent() && !authenticator.get().accepts(key)) {
             return new Decoded.Rejected(
-                    handler.key() + " request requires SASL authentication or re-authentication");
+                    key + " request requires SASL authentication or re-authentication");
         }
         boolean supported = version >= handler.minVersion() && version <= handler.maxVersion();
-        if (!supported && handler.key() != ApiKeys.API_VERSIONS) {
-            return new Decoded.Rejected(
-                    handler.key() + " version " + version + " is not supported");
+        if (!supported && key != ApiKeys.API_VERSIONS) {
+            return new Decoded.Rejected(key + " version " + version + " is not supported");
         }
         try {
             var bytes = frame.nioBuffer();
             if (supported) {
-                RequestScanner.check(bytes, handler.key(), version, limits);
+                RequestScanner.check(bytes, key, version, limits);
             }
-            return decode(bytes, handler, version, supported, connection);
+            return decode(bytes, handler, key, version, supported, connection);
         } catch (RequestScanner.LimitExceededException e) {
             // Most responses carry errors per entry only, so none can be built without decoding.
-            return new Decoded.Rejected(handler.key() + " request " + e.getMessage());
+            return new Decoded.Rejected(key + " request " + e.getMessage());
         } catch (RuntimeException e) {
             // The generated readers throw various exceptions: underflow, schema, negative size.
             return new Decoded.Rejected(
-                    handler.key() + " version " + version + " request is malformed: " + e);
+                    key + " version " + version + " request is malformed: " + e);
         }
     }
 
@@ -120,10 +120,10 @@ final class RequestDecoder {
     private static Decoded decode(
             ByteBuffer frame,
             RequestHandler<ApiMessage, ApiMessage> handler,
+            ApiKeys key,
             short version,
             boolean supported,
             ClientConnection connection) {
-        var key = handler.key();
         var bytes = new ByteBufferAccessor(frame);
         var header = new RequestHeaderData(bytes, key.requestHeaderVersion(version));
         var context =

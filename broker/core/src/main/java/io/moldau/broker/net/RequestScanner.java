@@ -28,7 +28,7 @@ final class RequestScanner {
                     ApiKeys.OFFSET_DELETE,
                     ApiKeys.ADD_PARTITIONS_TO_TXN);
 
-    private static final Map<Integer, WireLayout> LAYOUTS = new ConcurrentHashMap<>();
+    private static final Map<ApiKeys, WireLayout[]> LAYOUTS = new ConcurrentHashMap<>();
 
     private final ByteBuffer frame;
     private final RequestLimits limits;
@@ -55,11 +55,26 @@ final class RequestScanner {
     /// @throws LimitExceededException if the request exceeds a limit
     /// @throws RuntimeException if the request is malformed
     static void check(ByteBuffer frame, ApiKeys key, short version, RequestLimits limits) {
+        int position = frame.position();
+        try {
+            new RequestScanner(frame, limits, KEYED_RESPONSES.contains(key))
+                    .scan(layoutOf(key, version));
+        } finally {
+            frame.position(position);
+        }
+    }
 
-        var layout =
+    /// Layouts are immutable, so threads that create the same one need no lock.
+    private static WireLayout layoutOf(ApiKeys key, short version) {
+        var byVersion =
                 LAYOUTS.computeIfAbsent(
-                        key.id << Short.SIZE | version, _ -> WireLayout.ofRequest(key, version));
-        new RequestScanner(frame.duplicate(), limits, KEYED_RESPONSES.contains(key)).scan(layout);
+                        key, each -> new WireLayout[each.messageType.requestSchemas().length]);
+        var layout = byVersion[version];
+        if (layout == null) {
+            layout = WireLayout.ofRequest(key, version);
+            byVersion[version] = layout;
+        }
+        return layout;
     }
 
     private void scan(WireLayout layout) {

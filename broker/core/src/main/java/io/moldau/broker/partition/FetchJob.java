@@ -2,6 +2,7 @@ package io.moldau.broker.partition;
 
 import io.moldau.broker.shard.WorkTime;
 import io.moldau.env.Tasks;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -245,7 +246,13 @@ public final class FetchJob implements FetchWaiter {
     private void wake() {
         if (phase.compareAndSet(Phase.PARKED, Phase.READING_AGAIN)) {
             cancelTimer.run();
-            read(items.stream().filter(FetchItem::takeChanged).toList(), false);
+            var changed = new ArrayList<FetchItem>();
+            for (var item : items) {
+                if (item.takeChanged()) {
+                    changed.add(item);
+                }
+            }
+            read(changed, false);
         }
     }
 

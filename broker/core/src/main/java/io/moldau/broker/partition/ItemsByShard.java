@@ -14,7 +14,8 @@ final class ItemsByShard<T> {
     private final List<Group<T>> groups = new ArrayList<>(4);
 
     void add(Shard shard, T item) {
-        for (var group : groups) {
+        for (int i = 0; i < groups.size(); i++) {
+            var group = groups.get(i);
             if (group.shard().equals(shard)) {
                 group.items().add(item);
                 return;

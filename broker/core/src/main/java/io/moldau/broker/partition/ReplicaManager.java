@@ -403,7 +403,14 @@ public final class ReplicaManager {
     }
 
     private PartitionLookup find(TopicPartition name, int currentLeaderEpoch, boolean anyReplica) {
-        var topic = image.topic(name.topic());
+        return find(image.topic(name.topic()), name, currentLeaderEpoch, anyReplica);
+    }
+
+    private PartitionLookup find(
+            @Nullable TopicImage topic,
+            TopicPartition name,
+            int currentLeaderEpoch,
+            boolean anyReplica) {
         if (topic == null
                 || name.partition() < 0
                 || name.partition() >= topic.partitions().size()) {
@@ -456,7 +463,11 @@ public final class ReplicaManager {
         var topic = image.topic(topicId);
         return topic == null
                 ? PartitionLookup.Unavailable.withError(Errors.UNKNOWN_TOPIC_ID)
-                : findLeader(new TopicPartition(topic.name(), partition), currentLeaderEpoch);
+                : find(
+                        topic,
+                        new TopicPartition(topic.name(), partition),
+                        currentLeaderEpoch,
+                        false);
     }
 
     /// Looks up a partition by topic id for a fetch that any replica may serve.
@@ -464,7 +475,11 @@ public final class ReplicaManager {
         var topic = image.topic(topicId);
         return topic == null
                 ? PartitionLookup.Unavailable.withError(Errors.UNKNOWN_TOPIC_ID)
-                : findReplica(new TopicPartition(topic.name(), partition), currentLeaderEpoch);
+                : find(
+                        topic,
+                        new TopicPartition(topic.name(), partition),
+                        currentLeaderEpoch,
+                        true);
     }
 
     /// Applies the topic's changed configs to its open logs.

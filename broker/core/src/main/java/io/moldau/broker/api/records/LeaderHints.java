@@ -22,7 +22,7 @@ public final class LeaderHints {
     private final Supplier<ClusterImage> image;
     private final NodeAddresses addresses;
     private final RequestContext context;
-    private final Set<Integer> nodes = new LinkedHashSet<>();
+    private Set<Integer> nodes = Set.of(); // Nearly every response has none.
 
     public LeaderHints(
             Supplier<ClusterImage> image, NodeAddresses addresses, RequestContext context) {
@@ -33,6 +33,9 @@ public final class LeaderHints {
 
     public void add(int nodeId) {
         if (nodeId >= 0) {
+            if (nodes.isEmpty()) {
+                nodes = new LinkedHashSet<>();
+            }
             nodes.add(nodeId);
         }
     }
@@ -48,7 +51,7 @@ public final class LeaderHints {
     }
 
     public void writeTo(Writer writer) {
-        if (!isSupported()) {
+        if (nodes.isEmpty() || !isSupported()) {
             return;
         }
         for (int id : nodes) {
