@@ -2,6 +2,7 @@ package io.moldau.broker.config;
 
 import io.moldau.broker.config.definition.BalancerSettingDefinitions;
 import io.moldau.broker.config.definition.LogSettings;
+import io.moldau.broker.config.definition.ObjectStoreSettings;
 import io.moldau.broker.config.definition.Setting;
 import io.moldau.broker.config.definition.SettingTable;
 import io.moldau.broker.config.definition.TopicSetting;
@@ -9,6 +10,7 @@ import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.MetadataCommand.AlterConfigs;
 import io.moldau.metadata.MetadataCommand.ConfigChange;
 import io.moldau.metadata.MetadataCommand.ConfigOp;
+import io.moldau.metadata.NodeImage;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
@@ -110,6 +112,9 @@ public final class CommonSettings {
 
     /// Reported by each node but not voted on: it must be the same in every node's file.
     private static final String AUTHORIZER = "authorizer.class.name";
+
+    /// Reported by each node that has `remote.storage.url`. The URL may differ between nodes.
+    private static final String HAS_STORE = "has.object.store";
 
     static final ConfigResource ALL_NODES = new ConfigResource(ConfigResource.Type.BROKER, "");
 
@@ -299,6 +304,20 @@ public final class CommonSettings {
         return image.nodes().keySet().stream().anyMatch(id -> hasAuthorizer(reportOf(id, image)));
     }
 
+    static boolean hasStore(Map<String, String> staticConfig) {
+        return !staticConfig.getOrDefault(ObjectStoreSettings.URL.name(), "").isBlank();
+    }
+
+    /// Returns the running brokers that have not reported an object store, in order.
+    public static List<Integer> brokersWithoutStore(ClusterImage image) {
+        return image.nodes().values().stream()
+                .filter(node -> node.isBroker() && !node.fenced())
+                .map(NodeImage::id)
+                .filter(id -> !reportOf(id, image).containsKey(HAS_STORE))
+                .sorted()
+                .toList();
+    }
+
     private static boolean hasAuthorizer(Map<String, String> settings) {
         return !settings.getOrDefault(AUTHORIZER, "").isEmpty();
     }
@@ -361,10 +380,13 @@ public final class CommonSettings {
         var reported = reportOf(self, image);
         var changes = new ArrayList<ConfigChange>();
         for (String name :
-                Stream.concat(NAMES.stream(), Stream.of(AUTHORIZER, NodeRole.SETTING))
+                Stream.concat(NAMES.stream(), Stream.of(AUTHORIZER, NodeRole.SETTING, HAS_STORE))
                         .sorted()
                         .toList()) {
-            String local = staticConfig.get(name);
+            String local =
+                    name.equals(HAS_STORE)
+                            ? (hasStore(staticConfig) ? "true" : null)
+                            : staticConfig.get(name);
             if (local != null && !local.equals(reported.get(name))) {
                 changes.add(ConfigChange.set(REPORT_PREFIX + name, local));
             } else if (local == null && reported.containsKey(name)) {

@@ -59,8 +59,15 @@ final class SettingClassifier {
         if (key.startsWith(ConfigProviders.PREFIX)) {
             return SettingEffect.HONORED;
         }
+        if (key.equals(UnsupportedKafkaSettings.REMOTE_STORAGE_SYSTEM)
+                && CommonSettings.hasStore(settings)) {
+            return Boolean.parseBoolean(value)
+                    ? SettingEffect.HONORED
+                    : SettingEffect.ignored(
+                            "has no effect: remote.storage.url turns tiered storage on");
+        }
         return SettingTable.broker(key)
-                .map(setting -> ofKnown(setting, value))
+                .map(_ -> SettingEffect.HONORED)
                 .or(() -> UnsupportedKafkaSettings.effect(key, value))
                 .orElseGet(() -> ofUnrecognized(key, value));
     }
@@ -79,14 +86,6 @@ final class SettingClassifier {
                         || effect.status() == SettingEffect.Status.REFUSED
                 ? effect.message(key)
                 : Optional.empty();
-    }
-
-    private static SettingEffect ofKnown(Setting setting, String value) {
-        return setting.unsupportedFeature()
-                .filter(_ -> !setting.defaultValue().equals(Optional.of(value)))
-                .map(feature ->
-                        SettingEffect.ignored("has no effect: there is no support for " + feature))
-                .orElse(SettingEffect.HONORED);
     }
 
     private SettingEffect ofUnrecognized(String key, String value) {

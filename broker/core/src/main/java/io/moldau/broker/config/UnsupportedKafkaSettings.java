@@ -16,6 +16,9 @@ final class UnsupportedKafkaSettings {
     private static final Pattern BLANK = Pattern.compile("\\s+");
     private static final String WILDCARD = "*";
 
+    /// Honored if `remote.storage.url` is set.
+    static final String REMOTE_STORAGE_SYSTEM = "remote.log.storage.system.enable";
+
     /// Reasons by name. A name that ends in `*` is a prefix.
     private static final Map<String, String> IGNORED = new LinkedHashMap<>();
 
@@ -115,11 +118,25 @@ final class UnsupportedKafkaSettings {
                 group.share.persister.class.name share.fetch.purgatory.purge.interval.requests
                 """);
         ignore(
-                "has no effect: tiered storage is not supported, so all records stay on local"
-                        + " disks",
+                "has no effect: tiered storage is built in and loads no plug-in; name the store with remote.storage.url and remote.storage.s3.*",
                 """
-                follower.fetch.last.tiered.offset.enable log.local.retention.bytes
-                log.local.retention.ms log.remote.* remote.* rlmm.config.* rsm.config.*
+                remote.log.storage.manager.* rsm.config.*
+                """);
+        ignore(
+                "has no effect: the state of remote segments is in the metadata quorum and in the objects",
+                """
+                remote.log.metadata.* rlmm.config.*
+                """);
+        ignore(
+                "has no effect: a new replica always copies only the leader's local records",
+                "follower.fetch.last.tiered.offset.enable");
+        ignore(
+                "has no effect: it tunes a part of Kafka's tiered storage that this broker does not have",
+                """
+                remote.fetch.max.wait.ms remote.log.index.file.cache.*
+                remote.log.manager.copy.quota.* remote.log.manager.fetch.quota.*
+                remote.log.manager.follower.thread.pool.size remote.log.manager.task.retry.*
+                remote.log.manager.thread.pool.size remote.log.reader.max.pending.tasks
                 """);
         ignore(
                 "has no effect: only stable APIs and features are served",
@@ -142,9 +159,8 @@ final class UnsupportedKafkaSettings {
                 "is not supported: the quotas of that class would not be enforced");
 
         REFUSED.put(
-                "remote.log.storage.system.enable",
-                "is not supported: records in remote storage could not be read, and all new"
-                        + " records would stay on local disks");
+                REMOTE_STORAGE_SYSTEM,
+                "requires remote.storage.url, such as s3://BUCKET/PREFIX; without it, all records would stay on local disks. Objects that a plug-in of Kafka wrote cannot be read");
         REFUSED.put(
                 "sasl.server.callback.handler.class",
                 "applies only to one mechanism of one listener, as in Kafka: set"
@@ -161,8 +177,6 @@ final class UnsupportedKafkaSettings {
                     "background.threads",
                     "follower.fetch.last.tiered.offset.enable",
                     "group.coordinator.cached.buffer.max.bytes",
-                    "log.local.retention.bytes",
-                    "log.local.retention.ms",
                     "log.preallocate",
                     "num.replica.fetchers",
                     "share.coordinator.cached.buffer.max.bytes",

@@ -84,9 +84,6 @@ class ConfigChangeValidatorTest {
                 "SET | min.cleanable.dirty.ratio | 2 | INVALID_CONFIG"
                         + " | Invalid value 2.0 for configuration min.cleanable.dirty.ratio: Value"
                         + " must be no more than 1",
-                "SET | remote.storage.enable | true | INVALID_CONFIG | Invalid value true for"
-                        + " configuration remote.storage.enable: Value must be false: tiered storage is"
-                        + " not supported",
                 "SET | leader.replication.throttled.replicas | 1 | INVALID_CONFIG"
                         + " | Invalid value [1] for configuration"
                         + " leader.replication.throttled.replicas: Value must be * or"

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 class KafkaAgreementTest {
     /// Defaults that differ on purpose: the cluster can assign the node id, thread counts depend on
     /// the machine, socket buffers adapt, separate controllers are optional, and an unresponsive
-    /// node is fenced sooner.
+    /// node is fenced sooner. Uploads start sooner, on fewer threads.
     private static final Set<String> DIFFERENT_DEFAULT =
             Set.of(
                     "node.id",
@@ -34,7 +34,10 @@ class KafkaAgreementTest {
                     "socket.send.buffer.bytes",
                     "socket.receive.buffer.bytes",
                     "controller.listener.names",
-                    "broker.session.timeout.ms");
+                    "broker.session.timeout.ms",
+                    "remote.log.manager.task.interval.ms",
+                    "remote.log.manager.copier.thread.pool.size",
+                    "remote.log.manager.expiration.thread.pool.size");
 
     private static final Set<String> DIFFERENT_VALID_VALUES =
             Set.of(
@@ -46,6 +49,8 @@ class KafkaAgreementTest {
                     "broker.session.timeout.ms",
                     "leader.replication.throttled.replicas",
                     "follower.replication.throttled.replicas",
+                    "remote.log.manager.task.interval.ms",
+                    "remote.list.offsets.request.timeout.ms",
                     "max.connections.per.ip.overrides");
 
     /// Kafka allows dynamic changes of these; here they are read-only.
@@ -54,6 +59,10 @@ class KafkaAgreementTest {
                     "config.providers",
                     "principal.builder.class",
                     "metric.reporters",
+                    "remote.log.manager.copier.thread.pool.size",
+                    "remote.log.manager.expiration.thread.pool.size",
+                    "remote.log.reader.threads",
+                    "remote.list.offsets.request.timeout.ms",
                     "ssl.endpoint.identification.algorithm",
                     "ssl.engine.factory.class",
                     "listeners",
@@ -138,10 +147,7 @@ class KafkaAgreementTest {
 
     @Test
     void knowsEveryTopicSettingOfKafka() {
-        assertThat(
-                        lines("kafka-topic-settings.txt")
-                                .filter(kafka -> !kafka.name().equals("remote.storage.enable"))
-                                .flatMap(KafkaAgreementTest::topicDiffers))
+        assertThat(lines("kafka-topic-settings.txt").flatMap(KafkaAgreementTest::topicDiffers))
                 .isEmpty();
     }
 

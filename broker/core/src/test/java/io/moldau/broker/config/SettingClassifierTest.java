@@ -28,7 +28,7 @@ class SettingClassifierTest {
             delimiter = '|',
             value = {
                 "client.quota.callback.class=com.example.Quotas | would not be enforced",
-                "remote.log.storage.system.enable=true | remote storage could not be read",
+                "remote.log.storage.system.enable=true | requires remote.storage.url",
                 "zookeeper.metadata.migration.enable=true | would not be migrated",
                 "host.name=127.0.0.1 | would listen on every interface",
                 "ssl.client.auht=required | did you mean ssl.client.auth?",
@@ -51,6 +51,22 @@ class SettingClassifierTest {
         assertThat(config.originals()).doesNotContainKey(key);
         assertThat(config.warnings())
                 .containsExactly(key + " has no effect: it is listed in ignored.settings.");
+    }
+
+    @Test
+    void acceptsKafkasSwitchForTieredStorageWithAStoreAndExplainsItsPlugInSettings() {
+        var config =
+                BrokerConfig.load(
+                        sources(
+                                "remote.log.storage.system.enable=true",
+                                "remote.storage.url=s3://logs",
+                                "rsm.config.storage.s3.bucket.name=logs"));
+
+        assertThat(config.warnings())
+                .singleElement()
+                .asString()
+                .startsWith("rsm.config.")
+                .contains("name the store with remote.storage.url");
     }
 
     @Test

@@ -21,6 +21,7 @@ import io.moldau.broker.config.definition.SettingTable;
 import io.moldau.broker.config.definition.ShareSettings;
 import io.moldau.broker.config.definition.SourceSettings;
 import io.moldau.broker.config.definition.StreamsSettings;
+import io.moldau.broker.config.definition.TieringSettings;
 import io.moldau.broker.config.definition.TlsSettings;
 import io.moldau.broker.config.definition.TokenSettings;
 import io.moldau.broker.config.definition.TopicSetting;
@@ -86,6 +87,8 @@ final class SettingsDocument {
         broker(text, "Delegation tokens", TokenSettings.ALL);
         broker(text, "Schema registry", SchemaRegistrySettings.ALL);
         broker(text, "Object store", ObjectStoreSettings.ALL);
+        broker(text, "Tiered storage", TieringSettings.ALL);
+        broker(text, "Defaults for tiered topics", TieringSettings.TOPIC_DEFAULTS);
         broker(text, "Access control", AccessSettings.ALL);
         broker(text, "Quotas", QuotaSettings.ALL);
         broker(text, "Limits", LimitSettings.ALL);
@@ -125,7 +128,7 @@ final class SettingsDocument {
                     validValues(setting),
                     setting.updateMode()
                             + (CommonSettings.contains(setting.name()) ? ", common" : ""),
-                    description(setting));
+                    setting.documentation());
         }
     }
 
@@ -144,7 +147,7 @@ final class SettingsDocument {
                     code(topic.name()),
                     defaultOf(topic.setting()),
                     validValues(topic.setting()),
-                    description(topic.setting()),
+                    topic.setting().documentation(),
                     topic.synonymNames().stream()
                             .map(SettingsDocument::code)
                             .collect(Collectors.joining(", ")));
@@ -221,13 +224,6 @@ final class SettingsDocument {
                 .filter(values -> !values.isEmpty())
                 .map(values -> type + " " + code(values))
                 .orElse(type);
-    }
-
-    private static String description(Setting setting) {
-        return setting.documentation()
-                + setting.unsupportedFeature()
-                        .map(feature -> " *No effect: there is no support for " + feature + ".*")
-                        .orElse("");
     }
 
     private static String codes(Set<String> names) {

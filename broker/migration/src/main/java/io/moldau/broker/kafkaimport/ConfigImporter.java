@@ -73,7 +73,7 @@ final class ConfigImporter {
                 && Boolean.parseBoolean(value.strip())) {
             findings.reject(
                     describe(resource),
-                    "it uses tiered storage, and the records in remote storage could not be read: copy it with moldau link, or set remote.storage.enable=false and remote.log.delete.on.disable=true in Kafka, which deletes them");
+                    "it uses tiered storage, and Moldau cannot read the objects of a Kafka plug-in: copy it with moldau link, or set remote.storage.enable=false and remote.log.delete.on.disable=true in Kafka, which deletes them");
         } else if (isIgnored(resource, name, value)) {
             findings.omit(subject, "--ignore-setting names it");
         } else if (OBSOLETE.matcher(name).matches()) {

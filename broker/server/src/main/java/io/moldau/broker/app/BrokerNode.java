@@ -33,6 +33,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -328,7 +329,7 @@ public final class BrokerNode implements AutoCloseable {
         var commands = new ArrayList<>(settings.reportCommands());
         settings.logDirReportCommand().ifPresent(commands::add);
         for (var command : commands) {
-            var _ =
+            var report =
                     quorum.submit(command)
                             .exceptionally(error -> {
                                 LOGGER.atWarn()
@@ -338,6 +339,10 @@ public final class BrokerNode implements AutoCloseable {
                                                         + " cluster");
                                 return null;
                             });
+            // The other nodes reject tiered topics until they know that this one has a store.
+            if (ObjectStoreSetup.isConfigured(config)) {
+                report.completeOnTimeout(null, Subsystem.READ_TIMEOUT_S, TimeUnit.SECONDS).join();
+            }
         }
     }
 

@@ -9,6 +9,7 @@ import io.moldau.broker.config.ConfigAlteration;
 import io.moldau.broker.config.ConfigAlteration.Operation;
 import io.moldau.broker.config.ConfigChangeValidator;
 import io.moldau.broker.config.InvalidSettingException;
+import io.moldau.broker.config.TieredTopicRules;
 import io.moldau.metadata.MetadataCommand;
 import io.moldau.metadata.MetadataCommand.AlterConfigs;
 import io.moldau.metadata.MetadataCommand.ConfigOp;
@@ -223,6 +224,15 @@ public final class ConfigAdminManager {
             Map<String, String> after,
             AlterConfigs command,
             boolean validateOnly) {
+        var conflict =
+                new TieredTopicRules(settings.get(), metadata.image()).rejection(resource, after);
+        if (conflict.isPresent()) {
+            var error =
+                    resource.type() == ConfigResource.Type.TOPIC
+                            ? Errors.INVALID_CONFIG
+                            : Errors.INVALID_REQUEST;
+            return CompletableFuture.completedFuture(new ItemResult(error, conflict.get()));
+        }
         if (!resource.equals(localBroker)) {
             return applyIfPermitted(command, after, validateOnly);
         }

@@ -6,6 +6,7 @@ import io.moldau.broker.api.TopicNameRules;
 import io.moldau.broker.config.BrokerConfig;
 import io.moldau.broker.config.ConfigAlteration;
 import io.moldau.broker.config.ConfigChangeValidator;
+import io.moldau.broker.config.TieredTopicRules;
 import io.moldau.broker.config.definition.LimitSettings;
 import io.moldau.broker.config.definition.LogSettings;
 import io.moldau.broker.quota.MutationQuota;
@@ -141,13 +142,18 @@ public record TopicCreator(
             case ConfigAlteration.Rejected(var error, var message) ->
                     new Validation.Invalid(error, message);
             case ConfigAlteration.Accepted(var overrides) ->
-                    new Validation.Valid(
-                            command(
-                                    requested.name(),
-                                    requested.numPartitions(),
-                                    requested.replicationFactor(),
-                                    replicas,
-                                    overrides));
+                    new TieredTopicRules(settings.get(), metadata.image())
+                            .ofTopic(requested.name(), overrides)
+                            .<Validation>map(
+                                    reason -> new Validation.Invalid(Errors.INVALID_CONFIG, reason))
+                            .orElseGet(() ->
+                                    new Validation.Valid(
+                                            command(
+                                                    requested.name(),
+                                                    requested.numPartitions(),
+                                                    requested.replicationFactor(),
+                                                    replicas,
+                                                    overrides)));
         };
     }
 

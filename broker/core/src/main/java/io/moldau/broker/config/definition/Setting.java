@@ -11,17 +11,13 @@ import org.apache.kafka.common.config.ConfigException;
 /// @param validator rejects values that have the right type but are invalid
 /// @param documentation the text for DescribeConfigs and `docs/settings.md`; never copied from
 ///   Kafka
-/// @param unsupportedFeature the unsupported feature that the setting belongs to, such as "tiered
-///   storage"; its value is then stored and described but has no effect. Empty if the setting is
-///   honored.
 public record Setting(
         String name,
         ConfigDef.Type type,
         Optional<String> defaultValue,
         Optional<Validator> validator,
         String documentation,
-        UpdateMode updateMode,
-        Optional<String> unsupportedFeature) {
+        UpdateMode updateMode) {
 
     public static Setting ofType(
             String name, ConfigDef.Type type, Object defaultValue, String documentation) {
@@ -31,8 +27,7 @@ public record Setting(
                 Optional.of(defaultValue.toString()),
                 Optional.empty(),
                 documentation,
-                UpdateMode.READ_ONLY,
-                Optional.empty());
+                UpdateMode.READ_ONLY);
     }
 
     /// Defines a setting that has no default value.
@@ -43,8 +38,7 @@ public record Setting(
                 Optional.empty(),
                 Optional.empty(),
                 documentation,
-                UpdateMode.READ_ONLY,
-                Optional.empty());
+                UpdateMode.READ_ONLY);
     }
 
     /// Defines a broker setting that Moldau does not know. Its value is stored for the plug-ins and
@@ -83,13 +77,7 @@ public record Setting(
 
     public Setting withValidator(Validator newValidator) {
         return new Setting(
-                name,
-                type,
-                defaultValue,
-                Optional.of(newValidator),
-                documentation,
-                updateMode,
-                unsupportedFeature);
+                name, type, defaultValue, Optional.of(newValidator), documentation, updateMode);
     }
 
     Setting clusterWide() {
@@ -103,33 +91,12 @@ public record Setting(
     }
 
     Setting withUpdateMode(UpdateMode mode) {
-        return new Setting(
-                name, type, defaultValue, validator, documentation, mode, unsupportedFeature);
+        return new Setting(name, type, defaultValue, validator, documentation, mode);
     }
 
     /// Returns a copy with a different name.
     public Setting withName(String newName) {
-        return new Setting(
-                newName,
-                type,
-                defaultValue,
-                validator,
-                documentation,
-                updateMode,
-                unsupportedFeature);
-    }
-
-    /// Marks the setting as part of an unsupported feature: its value is stored and described but
-    /// has no effect.
-    public Setting unsupported(String feature) {
-        return new Setting(
-                name,
-                type,
-                defaultValue,
-                validator,
-                documentation,
-                updateMode,
-                Optional.of(feature));
+        return new Setting(newName, type, defaultValue, validator, documentation, updateMode);
     }
 
     public boolean sensitive() {

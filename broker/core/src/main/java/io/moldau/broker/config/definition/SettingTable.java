@@ -25,6 +25,7 @@ public final class SettingTable {
                             SchemaRegistrySettings.ALL,
                             ObjectStoreSettings.ALL,
                             TieringSettings.ALL,
+                            TieringSettings.TOPIC_DEFAULTS,
                             QuotaSettings.ALL,
                             LimitSettings.ALL,
                             MetricsSettings.ALL,

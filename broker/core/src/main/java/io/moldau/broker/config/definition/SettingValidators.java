@@ -50,18 +50,6 @@ public final class SettingValidators {
             LambdaValidator.with(
                     (name, value) -> checkOutcomes(name, (List<?>) value), () -> OUTCOME_FORMAT);
 
-    static final Validator NO_REMOTE_STORAGE =
-            LambdaValidator.with(
-                    (name, value) -> {
-                        if (Boolean.TRUE.equals(value)) {
-                            throw new ConfigException(
-                                    name,
-                                    value,
-                                    "Value must be false: tiered storage is not supported");
-                        }
-                    },
-                    () -> "false");
-
     private SettingValidators() {}
 
     /// Parses `host:count,…`. The host may be an IPv6 address, so each entry is split at its last

@@ -76,7 +76,34 @@ public final class TieringSettings {
                             "How long a search for a timestamp or a leader epoch waits for the object store.")
                     .withValidator(Range.between(1, 3_600_000));
 
-    static final List<Setting> ALL =
+    public static final List<Setting> TOPIC_DEFAULTS =
+            List.of(
+                    ofLong(
+                                    "log.local.retention.ms",
+                                    -2,
+                                    "How long a tiered topic keeps uploaded segments on the local disks; -2 means as long as retention.ms, and -1 no time limit.")
+                            .withValidator(Range.atLeast(-2))
+                            .clusterWide(),
+                    ofLong(
+                                    "log.local.retention.bytes",
+                                    -2,
+                                    "The local size of a tiered partition above which uploaded segments are deleted locally; -2 means retention.bytes, and -1 no size limit.")
+                            .withValidator(Range.atLeast(-2))
+                            .clusterWide(),
+                    ofLong(
+                                    "log.remote.copy.lag.ms",
+                                    0,
+                                    "A closed segment is uploaded when its newest record is this old, or when the lag in bytes is reached; 0 means at once, and -1 the local retention time.")
+                            .withValidator(Range.atLeast(-1))
+                            .clusterWide(),
+                    ofLong(
+                                    "log.remote.copy.lag.bytes",
+                                    -1,
+                                    "A closed segment is uploaded when this many bytes follow it, or when the lag in time is reached; 0 means at once, and -1 the local retention size.")
+                            .withValidator(Range.atLeast(-1))
+                            .clusterWide());
+
+    public static final List<Setting> ALL =
             List.of(
                     CACHE_DIR,
                     CACHE_BYTES,

@@ -17,7 +17,6 @@ import org.apache.kafka.common.config.ConfigDef.Range;
 
 /// Defines the topic settings and the broker settings that supply their defaults.
 final class TopicSettings {
-    static final String TIERED_STORAGE = "tiered storage";
 
     private static final Map<String, Setting> BROKER_DEFAULTS =
             Stream.of(
@@ -26,7 +25,8 @@ final class TopicSettings {
                             LogSettings.FLUSHING,
                             LogSettings.RECORDS,
                             LogSettings.TOPICS,
-                            CleanerSettings.TOPIC_DEFAULTS)
+                            CleanerSettings.TOPIC_DEFAULTS,
+                            TieringSettings.TOPIC_DEFAULTS)
                     .flatMap(List::stream)
                     .collect(Collectors.toMap(Setting::name, setting -> setting));
 
@@ -145,45 +145,20 @@ final class TopicSettings {
                                     "remote.storage.enable",
                                     false,
                                     "Whether closed segments are copied to the object store that remote.storage.url names.")),
-                    withoutSynonyms(
-                            ofLong(
-                                            "local.retention.ms",
-                                            -2,
-                                            "How long segments that are in remote storage are also"
-                                                    + " retained on local disk.")
-                                    .withValidator(Range.atLeast(-2))),
-                    withoutSynonyms(
-                            ofLong(
-                                            "local.retention.bytes",
-                                            -2,
-                                            "The total size of the segments in remote storage that"
-                                                    + " are also retained on local disk.")
-                                    .withValidator(Range.atLeast(-2))),
-                    withoutSynonyms(
-                            ofLong(
-                                            "remote.copy.lag.ms",
-                                            0,
-                                            "How long the copy of a closed segment to remote"
-                                                    + " storage is delayed.")
-                                    .withValidator(Range.atLeast(-1))),
-                    withoutSynonyms(
-                            ofLong(
-                                            "remote.copy.lag.bytes",
-                                            -1,
-                                            "The total size of closed segments up to which the copy"
-                                                    + " to remote storage is delayed.")
-                                    .withValidator(Range.atLeast(-1))),
+                    overriding("log.local.retention.ms", "local.retention.ms"),
+                    overriding("log.local.retention.bytes", "local.retention.bytes"),
+                    overriding("log.remote.copy.lag.ms", "remote.copy.lag.ms"),
+                    overriding("log.remote.copy.lag.bytes", "remote.copy.lag.bytes"),
                     withoutSynonyms(
                             ofBoolean(
                                     "remote.log.copy.disable",
                                     false,
-                                    "Whether copying segments to remote storage is paused.")),
+                                    "Whether uploads are stopped. The remote records remain readable, and new records stay local for the whole retention.")),
                     withoutSynonyms(
                             ofBoolean(
                                     "remote.log.delete.on.disable",
                                     false,
-                                    "Whether remote segments are deleted when remote"
-                                            + " storage is disabled.")));
+                                    "Whether remote.storage.enable may be set to false, which deletes the records that are only in the object store.")));
 
     static final List<TopicSetting> ALL =
             Stream.of(SEGMENTS, RETENTION, DURABILITY, RECORDS, GROUPS, TIERED)

@@ -56,6 +56,11 @@ public record TopicConfigs(Map<String, String> overrides, SortedSet<String> unsu
                     "leader.replication.throttled.replicas",
                     "follower.replication.throttled.replicas");
 
+    /// Each cluster has its own object store, or none, so a link neither copies nor changes these.
+    public static boolean isForTieredStorage(String name) {
+        return name.startsWith("remote.") || name.startsWith("local.retention.");
+    }
+
     public static TopicConfigs of(Config source, BrokerConfig local) {
         var validator = new ConfigChangeValidator(local);
         var overrides = new TreeMap<String, String>();
@@ -81,7 +86,9 @@ public record TopicConfigs(Map<String, String> overrides, SortedSet<String> unsu
     public static Map<String, String> valuesOf(Config source) {
         var values = new TreeMap<String, String>();
         for (var entry : source.entries()) {
-            if (entry.value() != null && !IGNORED.contains(entry.name())) {
+            if (entry.value() != null
+                    && !IGNORED.contains(entry.name())
+                    && !isForTieredStorage(entry.name())) {
                 values.put(entry.name(), entry.value());
             }
         }

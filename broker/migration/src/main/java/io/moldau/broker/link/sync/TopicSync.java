@@ -184,12 +184,14 @@ final class TopicSync {
             LinkContext.await(link.submit(TopicPlacement.withAssignment(grow, link.image(), load)));
         }
         var resource = TopicConfigs.resourceOf(local.name());
-        if (!overrides.equals(link.image().configs(resource))) {
-            var changes =
-                    overrides.entrySet().stream()
-                            .map(entry -> ConfigChange.set(entry.getKey(), entry.getValue()))
-                            .toList();
-            LinkContext.await(link.submit(new AlterConfigs(resource, changes, true)));
+        var current = new TreeMap<>(link.image().configs(resource));
+        current.keySet().removeIf(TopicConfigs::isForTieredStorage);
+        if (!overrides.equals(current)) {
+            var changes = new ArrayList<ConfigChange>();
+            overrides.forEach((name, value) -> changes.add(ConfigChange.set(name, value)));
+            current.keySet().removeAll(overrides.keySet());
+            current.keySet().forEach(name -> changes.add(ConfigChange.delete(name)));
+            LinkContext.await(link.submit(new AlterConfigs(resource, changes, false)));
         }
     }
 

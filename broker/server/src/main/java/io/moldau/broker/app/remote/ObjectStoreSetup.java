@@ -16,11 +16,15 @@ import java.util.Optional;
 public final class ObjectStoreSetup {
     private ObjectStoreSetup() {}
 
+    public static boolean isConfigured(BrokerConfig config) {
+        return config.find(ObjectStoreSettings.URL).filter(url -> !url.isBlank()).isPresent();
+    }
+
     /// Returns empty, and loads no class of the store, if `remote.storage.url` is not set.
     ///
     /// @throws InvalidSettingException if the store's settings are invalid
     public static Optional<StoreConfig> storeConfig(BrokerConfig config) {
-        if (config.find(ObjectStoreSettings.URL).filter(url -> !url.isBlank()).isEmpty()) {
+        if (!isConfigured(config)) {
             return Optional.empty();
         }
         // Only the defined settings, because a client can add others dynamically.
