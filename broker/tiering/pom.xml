@@ -14,4 +14,15 @@
   <dependencies>
     <dependency><groupId>io.moldau</groupId><artifactId>broker-core</artifactId></dependency>
   </dependencies>
+
+  <profiles>
+    <!-- Inactive in the quick build, which has no tests. -->
+    <profile>
+      <id>tests</id>
+      <activation><property><name>!quick</name></property></activation>
+      <dependencies>
+        <dependency><groupId>io.moldau</groupId><artifactId>broker-core</artifactId><type>test-jar</type><scope>test</scope></dependency>
+      </dependencies>
+    </profile>
+  </profiles>
 </project>

@@ -1,0 +1,148 @@
+package io.moldau.broker.app;
+
+import static io.moldau.broker.app.TieredClients.until;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.moldau.cli.CommandResult;
+import io.moldau.testing.Tier;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+import org.apache.kafka.clients.admin.OffsetSpec;
+import org.apache.kafka.clients.admin.RecordsToDelete;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.config.ConfigResource;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Tests a node with a tiered topic whose metadata, store or topic is lost or replaced.
+@Tag(Tier.FULL)
+class TieredRestartTest {
+    @TempDir Path directory;
+    private Path store;
+    private Path data;
+    private BrokerNode node;
+    private TieredClients clients;
+
+    @BeforeEach
+    void fillTopic() throws Exception {
+        store = directory.resolve("store");
+        data = directory.resolve("data");
+        start(store);
+        clients.create("orders", List.of(node.nodeId()));
+        clients.produce("orders", 0, 25);
+        clients.awaitLocalStart("orders", 20);
+    }
+
+    private void start(Path storeRoot) throws IOException {
+        var settings = new HashMap<>(TieredClients.settings(storeRoot));
+        settings.put("remote.storage.sweep.interval.ms", "100");
+        settings.put("topic.trash.retention.ms", "3600000");
+        node = InProcessNodes.startNode(DataFixture.settings(settings, data));
+        clients = TieredClients.of(node);
+    }
+
+    @AfterEach
+    void stop() {
+        clients.close();
+        node.close();
+    }
+
+    private void assertRecords(int count) {
+        assertThat(clients.readAll("orders")).isEqualTo(IntStream.range(0, count).boxed().toList());
+    }
+
+    @Test
+    void recoveryFromOldMetadataAdoptsTheLaterSegments() throws Exception {
+        stop();
+        DataFixture.copy(data, directory.resolve("old"));
+        start(store);
+        clients.produce("orders", 25, 65);
+        clients.awaitLocalStart("orders", 60);
+        stop();
+        DataFixture.remove(data);
+        Files.move(directory.resolve("old"), data);
+
+        CommandResult.of("recover --yes --data " + data).assertSuccess();
+        start(store);
+
+        clients.produce("orders", 60, 75);
+        clients.awaitLocalStart("orders", 70);
+        assertRecords(75);
+        assertThat(TieredClients.segments(store, node, "orders")).hasSize(7);
+    }
+
+    @Test
+    void nodeWithAnotherStoreNeitherUploadsNorDeletesLocalRecords() throws Exception {
+        stop();
+        var other = directory.resolve("other");
+        start(other);
+
+        clients.produce("orders", 25, 45);
+        until(() ->
+                CommandResult.of("cluster health -b " + clients.bootstrap())
+                        .text()
+                        .contains("same remote.storage.url"));
+
+        assertThat(TieredClients.segments(other, node, "orders")).isEmpty();
+        assertThat(clients.offset("orders", OffsetSpec.earliestLocal())).isEqualTo(20);
+        stop();
+        start(store);
+        clients.awaitLocalStart("orders", 40);
+        assertRecords(45);
+    }
+
+    @Test
+    void trashKeepsTheObjectsAndPurgingEmptiesTheStore() throws Exception {
+        clients.admin().deleteTopics(List.of("orders")).all().get();
+        stop();
+        start(store);
+
+        CommandResult.of("topics undelete orders -b " + clients.bootstrap()).assertSuccess();
+
+        assertRecords(25);
+        clients.alter(ConfigResource.Type.BROKER, "", "topic.trash.retention.ms=0");
+        clients.admin().deleteTopics(List.of("orders")).all().get();
+        until(() -> TieredClients.objects(store).isEmpty());
+    }
+
+    @Test
+    void linkTiersItsCopyAndFollowsTheStartOfATieredSource() throws Exception {
+        var settings =
+                DataFixture.settings(TieredClients.settings(store), directory.resolve("target"));
+        try (var target = InProcessNodes.startNode(settings);
+                var copy = TieredClients.of(target)) {
+            var at = " -b " + copy.bootstrap();
+            CommandResult.of("link create old --from " + clients.bootstrap() + at).assertSuccess();
+            CommandResult.of("link status old --wait" + at).assertSuccess();
+            copy.alter(
+                    ConfigResource.Type.TOPIC,
+                    "orders",
+                    "remote.storage.enable=true",
+                    "local.retention.bytes=1");
+            copy.awaitLocalStart("orders", 10);
+
+            clients.admin()
+                    .deleteRecords(
+                            Map.of(
+                                    new TopicPartition("orders", 0),
+                                    RecordsToDelete.beforeOffset(4)))
+                    .all()
+                    .get();
+            clients.produce("orders", 25, 45);
+            until(() -> copy.offset("orders", OffsetSpec.earliest()) == 4);
+            CommandResult.of("link verify old --wait 60" + at).assertSuccess();
+            CommandResult.of("link promote old --idle 0" + at).assertSuccess();
+
+            assertThat(copy.readAll("orders")).isEqualTo(IntStream.range(4, 45).boxed().toList());
+            assertThat(clients.readAll("orders")).as("the clusters share the store").hasSize(41);
+        }
+    }
+}
