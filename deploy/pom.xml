@@ -191,7 +191,7 @@
               </arguments>
             </configuration>
           </execution>
-          <!-- A training run writes the AOT cache (JEP 483, 514, 515). Without it the executable only starts more slowly. -->
+          <!-- Training runs write the AOT caches (JEP 483, 514, 515). Without them the executable only starts more slowly. -->
           <execution>
             <id>start-up-cache</id>
             <phase>package</phase>

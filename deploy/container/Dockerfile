@@ -7,6 +7,7 @@ RUN useradd --uid 1001 --no-create-home moldau && mkdir /tmp/kafka-logs && chown
 
 COPY deploy/target/moldau /usr/local/bin/moldau
 COPY deploy/target/moldau.aot /usr/local/bin/moldau.aot
+COPY deploy/target/moldau-tools.aot /usr/local/bin/moldau-tools.aot
 COPY deploy/container/entrypoint /usr/local/bin/moldau-entrypoint
 # The start script of the apache/kafka image, which Testcontainers runs.
 COPY deploy/container/kafka-run /etc/kafka/docker/run

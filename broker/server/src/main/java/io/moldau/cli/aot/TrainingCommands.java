@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/// Runs the commands of [AotTraining] in its process and discards their output.
+/// Runs the commands of [AotTraining] in this process and discards their output.
 final class TrainingCommands {
     private static final int ROUNDS = 3;
     private static final int RECORDS = 1000;
@@ -26,12 +26,17 @@ final class TrainingCommands {
         return new CliSession(InputStream.nullInputStream(), NULL_OUTPUT, System.err, true);
     }
 
-    /// Runs the common commands once, and produces and consumes with each of the common codecs.
-    static void runAll(String broker) {
+    /// Produces and consumes with each of the common codecs.
+    static void runClients(String broker) {
         run("topics create training --if-not-exists --partitions 3 -b " + broker);
         for (int round = 0; round < ROUNDS; round++) {
             produceAndConsume(broker, round);
         }
+    }
+
+    /// Also runs the common administrative commands once.
+    static void runAll(String broker) {
+        runClients(broker);
         for (var line :
                 List.of(
                         "topics list",
@@ -42,12 +47,13 @@ final class TrainingCommands {
                         "groups describe readers",
                         "groups reset-offsets readers --to earliest",
                         "cluster info",
+                        "nodes list",
                         "cluster nodes --format json")) {
             run(line + " -b " + broker);
         }
     }
 
-    static void produceAndConsume(String broker, int round) {
+    private static void produceAndConsume(String broker, int round) {
         var codecs = new String[] {"none", "lz4", "zstd"};
         var lines =
                 IntStream.range(0, RECORDS)
