@@ -12,9 +12,10 @@
 #   JMX_PORT             the remote JMX port of a node; also KAFKA_JMX_PORT, KAFKA_JMX_OPTS and KAFKA_JMX_HOSTNAME
 #   MOLDAU_JMX=off       ignore these, and the Java agents and JMX options in KAFKA_OPTS
 #   CLASSPATH            plug-in jars, searched after Moldau's own classes
-#   MOLDAU_AOT=off       neither use nor create the AOT cache, which shortens startup
+#   MOLDAU_AOT=off       neither use nor create the caches that shorten startup and warm-up
 
 java_min_version=25
+processors=''
 
 # Sets java_bin and java_id and succeeds if directory $1 contains a supported Java version.
 try_java() {
@@ -118,10 +119,22 @@ broker_options() {
     limit_inlining
 }
 
+has_few_processors() {
+    [ "${processors:=$(nproc 2>/dev/null || getconf _NPROCESSORS_ONLN)}" -le 4 ]
+}
+
 # On few processors, the JIT compiler takes up to half of the CPU time for minutes. Less inlining halves its work.
 limit_inlining() {
-    if [ "$(nproc 2>/dev/null || getconf _NPROCESSORS_ONLN)" -le 4 ]; then
+    if has_few_processors; then
         options="$options -XX:FreqInlineSize=80 -XX:InlineSmallCode=500 -XX:MaxInlineLevel=9"
+    fi
+}
+
+# With the profiles of the AOT cache, the JVM would compile during the start what only the start needs, which on few
+# processors costs more CPU time than the start itself. These options make it check a method's counters less often.
+defer_compilation() {
+    if has_few_processors; then
+        options="$options -XX:Tier0InvokeNotifyFreqLog=9 -XX:Tier2InvokeNotifyFreqLog=14 -XX:Tier2BackedgeNotifyFreqLog=17"
     fi
 }
 
@@ -143,21 +156,57 @@ fuzz_options() {
     limit_inlining
 }
 
-# Sets aot to the AOT cache to use, and MOLDAU_AOT_FILE to the path at which the process may create one for later starts.
-find_aot() {
-    aot=''
+# Sets sharing to the options that select a cache of classes for a process of kind $1, node or tools. If this JVM and
+# executable have no AOT cache yet, MOLDAU_AOT_FILE is the path at which the process may create one for later starts.
+# If $2 is "archive", it may also write an archive of its classes.
+find_cache() {
+    sharing=-XX:AOTMode=auto
+    unset MOLDAU_AOT_FILE
     [ "$MOLDAU_AOT" = off ] && return
-    cache=${XDG_CACHE_HOME:-$HOME/.cache}/moldau
     stamp=$(stat -Lc '%s-%Y' "$self" 2>/dev/null || stat -Lf '%z-%m' "$self")
-    local_aot="$cache/$(printf '%s' "$java_id-$stamp" | tr -cd 'A-Za-z0-9.+_-').aot"
+    cache=${XDG_CACHE_HOME:-$HOME/.cache}/moldau/$(printf '%s' "$java_id-$stamp" | tr -cd 'A-Za-z0-9.+_-')
     # A locally created cache matches this JVM and executable. The one next to the executable matches only the JVM and
     # executable that it was packaged with.
-    if [ -r "$local_aot" ]; then
-        aot=$local_aot
-    else
-        [ -r "${self%/*}/moldau.aot" ] && aot=${self%/*}/moldau.aot
-        export MOLDAU_AOT_FILE="$local_aot"
+    [ -r "$cache.aot" ] || export MOLDAU_AOT_FILE="$cache.aot"
+    for base in "$cache" "${self%/*}/moldau"; do
+        [ -r "$base.aot" ] || continue
+        [ "$1" = tools ] && [ -r "$base-tools.aot" ] && base=$base-tools
+        cache_option=-XX:AOTCache=$base.aot cache_property=-Dmoldau.aot=$base.aot
+        return
+    done
+    # Until then, a node that ends early leaves an archive of its classes. The JVM rejects AOTMode with an archive.
+    if [ -r "$cache.jsa" ]; then
+        sharing='' cache_option=-XX:SharedArchiveFile=$cache.jsa
+    elif [ "$2" = archive ] && [ -z "$CLASSPATH" ] && [ -r "${java_bin%/bin/java}/lib/server/classes_coh.jsa" ]; then
+        sharing=-XX:+RecordDynamicDumpInfo cache_property=-Dmoldau.archive=$cache.jsa
     fi
+}
+
+# Runs the training of the cache $1, node or tools. Its log is shown only if it fails.
+record_training() {
+    # shellcheck disable=SC2086
+    "$java_bin" $common $options -XX:AOTMode=record "-XX:AOTConfiguration=$work_dir/$1.config" -Xlog:disable -cp "$self" \
+        io.moldau.cli.aot.AotTraining "$1" "$work_dir/$1" 2>"$work_dir/$1.log" && return
+    tail -n 100 "$work_dir/$1.log" >&2
+    return 1
+}
+
+# Writes the file $2 from the training $1.
+create_cache() {
+    # shellcheck disable=SC2086
+    "$java_bin" $common $options -XX:AOTMode=create "-XX:AOTConfiguration=$work_dir/$1.config" "-XX:AOTCache=$2" \
+        -Xlog:disable -cp "$self"
+}
+
+# Creates the cache of nodes, $1, and that of the other processes beside it. Writing a cache uses only one processor.
+train() {
+    record_training node || return
+    create_cache node "$1" &
+    tool_options
+    options="$options -XX:-AOTRecordTraining"
+    record_training tools && create_cache tools "${1%.aot}-tools.aot"
+    status=$?
+    wait $! && return $status
 }
 
 # Java decodes arguments, environment variables and file names with the locale's charset. In the C locale, which is also
@@ -229,7 +278,7 @@ read_kafka_opts
 # The first two system properties save a fifth of the startup work: reflection generates no classes for its few calls, and
 # Netty's JFR events are disabled (set io.netty.jfr.enabled=true to record them). Netty's leak detection
 # would record a stack trace for one buffer in 128.
-common="-XX:+UseCompactObjectHeaders -XX:-UsePerfData
+common="-XX:+UseCompactObjectHeaders -XX:-UsePerfData -XX:+UnlockDiagnosticVMOptions
     -Djdk.reflect.useNativeAccessorOnly=true -Dio.netty.jfr.enabled=false -Dio.netty.leakDetection.level=disabled
     --sun-misc-unsafe-memory-access=allow --enable-native-access=ALL-UNNAMED"
 terminal=false
@@ -248,7 +297,7 @@ jmx='' kafka_opts=$KAFKA_OPTS
 if [ "$1" = start ] && [ "$MOLDAU_JMX" != off ]; then jmx_options; else remove_agents; fi
 collector=-XX:+UseSerialGC
 case "$1 $2" in
-    'start '*) broker_options ;;
+    'start '*) broker_options; defer_compilation ;;
     '--train '*) broker_options; collector=-XX:+UseSerialGC ;;
     'chaos sim') simulation_options ;;
     'chaos fuzz') fuzz_options ;;
@@ -262,19 +311,35 @@ case $all_options in
     *-XX:+UseSerialGC* | *-XX:+UseG1GC* | *-XX:+UseParallelGC* | *-XX:+UseShenandoahGC*) ;;
     *) common="$collector $common" ;;
 esac
+# A node gives the heap room under load, unless the user sizes it.
+case "$kafka_opts $MOLDAU_JVM_OPTS $JAVA_TOOL_OPTIONS $JDK_JAVA_OPTIONS $_JAVA_OPTIONS" in
+    *HeapFreeRatio=* | *G1PeriodicGC*) ;;
+    *) [ "$1" = start ] && [ -z "$KAFKA_HEAP_OPTS" ] && options="$options -Dmoldau.heap.resize=true" ;;
+esac
 if [ "$1" = --train ]; then
+    [ -w "$(dirname "$2")" ] || {
+        echo "moldau: --train needs the path of a file in a writable directory, such as ./moldau.aot." >&2
+        exit 2
+    }
     work_dir=$(mktemp -d) || exit 1
-    # shellcheck disable=SC2086
-    "$java_bin" $common $options "-XX:AOTCacheOutput=$2" -Xlog:disable -cp "$self" io.moldau.cli.aot.AotTraining "$work_dir"
+    train "${2:-moldau.aot}"
     status=$?
     rm -rf "$work_dir"
     exit $status
 fi
 # An agent adds a module that the cache lacks. The JVM would reject the cache, and not use its default one either.
 case $all_options in *-javaagent:* | *-Dcom.sun.management.*) MOLDAU_AOT=off ;; esac
-find_aot
+# Method profiles serve the C2 compiler. Without it, they would only cause more compilation at the start.
+case $all_options in *-XX:TieredStopAtLevel=1*) common="$common -XX:-AOTReplayTraining" ;; esac
+cache_option='' cache_property=''
+case $1 in
+    start) find_cache node archive ;;
+    --test-node) find_cache node ;;
+    --test-host) find_cache tools archive ;;
+    *) find_cache tools ;;
+esac
 # shellcheck disable=SC2086
-exec "$java_bin" $common $options ${aot:+"-XX:AOTCache=$aot" "-Dmoldau.aot=$aot"} -XX:AOTMode=auto -Xlog:disable \
+exec "$java_bin" $common $options $sharing ${cache_option:+"$cache_option"} ${cache_property:+"$cache_property"} -Xlog:disable \
     "-Dmoldau.executable=$self" "-Dmoldau.terminal=$terminal" $jmx $kafka_opts $MOLDAU_JVM_OPTS \
     -cp "$self${CLASSPATH:+:$CLASSPATH}" io.moldau.cli.Main "$@"
 exit 1

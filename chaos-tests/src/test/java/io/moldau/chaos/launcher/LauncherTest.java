@@ -357,6 +357,48 @@ class LauncherTest {
     }
 
     @Test
+    void commandsUseTheirOwnAotCache() throws Exception {
+        fakeJava("jvm/jdk", "25.0.3");
+        var nodeCache = Path.of(run("start").valueOf("MOLDAU_AOT_FILE"));
+        Files.createDirectories(nodeCache.getParent());
+        Files.createFile(nodeCache);
+        var toolsCache =
+                Files.createFile(Path.of(nodeCache.toString().replace(".aot", "-tools.aot")));
+
+        assertThat(run("topics").lines()).contains("-XX:AOTCache=" + toolsCache);
+        assertThat(run("start").lines()).contains("-XX:AOTCache=" + nodeCache);
+    }
+
+    @Test
+    void usesTheClassArchiveUntilThereIsAnAotCache() throws Exception {
+        var library = Files.createDirectories(fakeJava("jvm/jdk", "25.0.3").resolve("lib/server"));
+        Files.createFile(library.resolve("classes_coh.jsa"));
+        var first = run("start");
+        var archive = Path.of(first.valueOf("-Dmoldau.archive"));
+        Files.createDirectories(archive.getParent());
+
+        Files.createFile(archive);
+        var second = run("start");
+        Files.createFile(Path.of(first.valueOf("MOLDAU_AOT_FILE")));
+        var third = run("start");
+
+        assertThat(second.valueOf("-XX:SharedArchiveFile")).isEqualTo(archive.toString());
+        assertThat(second.valueOf("-Dmoldau.archive")).isEmpty();
+        assertThat(third.valueOf("-XX:SharedArchiveFile")).isEmpty();
+    }
+
+    @Test
+    void aNodeResizesItsHeapUnlessTheUserSizesIt() throws Exception {
+        fakeJava("jvm/jdk", "25.0.3");
+        var byDefault = run("start");
+
+        environment.put("MOLDAU_JVM_OPTS", "-XX:MaxHeapFreeRatio=70");
+
+        assertThat(byDefault.valueOf("-Dmoldau.heap.resize")).isEqualTo("true");
+        assertThat(run("start").valueOf("-Dmoldau.heap.resize")).isEmpty();
+    }
+
+    @Test
     void resolvesItsOwnPathThroughASymlink() throws Exception {
         // given
         fakeJava("jvm/jdk", "25.0.3");

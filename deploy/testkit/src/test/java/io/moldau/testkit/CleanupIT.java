@@ -8,6 +8,7 @@ import io.moldau.testing.Tier;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -18,6 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 class CleanupIT {
     @TempDir Path temporaryFiles;
 
+    private Map<String, String> environment = Map.of();
     private Process jvm;
 
     /// Starts two clusters and pauses a node. For each line of input, prints the clusters' health.
@@ -45,7 +47,7 @@ class CleanupIT {
     /// Returns the descendants of the JVM once its clusters run.
     private List<ProcessHandle> launch() throws IOException {
         var java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
-        jvm =
+        var builder =
                 new ProcessBuilder(
                                 java,
                                 "-XX:TieredStopAtLevel=1",
@@ -53,8 +55,9 @@ class CleanupIT {
                                 "-cp",
                                 System.getProperty("java.class.path"),
                                 Application.class.getName())
-                        .redirectErrorStream(true)
-                        .start();
+                        .redirectErrorStream(true);
+        builder.environment().putAll(environment);
+        jvm = builder.start();
         assertThat(jvm.inputReader().readLine()).isEqualTo("started");
         assertThat(temporaryFiles).isNotEmptyDirectory();
         return jvm.descendants().toList();
@@ -74,6 +77,23 @@ class CleanupIT {
 
         assertThat(processes).as("the host, the node and their shells").hasSize(4);
         assertNothingRemains(processes);
+    }
+
+    @Test
+    void aLaterJvmUsesTheClassesThatTheFirstHasArchived(@TempDir Path cacheHome)
+            throws IOException {
+        environment = Map.of("XDG_CACHE_HOME", cacheHome.toString());
+        var first = launch();
+        jvm.toHandle().destroyForcibly();
+        assertNothingRemains(first);
+
+        var host = broker(launch(), "--test-host");
+
+        var archives = cacheHome.resolve("moldau").toFile().listFiles();
+        assertThat(archives).hasSize(1);
+        assertThat(Path.of("/proc/" + host.pid() + "/maps"))
+                .content()
+                .contains(archives[0].getName());
     }
 
     @Test

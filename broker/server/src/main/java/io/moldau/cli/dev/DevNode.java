@@ -29,14 +29,14 @@ final class DevNode {
     private static final String JVM_OPTIONS = "MOLDAU_JVM_OPTS";
 
     /// All nodes start at once, and JIT compilation takes half of that time. These options raise
-    /// the compile thresholds and disable the eager compilation of methods that were hot in the AOT
-    /// training run.
+    /// the compile thresholds.
     private static final String DEFERRED_COMPILATION =
             String.join(
                     " ",
                     "-XX:+IgnoreUnrecognizedVMOptions",
-                    "-XX:+UnlockDiagnosticVMOptions",
-                    "-XX:-AOTReplayTraining",
+                    "-XX:Tier0InvokeNotifyFreqLog=10",
+                    "-XX:Tier2InvokeNotifyFreqLog=15",
+                    "-XX:Tier2BackedgeNotifyFreqLog=17",
                     "-XX:Tier4InvocationThreshold=50000",
                     "-XX:Tier4MinInvocationThreshold=6000",
                     "-XX:Tier4CompileThreshold=150000",

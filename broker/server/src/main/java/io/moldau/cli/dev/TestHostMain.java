@@ -7,17 +7,15 @@ import io.moldau.cli.dev.cluster.TestCluster;
 import io.moldau.cli.dev.control.ClusterRoutes;
 import io.moldau.cli.dev.control.ControlServer;
 import io.moldau.cli.dev.control.Route;
+import io.moldau.cli.node.ClassArchive;
+import io.moldau.cli.node.ClassPreloader;
 import java.io.IOException;
-import java.lang.invoke.MethodHandles;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import org.apache.kafka.clients.admin.AdminClientConfig;
 import org.apache.kafka.clients.admin.KafkaAdminClient;
-import org.apache.kafka.common.protocol.ApiKeys;
-import org.apache.kafka.common.protocol.Errors;
-import org.apache.kafka.common.protocol.types.Type;
 import org.apache.kafka.common.utils.Utils;
 
 /// The process that runs the clusters of one JVM that uses the test kit. It is shared so that only
@@ -36,6 +34,9 @@ public final class TestHostMain {
     private final ControlServer server;
     private final Map<Integer, Hosted> clusters = new ConcurrentHashMap<>();
 
+    /// Whether this process has loaded the classes of a node, which later processes need.
+    private volatile boolean hasRunNodes;
+
     private TestHostMain(Path directory, ControlServer server) {
         this.directory = directory;
         this.server = server;
@@ -45,44 +46,27 @@ public final class TestHostMain {
     public static void run(Path directory) {
         var output = System.out;
         SupervisorProcess.prepare();
-        preloadClasses();
+        ClassPreloader.start(List.of(AdminClientConfig.class, KafkaAdminClient.class));
         try {
             var host = new TestHostMain(directory, new ControlServer());
             output.println(host.server.add(host.routes()));
+            SupervisorProcess.awaitEnd(System.in);
+            host.stop();
         } catch (IOException e) {
             System.err.println(
                     "moldau: Cannot open the control endpoint on loopback: " + e.getMessage());
             Runtime.getRuntime().halt(ExitStatus.FAILURE);
         }
-        SupervisorProcess.awaitEnd(System.in);
+    }
+
+    private void stop() {
         var children = ProcessHandle.current().children().toList();
         children.forEach(ProcessHandle::destroyForcibly);
         children.forEach(child -> child.onExit().join());
-        Runtime.getRuntime().halt(ExitStatus.OK);
-    }
-
-    /// Without an AOT cache, the first cluster's start is mostly class loading on one thread. This
-    /// moves the classes that it needs last to another thread.
-    private static void preloadClasses() {
-        // Type and its subclasses initialize each other, which can deadlock on two threads.
-        initialize(Type.class);
-        Thread.ofPlatform()
-                .daemon()
-                .name("class-preloader")
-                .start(() -> {
-                    initialize(ApiKeys.class);
-                    initialize(Errors.class);
-                    initialize(AdminClientConfig.class);
-                    initialize(KafkaAdminClient.class);
-                });
-    }
-
-    private static void initialize(Class<?> type) {
-        try {
-            MethodHandles.publicLookup().ensureInitialized(type);
-        } catch (IllegalAccessException e) {
-            throw new IllegalStateException(e);
+        if (hasRunNodes) {
+            ClassArchive.writeIfMissing();
         }
+        Runtime.getRuntime().halt(ExitStatus.OK);
     }
 
     private List<Route> routes() {
@@ -120,6 +104,9 @@ public final class TestHostMain {
         } catch (RuntimeException | InterruptedException failure) {
             delete(id);
             throw failure;
+        }
+        if (!spec.faults()) {
+            hasRunNodes = true;
         }
         return Map.of("bootstrapServers", cluster.bootstrapServers(), "controlUrl", controlUrl);
     }

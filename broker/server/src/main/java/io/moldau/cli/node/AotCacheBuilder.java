@@ -1,26 +1,22 @@
 package io.moldau.cli.node;
 
 import java.io.IOException;
-import java.nio.file.FileAlreadyExistsException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Builds the AOT cache, which speeds up JVM startup, if there is none for this executable and JVM.
-/// The build starts after the broker has run for a while, has the lowest priority, and is cancelled
-/// when the broker exits.
+/// Builds the AOT caches, which shorten startup and warm-up, if there are none for this executable
+/// and JVM. The build starts after the broker has run for a while, has the lowest priority, and is
+/// cancelled when the broker exits; see [ClassArchive] for that case.
 ///
 /// The launcher selects the cache file, and passes the path for a missing one in `MOLDAU_AOT_FILE`.
 final class AotCacheBuilder {
     private static final Logger LOGGER = LoggerFactory.getLogger(AotCacheBuilder.class);
     private static final Duration BUILD_DELAY = Duration.ofSeconds(10);
-    private static final Duration STALE_LOCK_AGE = Duration.ofMinutes(10);
 
     /// Runs in a separate process, because the broker may be killed. It checks every second that
     /// the broker, $2, is alive, and ignores the Ctrl-C that both receive, so that it can clean up.
@@ -40,7 +36,7 @@ final class AotCacheBuilder {
                 kill -0 "$2" 2>/dev/null || end $!
                 sleep 1
             done
-            wait $! && mv -f "$1.new" "$1"
+            wait $! && mv -f "$1.new-tools.aot" "${1%.aot}-tools.aot" && mv -f "$1.new" "$1"
             rm -rf "$TMPDIR" "$1.new"* "$1.lock"
             """;
 
@@ -59,8 +55,7 @@ final class AotCacheBuilder {
     private static void build() {
         var file = Path.of(System.getenv("MOLDAU_AOT_FILE"));
         try {
-            Files.createDirectories(file.getParent());
-            if (tryLock(file.resolveSibling(file.getFileName() + ".lock"))) {
+            if (CacheDirectory.tryLock(file)) {
                 build(System.getProperty("moldau.executable"), file, ProcessHandle.current().pid());
             }
         } catch (IOException e) {
@@ -96,18 +91,5 @@ final class AotCacheBuilder {
                 && System.getProperty("moldau.executable") != null
                 && (System.getProperty("moldau.aot") == null
                         || !System.getProperty("java.vm.info", "").contains("sharing"));
-    }
-
-    private static boolean tryLock(Path lock) throws IOException {
-        try {
-            Files.createFile(lock);
-            return true;
-        } catch (FileAlreadyExistsException held) {
-            var lockedAt = Files.getLastModifiedTime(lock).toInstant();
-            if (lockedAt.isBefore(Instant.now().minus(STALE_LOCK_AGE))) {
-                Files.deleteIfExists(lock); // The lock's owner was killed; the next start retries.
-            }
-            return false;
-        }
     }
 }

@@ -54,7 +54,11 @@ public final class ShutdownOnSignal {
                         .start(() -> isClean.set(node.join().shutDown()));
         try {
             boolean inTime = closing.join(Duration.ofMillis(STOP_TIMEOUT_MS));
-            Runtime.getRuntime().halt(inTime && isClean.get() ? ExitStatus.OK : ExitStatus.FAILURE);
+            if (!inTime || !isClean.get()) {
+                Runtime.getRuntime().halt(ExitStatus.FAILURE);
+            }
+            ClassArchive.writeIfMissing();
+            Runtime.getRuntime().halt(ExitStatus.OK);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

@@ -52,6 +52,7 @@ public final class StartCommand extends MoldauCommand {
         try {
             Logging.install();
             Logging.setFormat(logFormat);
+            ClassPreloader.start(List.of());
             new HaltOnInvariantViolation(session().err(), Runtime.getRuntime()::halt).install();
             var config = BrokerConfig.load(settings.sources(System.getenv()));
             serve(config, initialUsers.users(System.getenv()));
@@ -81,6 +82,7 @@ public final class StartCommand extends MoldauCommand {
         }
         printReadyLine();
         AotCacheBuilder.scheduleBuild();
+        HeapResizer.start();
         loadCodecs();
         var reason = node.failure().join();
         shutdown.uninstall();

@@ -41,7 +41,7 @@ class AotCacheBuilderTest {
     @Test
     void publishesTheCacheFileWhenItIsComplete() throws Exception {
         // given
-        var training = executable("echo whole > \"$2\"");
+        var training = executable("echo whole > \"$2\"; echo tools > \"$2-tools.aot\"");
 
         // when
         AotCacheBuilder.build(training, directory.resolve("aot"), ProcessHandle.current().pid())
@@ -49,7 +49,8 @@ class AotCacheBuilderTest {
 
         // then
         assertThat(directory.resolve("aot")).hasContent("whole");
-        assertThat(directory.toFile().list()).containsExactlyInAnyOrder("aot", "moldau");
+        assertThat(directory.toFile().list())
+                .containsExactlyInAnyOrder("aot", "aot-tools.aot", "moldau");
     }
 
     private String executable(String script) throws IOException {

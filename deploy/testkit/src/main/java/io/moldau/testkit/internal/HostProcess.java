@@ -7,11 +7,14 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.zip.CRC32;
+import java.util.zip.CheckedInputStream;
 
 /// The child process that runs all clusters of this JVM.
 ///
@@ -131,7 +134,7 @@ public final class HostProcess {
         }
         var options = "-Xms64m -Xmx1g -XX:+ExitOnOutOfMemoryError";
         if (isExtracted) {
-            // There is no AOT cache, so most of the start is class loading, including verification.
+            // Until there is a cache, most of the start is class loading, including verification.
             options +=
                     " -XX:+IgnoreUnrecognizedVMOptions -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote";
         }
@@ -150,7 +153,14 @@ public final class HostProcess {
                         "This build of moldau-testkit has no broker: use the packaged jar, or set %s."
                                 .formatted(EXECUTABLE_PROPERTY));
             }
-            Files.copy(resource, executable);
+            var content = new CheckedInputStream(resource, new CRC32());
+            try (var file = Files.newOutputStream(executable)) {
+                content.transferTo(file);
+            }
+            // The launcher and the JVM match a cache to an executable by its size and modification
+            // time, so the time is derived from the content. It is between 1970 and 2004.
+            long seconds = content.getChecksum().getValue() / 4;
+            Files.setLastModifiedTime(executable, FileTime.from(seconds, TimeUnit.SECONDS));
         }
     }
 

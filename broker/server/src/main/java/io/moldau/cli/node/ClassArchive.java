@@ -1,0 +1,63 @@
+package io.moldau.cli.node;
+
+import java.io.IOException;
+import java.lang.management.ManagementFactory;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import javax.management.JMException;
+import javax.management.ObjectName;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Archives the classes of a process that ends before [AotCacheBuilder] could finish, so that the
+/// next start is faster. It takes seconds and no other process, but has no method profiles.
+///
+/// The launcher sets `moldau.archive` if there is neither an AOT cache nor an archive.
+///
+/// Source: JEP 350.
+public final class ClassArchive {
+    private static final Logger LOGGER = LoggerFactory.getLogger(ClassArchive.class);
+
+    private ClassArchive() {}
+
+    /// Stops all threads while it writes, so it must be the last step of the process.
+    public static void writeIfMissing() {
+        var archive = System.getProperty("moldau.archive");
+        var aotCache = System.getenv("MOLDAU_AOT_FILE");
+        if (archive == null || aotCache == null || Files.exists(Path.of(aotCache))) {
+            return;
+        }
+        var file = Path.of(archive);
+        try {
+            if (Files.notExists(file) && CacheDirectory.tryLock(file)) {
+                write(file);
+            }
+        } catch (IOException | JMException | RuntimeException e) {
+            // With a read-only home directory, for example, the next start is as slow as this one.
+            LOGGER.atDebug()
+                    .addKeyValue("file", file)
+                    .setCause(e)
+                    .log("could not archive the classes");
+        }
+    }
+
+    private static void write(Path file) throws IOException, JMException {
+        LOGGER.atInfo()
+                .addKeyValue("file", file)
+                .log("archiving the classes to shorten the next start");
+        var incomplete = file.resolveSibling(file.getFileName() + ".new");
+        try {
+            ManagementFactory.getPlatformMBeanServer()
+                    .invoke(
+                            new ObjectName("com.sun.management:type=DiagnosticCommand"),
+                            "vmCds",
+                            new Object[] {new String[] {"dynamic_dump", "\"" + incomplete + "\""}},
+                            new String[] {String[].class.getName()});
+            Files.move(incomplete, file, StandardCopyOption.ATOMIC_MOVE);
+        } finally {
+            Files.deleteIfExists(incomplete);
+            Files.deleteIfExists(CacheDirectory.lockOf(file));
+        }
+    }
+}
