@@ -46,7 +46,7 @@ public final class TieredTopicTracker {
         for (var topic : configuredTopics(command, before, after)) {
             if (isSet(REMOTE_LOG_STORAGE_ENABLE_CONFIG, topic, after)
                     && !logs.topics().containsKey(topic.id())) {
-                logs = logs.withEnabled(topic.id());
+                logs = logs.withEnabled(topic.id(), after.clusterId());
             }
         }
         return logs == after.tieredLogs()

@@ -25,12 +25,7 @@ public final class TieringDecisions {
             case LOG -> changeLog(change.getLog(), image);
             case SET_MARKER -> setMarker(change.getSetMarker(), image);
             case FORGET_PREFIX ->
-                    done(
-                            with(
-                                    image.tieredLogs()
-                                            .withoutPrefix(
-                                                    change.getForgetPrefix(), image.clusterId()),
-                                    image));
+                    done(with(image.tieredLogs().withoutPrefix(change.getForgetPrefix()), image));
             case KIND_NOT_SET -> invalid("The command has no change.", image);
         };
     }
@@ -38,7 +33,8 @@ public final class TieringDecisions {
     private static Decision setMarker(SetMarker command, ClusterImage image) {
         var state = image.tieredLogs().state();
         if (!state.getMarker().isEmpty()
-                || state.getStoreGeneration() != command.getStoreGeneration()) {
+                || state.getMarkerPrefix().isEmpty()
+                || !command.getKey().startsWith(state.getMarkerPrefix())) {
             return done(image);
         }
         return done(

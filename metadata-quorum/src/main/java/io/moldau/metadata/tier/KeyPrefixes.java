@@ -6,7 +6,7 @@ import io.moldau.proto.tiering.TieredLog;
 ///
 /// ```
 /// <cluster id>/topics/<topic id>/<generation>/<partition>/    the segments of a partition
-/// <cluster id>/markers/<generation>/                          the markers of the store
+/// <cluster id>/markers/<topic id>/<generation>/               the markers of the store
 /// ```
 public final class KeyPrefixes {
     private KeyPrefixes() {}
@@ -23,8 +23,9 @@ public final class KeyPrefixes {
         return ofTopic(clusterId, log.getTopicId(), log.getGeneration()) + log.getPartition() + "/";
     }
 
-    public static String ofMarkers(String clusterId, long storeGeneration) {
-        return ofCluster(clusterId) + "markers/" + storeGeneration + "/";
+    /// Has a topic ID, because operators may give two clusters the same cluster ID.
+    static String ofMarkers(String clusterId, String topicId, long generation) {
+        return ofCluster(clusterId) + "markers/" + topicId + "/" + generation + "/";
     }
 
     /// An operator may choose any text as the cluster ID. Characters that Kafka's IDs do not have

@@ -27,6 +27,14 @@ public record TieredLogs(PMap<Uuid, TieredTopic> topics, TieringState state) {
                 : 0;
     }
 
+    /// Returns the size of the segments of all of a topic's partitions; 0 unless it is tiered.
+    public long sizeBytes(Uuid topicId) {
+        var topic = topics.get(topicId);
+        return topic == null
+                ? 0
+                : topic.logs().values().stream().mapToLong(TieredLogs::sizeBytes).sum();
+    }
+
     public static long segmentCount(TieredLog log) {
         return log.hasOldest() ? log.getNextNumber() - log.getOldest().getNumber() : 0;
     }
@@ -40,11 +48,12 @@ public record TieredLogs(PMap<Uuid, TieredTopic> topics, TieringState state) {
     }
 
     /// Adds a topic in a new generation.
-    public TieredLogs withEnabled(Uuid topicId) {
+    public TieredLogs withEnabled(Uuid topicId, String clusterId) {
         long generation = state.getLastGeneration() + 1;
         var changed = state.toBuilder().setLastGeneration(generation);
-        if (state.getStoreGeneration() == 0) {
-            changed.setStoreGeneration(generation);
+        if (state.getMarkerPrefix().isEmpty()) {
+            changed.setMarkerPrefix(
+                    KeyPrefixes.ofMarkers(clusterId, topicId.toString(), generation));
         }
         return with(TieredTopic.of(topicId, generation)).with(changed.build());
     }
@@ -57,16 +66,14 @@ public record TieredLogs(PMap<Uuid, TieredTopic> topics, TieringState state) {
     }
 
     /// Ends the deletion of a prefix. When no other objects remain, the markers are deleted too.
-    public TieredLogs withoutPrefix(String prefix, String clusterId) {
+    public TieredLogs withoutPrefix(String prefix) {
         var remaining =
                 state.getDroppedPrefixesList().stream()
                         .filter(other -> !other.equals(prefix))
                         .toList();
         var changed = state.toBuilder().clearDroppedPrefixes().addAllDroppedPrefixes(remaining);
-        if (remaining.isEmpty() && topics.isEmpty() && state.getStoreGeneration() != 0) {
-            changed.addDroppedPrefixes(KeyPrefixes.ofMarkers(clusterId, state.getStoreGeneration()))
-                    .clearStoreGeneration()
-                    .clearMarker();
+        if (remaining.isEmpty() && topics.isEmpty() && !state.getMarkerPrefix().isEmpty()) {
+            changed.addDroppedPrefixes(state.getMarkerPrefix()).clearMarkerPrefix().clearMarker();
         }
         return with(changed.build());
     }

@@ -223,7 +223,7 @@ class TieringDecisionsTest {
 
         apply(new PurgeTopic(ID));
 
-        for (var prefix : List.of("east/topics/" + ID + "/1/", "east/markers/1/")) {
+        for (var prefix : List.of("east/topics/" + ID + "/1/", "east/markers/" + ID + "/1/")) {
             assertThat(logs().state().getDroppedPrefixesList()).containsExactly(prefix);
             apply(new ChangeTiering(TieringChange.newBuilder().setForgetPrefix(prefix).build()));
         }

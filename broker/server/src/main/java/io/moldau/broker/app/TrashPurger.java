@@ -4,10 +4,15 @@ import io.moldau.broker.disk.DataDir;
 import io.moldau.broker.disk.DiskSpaceLevel;
 import io.moldau.broker.storage.LogManager;
 import io.moldau.env.Clock;
+import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.MetadataCommand.PurgeTopic;
 import io.moldau.metadata.MetadataStore;
 import io.moldau.metadata.Outcome;
 import io.moldau.metadata.TrashedTopic;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.apache.kafka.common.Uuid;
@@ -48,13 +53,28 @@ final class TrashPurger {
                     .forEach(topic -> purge(topic, "topic.trash.retention.ms has passed"));
         }
         if (needsSpace(directory)) {
-            for (var topicId : logManager.trash().topicsIn(directory)) {
-                var topic = image.trash().get(topicId);
-                if (topic != null) {
-                    purge(topic, "the disk of %s is nearly full".formatted(directory));
-                }
+            for (var topic : firstToPurge(logManager.trash().topicsIn(directory), image)) {
+                purge(topic, "the disk of %s is nearly full".formatted(directory));
             }
         }
+    }
+
+    /// Purging a topic with remote segments loses more records than it frees space, so those topics
+    /// come last and one at a time, in the order of their remote sizes.
+    static List<TrashedTopic> firstToPurge(Collection<Uuid> topicIds, ClusterImage image) {
+        var topics =
+                topicIds.stream()
+                        .map(image.trash()::get)
+                        .filter(Objects::nonNull)
+                        .sorted(
+                                Comparator.comparingLong(
+                                        topic -> image.tieredLogs().sizeBytes(topic.id())))
+                        .toList();
+        var local =
+                topics.stream()
+                        .filter(topic -> image.tieredLogs().sizeBytes(topic.id()) == 0)
+                        .toList();
+        return local.isEmpty() ? topics.stream().limit(1).toList() : local;
     }
 
     /// Uses the resume threshold, which is reached before produce requests are rejected.

@@ -6,7 +6,6 @@ import io.moldau.broker.objectstore.ObjectContent;
 import io.moldau.broker.objectstore.ObjectStore;
 import io.moldau.broker.objectstore.StoreException;
 import io.moldau.metadata.ClusterImage;
-import io.moldau.metadata.tier.KeyPrefixes;
 import io.moldau.proto.tiering.SetMarker;
 import io.moldau.proto.tiering.TieringChange;
 import java.io.IOException;
@@ -59,8 +58,8 @@ final class StoreMarker {
     }
 
     private CompletableFuture<?> create(ClusterImage image) {
-        long generation = image.tieredLogs().state().getStoreGeneration();
-        var key = KeyPrefixes.ofMarkers(image.clusterId(), generation) + ownName;
+
+        var key = image.tieredLogs().state().getMarkerPrefix() + ownName;
         var text =
                 "The Moldau cluster %s keeps records here. Do not delete this object.\n"
                         .formatted(image.clusterId());
@@ -68,9 +67,7 @@ final class StoreMarker {
                         workers.reads(),
                         () -> {
                             store.put(key, ObjectContent.of(text.getBytes(UTF_8)));
-                            return SetMarker.newBuilder()
-                                    .setStoreGeneration(generation)
-                                    .setKey(key);
+                            return SetMarker.newBuilder().setKey(key);
                         })
                 .thenCompose(
                         marker -> commands.submit(TieringChange.newBuilder().setSetMarker(marker)));
