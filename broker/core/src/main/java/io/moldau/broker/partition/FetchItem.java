@@ -50,6 +50,7 @@ public final class FetchItem {
     private long divergingEndOffset = -1;
     private @Nullable FileSlice slice;
     private boolean isRemote;
+    private @Nullable RemoteChunk finishedChunk; // If the slice reaches its end.
     private @Nullable CompletableFuture<?> remoteLoad;
 
     /// @param bytesMax the maximum record bytes from this partition; only the first batch of the
@@ -169,6 +170,7 @@ public final class FetchItem {
                         : highWatermark;
         this.aborted = List.of();
         this.isRemote = false;
+        this.finishedChunk = null;
         this.remoteLoad = null;
         this.logStartOffset = partition.tier().startOffset(log);
         long localStartOffset = Math.max(logStartOffset, log.logStartOffset());
@@ -240,9 +242,7 @@ public final class FetchItem {
                 slice = copyIfSmall(file.read(from, to, bytesMax));
                 isRemote = slice != null;
                 aborted = readCommitted && isRemote ? chunk.abortedFrom(fetchOffset) : List.of();
-                if (from + sizeBytes() == file.sizeBytes()) {
-                    chunk.onReadToEnd();
-                }
+                finishedChunk = from + sizeBytes() == file.sizeBytes() ? chunk : null;
             } catch (UncheckedIOException e) {
                 chunk.discard(e);
                 fail(Errors.KAFKA_STORAGE_ERROR, leadership);
@@ -414,6 +414,9 @@ public final class FetchItem {
         }
         var taken =
                 records.length() <= limitBytes ? records : new ShortenedSlice(records, limitBytes);
+        if (finishedChunk != null && records.length() <= limitBytes) {
+            finishedChunk.onReadToEnd();
+        }
         partition.traffic().sent(taken.length());
         return taken;
     }
