@@ -7,10 +7,16 @@ import java.nio.file.Path;
 import java.util.Map;
 
 /// A self-signed certificate that all brokers present and all clients trust. It names 127.0.0.1.
-record TlsCertificate(Path pem) {
+///
+/// @param pem the key followed by the certificate
+record TlsCertificate(Path pem, Path key, Path certificate) {
     static TlsCertificate create(Path directory) throws IOException {
+        var pem = SelfSignedCertificate.pem();
+        int keyEnd = pem.indexOf("-----BEGIN CERTIFICATE");
         return new TlsCertificate(
-                Files.writeString(directory.resolve("tls.pem"), SelfSignedCertificate.pem()));
+                Files.writeString(directory.resolve("tls.pem"), pem),
+                Files.writeString(directory.resolve("tls.key"), pem.substring(0, keyEnd)),
+                Files.writeString(directory.resolve("tls.crt"), pem.substring(keyEnd)));
     }
 
     Map<String, String> brokerSettings() {
@@ -18,7 +24,7 @@ record TlsCertificate(Path pem) {
     }
 
     Map<String, String> replicationSettings(BrokerType system) {
-        var file = pem.toString();
+        var file = certificate.toString();
         return switch (system) {
             case KAFKA -> Map.of("ssl.truststore.type", "PEM", "ssl.truststore.location", file);
             case MOLDAU ->
@@ -26,7 +32,7 @@ record TlsCertificate(Path pem) {
                             "cluster.tls.certificate",
                             file,
                             "cluster.tls.key",
-                            file,
+                            key.toString(),
                             "cluster.tls.trusted",
                             file);
         };
