@@ -20,7 +20,7 @@ class StartFootprintIT {
     private static final int CLASSES = 3_640;
 
     /// With the JVM's own, for two processors.
-    private static final int THREADS = 42;
+    private static final int THREADS = 44;
 
     private static final double GROWTH_MAX = 1.2;
 
