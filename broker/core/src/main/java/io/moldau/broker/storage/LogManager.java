@@ -207,13 +207,15 @@ public final class LogManager implements LogProvider, AutoCloseable {
             return;
         }
         var managed = directoryByPartition.get(name);
-        managed.openExecutor.execute(() -> {
-            if (!unresolvedMoves.contains(name)) {
-                preload(managed, name, topicId, config, isAssigned);
-                assigned.add(new AssignedReplicas.Id(topicId, name.partition()));
-            }
-            done.run();
-        });
+        boolean exists = assigned.contains(topicId, name.partition());
+        (exists ? managed.openExecutor : managed.createExecutor)
+                .execute(() -> {
+                    if (!unresolvedMoves.contains(name)) {
+                        preload(managed, name, topicId, config, isAssigned);
+                        assigned.add(new AssignedReplicas.Id(topicId, name.partition()));
+                    }
+                    done.run();
+                });
     }
 
     @SuppressWarnings("CatchingUnchecked") // The next caller of open gets the same error.

@@ -23,6 +23,10 @@ final class ManagedDirectory {
     final DiskExecutor flusher;
     final DiskExecutor prefetcher;
     final Executor openExecutor;
+
+    /// Creating a log waits for no disk, so more threads would only take processors from requests.
+    final Executor createExecutor;
+
     final CoalescedWrite logStartCheckpoint;
 
     /// Guarded by the [LogManager].
@@ -33,6 +37,7 @@ final class ManagedDirectory {
         this.dir = dir;
         this.flusher = flusher;
         this.openExecutor = new ConcurrencyLimitedExecutor(flusher, CONCURRENT_OPENS_MAX);
+        this.createExecutor = new ConcurrencyLimitedExecutor(flusher, 1);
         this.logStartCheckpoint =
                 new CoalescedWrite(
                         flusher, () -> runIfOnline(dir, LogDirectory::checkpointLogStarts));
