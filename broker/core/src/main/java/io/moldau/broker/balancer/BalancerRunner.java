@@ -2,7 +2,6 @@ package io.moldau.broker.balancer;
 
 import io.moldau.env.DaemonThreads;
 import io.moldau.metadata.BalancerCommand;
-import io.moldau.metadata.BalancerImage;
 import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.MetadataCommand;
 import io.moldau.metadata.MetadataCommand.ChangeBalancer;
@@ -64,10 +63,16 @@ final class BalancerRunner implements AutoCloseable {
         maybeStartTicking(quorum.image());
     }
 
+    private static boolean mayHaveWork(ClusterImage image) {
+        var state = image.balancer();
+        return image.nodes().size() > 1
+                || !state.drains().isEmpty()
+                || !state.replicationFactors().isEmpty()
+                || !state.moves().isEmpty();
+    }
+
     private void maybeStartTicking(ClusterImage image) {
-        if (isTicking.get()
-                || (image.nodes().size() <= 1 && image.balancer().equals(BalancerImage.EMPTY))
-                || isTicking.getAndSet(true)) {
+        if (isTicking.get() || !mayHaveWork(image) || isTicking.getAndSet(true)) {
             return;
         }
         try {
