@@ -9,8 +9,8 @@ import java.nio.file.attribute.BasicFileAttributes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.SortedMap;
-import java.util.TreeMap;
+import java.util.SortedSet;
+import java.util.TreeSet;
 
 /// Lists the files below a directory in the order of their keys. It opens only the directories that
 /// can contain a key of the page.
@@ -37,41 +37,41 @@ final class FileListing {
                 found.subList(0, Math.min(limit, found.size())), found.size() > limit);
     }
 
+    /// Reads only the attributes that the page needs, because each is a request on NFS.
     private void visit(String directoryKey) throws IOException {
-        for (var entry : entries(directoryKey).entrySet()) {
-            if (found.size() > limit) {
-                return;
+        var keys = keysIn(directoryKey);
+        while (found.size() <= limit && !keys.isEmpty()) {
+            var key = keys.removeFirst();
+            if (key.endsWith("/")) {
+                visit(key);
+                continue;
             }
-            var attributes = entry.getValue();
-            if (attributes.isDirectory()) {
-                visit(entry.getKey());
-            } else if (entry.getKey().compareTo(afterKey) > 0) {
+            var attributes = attributes(root.resolve(key)).orElse(null);
+            if (attributes != null && attributes.isDirectory()) {
+                keys.add(key + "/"); // This sorts it where its files belong.
+            } else if (attributes != null && key.compareTo(afterKey) > 0) {
                 found.add(
                         new StoredObject(
-                                entry.getKey(),
-                                attributes.size(),
-                                attributes.lastModifiedTime().toMillis()));
+                                key, attributes.size(), attributes.lastModifiedTime().toMillis()));
             }
         }
     }
 
-    /// The key of a directory ends with `/`, which sorts it where its files belong.
-    private SortedMap<String, BasicFileAttributes> entries(String directoryKey) throws IOException {
-        var entries = new TreeMap<String, BasicFileAttributes>();
+    private SortedSet<String> keysIn(String directoryKey) throws IOException {
+        var keys = new TreeSet<String>();
         try (var paths = Files.newDirectoryStream(root.resolve(directoryKey))) {
             for (var path : paths) {
                 var key = directoryKey + path.getFileName();
                 if (key.startsWith(prefix) && mayFollowAfterKey(key) && ObjectKeys.isValid(key)) {
-                    attributes(path)
-                            .ifPresent(it -> entries.put(it.isDirectory() ? key + "/" : key, it));
+                    keys.add(key);
                 }
             }
         } catch (NoSuchFileException noObjects) {
-            return entries;
+            return keys;
         } catch (DirectoryIteratorException e) {
             throw e.getCause();
         }
-        return entries;
+        return keys;
     }
 
     private boolean mayFollowAfterKey(String key) {

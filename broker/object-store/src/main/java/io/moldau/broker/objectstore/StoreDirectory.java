@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.nio.file.DirectoryIteratorException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.UUID;
@@ -84,10 +85,11 @@ final class StoreDirectory {
         }
     }
 
+    /// Stops at a symbolic link, whose deletion would succeed although its directory has objects.
     void deleteEmptyParents(Path file) {
         try {
             for (var path = file.getParent();
-                    !path.equals(root) && Files.isDirectory(path);
+                    !path.equals(root) && Files.isDirectory(path, LinkOption.NOFOLLOW_LINKS);
                     path = path.getParent()) {
                 Files.delete(path);
             }

@@ -32,6 +32,34 @@ class FileStoreTest {
     }
 
     @Test
+    void deletionKeepsALinkToADirectoryWithOtherObjects(@TempDir Path volume) throws IOException {
+        Files.createSymbolicLink(root.resolve("a"), volume);
+        var store = open(root);
+        store.put("a/b/c", CONTENT);
+        store.put("a/d", CONTENT);
+
+        store.delete("a/b/c");
+
+        assertThat(store.list("", "", 9).objects())
+                .extracting(StoredObject::key)
+                .containsExactly("a/d");
+    }
+
+    @Test
+    void listingDoesNotExamineTheFilesOfLaterPages() throws IOException {
+        var store = open(root);
+        store.put("a/b", CONTENT);
+        store.put("a-b", CONTENT);
+        var unreadable = root.resolve("z");
+        Files.createSymbolicLink(unreadable, unreadable);
+
+        var page = store.list("", "", 1);
+
+        assertThat(page.objects()).extracting(StoredObject::key).containsExactly("a-b");
+        assertThat(page.more()).isTrue();
+    }
+
+    @Test
     void missingRootIsAnErrorAndIsNotCreated() {
         var missing = root.resolve("missing");
 
