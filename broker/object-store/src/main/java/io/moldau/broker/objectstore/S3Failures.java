@@ -119,6 +119,11 @@ final class S3Failures {
                             "the server does not respond as S3 does",
                             "Check the scheme, host and port of remote.storage.s3.endpoint");
         }
+        if (error.code().startsWith("KMS.")) {
+            return misconfigured(
+                    "the server cannot use the KMS key",
+                    "Check that the key exists in the bucket's region and is enabled, its policy, and remote.storage.s3.sse.kms.key.id");
+        }
         if (error.status() == 401 || error.status() == 403) {
             return denied(
                     "the access key from %s lacks a permission"

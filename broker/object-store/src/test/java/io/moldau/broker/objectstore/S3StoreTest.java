@@ -63,6 +63,25 @@ class S3StoreTest {
         assertThat(stats.bytes(Operation.PUT)).isEqualTo(4);
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "200, InternalError",
+        "200, SlowDown",
+        "400, ThrottlingException",
+        "400, KMS.ThrottlingException"
+    })
+    void temporaryErrorIsRecognizedByItsCode(int status, String code) throws IOException {
+        server.fail(status, code)
+                .respond(204, "")
+                .fail(status, code)
+                .respond(200, listing("", "p/b"));
+
+        store.delete("a");
+
+        assertThat(store.list("", "", 1).objects()).hasSize(1);
+        assertThat(server.requests).hasSize(4);
+    }
+
     @Test
     void retriesAreLimited() {
         server.fail(500, "InternalError").fail(500, "InternalError").respond(204, "");
@@ -76,6 +95,7 @@ class S3StoreTest {
         "403, AccessDenied, DENIED, Allow s3:DeleteObject",
         "400, ExpiredToken, DENIED, is expired or invalid",
         "301, PermanentRedirect, MISCONFIGURED, Set remote.storage.s3.region=eu-west-1",
+        "400, KMS.DisabledException, MISCONFIGURED, cannot use the KMS key",
         "404, NoSuchBucket, MISCONFIGURED, the bucket logs does not exist"
     })
     void permanentErrorIsExplainedAndNotRetried(int status, String code, Kind kind, String text) {

@@ -168,8 +168,9 @@ public final class S3Client implements AutoCloseable {
         return request;
     }
 
+    /// S3 reports an error in the body if it has already sent the status 200.
     private static Response checked(Response response) throws S3Exception {
-        if (!response.isSuccess()) {
+        if (!response.isSuccess() || response.text().contains("<Error>")) {
             throw S3Exception.of(response);
         }
         return response;

@@ -22,7 +22,12 @@ public final class S3Exception extends IOException {
                     "IncompleteBody",
                     "BadDigest",
                     "XAmzContentSHA256Mismatch",
-                    "OperationAborted");
+                    "OperationAborted",
+                    "InternalError",
+                    "ServiceUnavailable",
+                    "SlowDown",
+                    "ThrottlingException",
+                    "KMS.ThrottlingException");
 
     private final int status;
     private final String code;
