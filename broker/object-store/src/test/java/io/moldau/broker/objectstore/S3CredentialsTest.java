@@ -66,6 +66,14 @@ class S3CredentialsTest {
     }
 
     @Test
+    void commentMayFollowAProfileNameWithoutASpace() throws IOException {
+        var text = profile("default", "first").replace("]", "]# [old]");
+        open("credentials.file=" + Files.writeString(directory.resolve("keys"), text));
+
+        assertThat(keyAtMinute(0)).isEqualTo("first");
+    }
+
+    @Test
     void missingProfileIsNamed() throws IOException {
         open(
                 "credentials.file="
@@ -129,6 +137,20 @@ class S3CredentialsTest {
                         "GET /latest/meta-data/iam/security-credentials/node-role");
         assertThat(issuer.requests.getLast().headers().getFirst("x-aws-ec2-metadata-token"))
                 .isEqualTo("imds-token");
+    }
+
+    @Test
+    void expiredKeyOfTheInstanceIsNotFetchedForEachRequest() throws IOException {
+        openWithInstanceMetadata(
+                """
+                {"AccessKeyId": "instance", "SecretAccessKey": "hunter2",
+                 "Token": "session", "Expiration": "1970-01-01T00:01:00Z"}\
+                """);
+
+        assertThat(keyAtMinute(2)).isEqualTo("instance");
+        assertThat(keyAtMinute(2)).isEqualTo("instance");
+
+        assertThat(issuer.requests).hasSize(3);
     }
 
     @Test

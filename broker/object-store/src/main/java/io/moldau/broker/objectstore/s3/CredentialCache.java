@@ -30,7 +30,9 @@ final class CredentialCache {
     Credentials get() throws CredentialsException {
         var current = entry;
         long nowMs = clock.wallMs();
-        if (current == null || nowMs >= current.credentials().expiresAtMs()) {
+        // During an outage of EC2, the metadata service returns an expired key that S3 accepts.
+        if (current == null
+                || nowMs >= Math.max(current.credentials().expiresAtMs(), current.renewAtMs())) {
             return fetch();
         }
         if (nowMs < current.renewAtMs() || !isRenewing.compareAndSet(false, true)) {

@@ -19,7 +19,7 @@ record CredentialsFile(Path file, String profile) implements CredentialSource {
                 var parts = text.split("\\s*=\\s*", 2);
                 if (text.startsWith("[")) {
                     inProfile =
-                            text.replaceAll("^\\[\\s*(profile\\s+)?|\\s*]$", "").equals(profile);
+                            text.replaceAll("^\\[\\s*(profile\\s+)?|\\s*].*", "").equals(profile);
                 } else if (inProfile && parts.length == 2) {
                     values.put(parts[0].toLowerCase(Locale.ROOT), parts[1]);
                 }
