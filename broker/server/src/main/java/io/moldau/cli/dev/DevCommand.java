@@ -6,6 +6,7 @@ import io.moldau.cli.common.CliException;
 import io.moldau.cli.common.ExitStatus;
 import io.moldau.cli.common.MoldauCommand;
 import io.moldau.cli.dev.cluster.ClusterSpec;
+import io.moldau.cli.dev.cluster.LocalStore;
 import io.moldau.cli.dev.cluster.PortReservations;
 import io.moldau.cli.node.DefaultDataDirectory;
 import io.moldau.env.BuildInfo;
@@ -84,6 +85,11 @@ public final class DevCommand extends MoldauCommand {
     private boolean faults;
 
     @Option(
+            names = "--tiered",
+            description = "give the nodes an object store for tiered topics, in the data directory")
+    private boolean tiered;
+
+    @Option(
             names = "--format",
             paramLabel = "text|json",
             defaultValue = "text",
@@ -102,6 +108,9 @@ public final class DevCommand extends MoldauCommand {
     @Override
     protected int run() throws Exception {
         validateOptions();
+        if (tiered) {
+            overrides.put(LocalStore.ENABLE, "true");
+        }
         if (ephemeral || faults) {
             return runTestCluster();
         }
@@ -192,7 +201,7 @@ public final class DevCommand extends MoldauCommand {
         settings.put("cluster.listen", "127.0.0.1:" + clusterPort(id));
         settings.put("admin.listen", "127.0.0.1:" + adminPorts.get(id - 1));
         settings.put("default.replication.factor", Integer.toString(Math.min(count, REPLICAS_MAX)));
-        settings.putAll(overrides);
+        settings.putAll(LocalStore.prepare(overrides, dataDirectory()));
         var arguments = new ArrayList<>(List.of("start"));
         arguments.addAll(List.of("--listen", "127.0.0.1:" + clientPort(id)));
         arguments.addAll(List.of("--data", dataDirectory().resolve("node-" + id).toString()));

@@ -142,7 +142,7 @@ final class ClusterLayout {
         if (!spec.users().isEmpty()) {
             settings.put("sasl.enabled.mechanisms", "SCRAM-SHA-256,SCRAM-SHA-512");
         }
-        settings.putAll(spec.settings());
+        settings.putAll(LocalStore.prepare(spec.settings(), directory));
 
         settings.put("node.id", Integer.toString(id));
         settings.put("log.dirs", directory.resolve("node-" + id).toString());
