@@ -36,6 +36,7 @@ import io.moldau.cli.profile.ProfileDefaults;
 import io.moldau.cli.profile.ProfilesCommand;
 import io.moldau.cli.records.ConsumeCommand;
 import io.moldau.cli.records.ProduceCommand;
+import io.moldau.cli.remote.RemoteCommand;
 import io.moldau.cli.top.TopCommand;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
@@ -92,6 +93,7 @@ public final class Main implements Callable<Integer>, CliSessionProvider {
                     "acls",
                     "link",
                     "strays",
+                    "remote",
                     "import",
                     "recover",
                     "generate",
@@ -154,6 +156,7 @@ public final class Main implements Callable<Integer>, CliSessionProvider {
             case "import" -> new KafkaImportCommand();
             case "recover" -> new RecoverCommand();
             case "link" -> new LinkCommand();
+            case "remote" -> new RemoteCommand();
             case "strays" -> new StraysCommand();
             case "generate" -> new GenerateCommand();
             case "profiles" -> new ProfilesCommand();

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /// The options that give a node its settings, shared by `start` and `check`.
-final class SettingsOptions {
+public final class SettingsOptions {
     /// Settings files to look for without `--config`, separated by colons. The container image sets
     /// it to the paths where Kafka's images expect a mounted `server.properties`.
     private static final String SEARCH = "MOLDAU_CONFIG_SEARCH";
@@ -55,13 +55,13 @@ final class SettingsOptions {
     private String join;
 
     /// Returns the options of a command line that has at most `--config`.
-    static SettingsOptions ofFile(@Nullable Path configFile) {
+    public static SettingsOptions ofFile(@Nullable Path configFile) {
         var options = new SettingsOptions();
         options.configFile = configFile;
         return options;
     }
 
-    SettingSources sources(Map<String, String> environment) {
+    public SettingSources sources(Map<String, String> environment) {
         var commandLine = new LinkedHashMap<>(SettingUnits.toPlain(overrides));
         if (data != null) {
             commandLine.put("log.dirs", absolute(data));

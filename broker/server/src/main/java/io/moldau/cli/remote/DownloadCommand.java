@@ -1,0 +1,161 @@
+package io.moldau.cli.remote;
+
+import io.moldau.broker.objectstore.ObjectStore;
+import io.moldau.broker.tiering.offline.LogDownload;
+import io.moldau.broker.tiering.offline.StoredLog;
+import io.moldau.cli.common.CliException;
+import io.moldau.cli.common.ExitStatus;
+import io.moldau.cli.common.ProgressLine;
+import io.moldau.cli.dev.cluster.RevertOnExit;
+import io.moldau.cli.text.Table;
+import io.moldau.log.explain.UnitFormat;
+import io.moldau.metadata.tier.TieredLogs;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.FileSystemException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+@Command(
+        name = "download",
+        description = {
+            "Download the remote records of a topic as Kafka's segment files, into one directory per partition.",
+            "Every byte is verified. A directory appears only when it is complete, and none is overwritten."
+        })
+final class DownloadCommand extends StoreCommand {
+    @Parameters(index = "0", paramLabel = "TOPIC", description = "topic name or ID")
+    private String topic;
+
+    @Parameters(
+            index = "1",
+            paramLabel = "DIR",
+            description = "parent of the partitions' directories; created if necessary")
+    private Path target;
+
+    @Option(
+            names = {"-p", "--partition"},
+            paramLabel = "N",
+            description = "only this partition; repeatable")
+    private final List<Integer> partitions = new ArrayList<>();
+
+    @Option(
+            names = "--generation",
+            paramLabel = "N",
+            description = "the generation from moldau remote list, if the topic has several")
+    private @Nullable Long generation;
+
+    @Override
+    protected int run(ObjectStore store) throws IOException {
+        var logs = select(logs(store, topic));
+        for (var log : logs) {
+            if (Files.exists(target.resolve(log.directoryName()), LinkOption.NOFOLLOW_LINKS)) {
+                throw CliException.failure(
+                        "%s exists, so nothing was downloaded. Choose another directory, or select the other partitions with --partition."
+                                .formatted(target.resolve(log.directoryName())));
+            }
+        }
+        var table =
+                new Table(
+                        "partition",
+                        "startOffset",
+                        "endOffset",
+                        asJson() ? "sizeBytes" : "size",
+                        "path");
+        try {
+            var staging =
+                    Files.createTempDirectory(
+                            Files.createDirectories(target).toAbsolutePath(), ".moldau-download-");
+            try (var _ = RevertOnExit.delete(staging.toString())) {
+                for (var log : logs) {
+                    download(store, log, staging, table);
+                }
+            }
+        } catch (FileSystemException | UncheckedIOException e) {
+            throw CliException.failure(
+                    "Cannot write to %s (%s). Choose another directory.".formatted(target, e));
+        }
+        print(table, "");
+        return ExitStatus.OK;
+    }
+
+    private List<StoredLog> select(List<StoredLog> ofTopic) {
+        var logs =
+                ofTopic.stream()
+                        .filter(log -> generation == null || log.id().getGeneration() == generation)
+                        .toList();
+        var candidates =
+                (logs.isEmpty() ? ofTopic : logs)
+                        .stream()
+                                .map(log ->
+                                        "--cluster %s --generation %s"
+                                                .formatted(
+                                                        log.clusterId(), log.id().getGeneration()))
+                                .distinct()
+                                .toList();
+        if (logs.isEmpty() || candidates.size() > 1) {
+            throw CliException.failure(
+                    "%s does not name exactly one topic in the store. Add %s."
+                            .formatted(topic, String.join(", or ", candidates)));
+        }
+        for (int partition : partitions) {
+            if (logs.stream().noneMatch(log -> log.id().getPartition() == partition)) {
+                throw CliException.failure(
+                        "The store has no objects of partition %s of %s, so nothing was downloaded."
+                                .formatted(partition, topic));
+            }
+        }
+        return logs.stream()
+                .filter(log -> partitions.isEmpty() || partitions.contains(log.id().getPartition()))
+                .toList();
+    }
+
+    private void download(ObjectStore store, StoredLog stored, Path staging, Table table)
+            throws IOException {
+        var name = stored.directoryName();
+        var partial = Files.createDirectory(staging.resolve(name));
+        var progress = new ProgressLine(session());
+        try {
+            var log = stored.discover(store);
+            var total = UnitFormat.size(TieredLogs.sizeBytes(log));
+            long bytes =
+                    LogDownload.run(
+                            store,
+                            stored,
+                            log,
+                            partial,
+                            written -> {
+                                if (!asJson()) {
+                                    progress.show(
+                                            "%s: %s of %s"
+                                                    .formatted(
+                                                            name, UnitFormat.size(written), total));
+                                }
+                            });
+            var path = Files.move(partial, target.resolve(name));
+            table.row(
+                    log.getPartition(),
+                    log.getStartOffset(),
+                    log.getEndOffset(),
+                    asJson() ? (Object) bytes : UnitFormat.size(bytes),
+                    path.toString());
+        } catch (IOException e) {
+            throw CliException.failure(
+                    "The download of %s failed and was discarded: %s.%s"
+                            .formatted(
+                                    name,
+                                    e.getMessage(),
+                                    table.isEmpty()
+                                            ? ""
+                                            : " The partitions before it are complete."));
+        } finally {
+            progress.clear();
+        }
+    }
+}

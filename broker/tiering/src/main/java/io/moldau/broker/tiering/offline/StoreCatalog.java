@@ -1,0 +1,115 @@
+package io.moldau.broker.tiering.offline;
+
+import io.moldau.broker.objectstore.ObjectStore;
+import io.moldau.broker.objectstore.StoreException;
+import io.moldau.broker.objectstore.StoredObject;
+import io.moldau.broker.tiering.format.CorruptObjectException;
+import io.moldau.broker.tiering.format.SegmentKey;
+import io.moldau.metadata.tier.KeyPrefixes;
+import io.moldau.proto.tiering.TieredLog;
+import java.io.IOException;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/// Finds the partitions of all clusters in a store; see [KeyPrefixes]. It skips the rest of a
+/// partition's keys after each page, so it needs at most about one request per partition.
+public final class StoreCatalog {
+    private static final int PAGE_OBJECTS = 1_000;
+    private static final Pattern KEY =
+            Pattern.compile("([\\w=-]+)/topics/([\\w-]+)/(\\d{1,18})/(\\d{1,9})/([^/]+)");
+    private static final Pattern ESCAPED = Pattern.compile("=([0-9a-f]{1,4})=");
+
+    /// Sorts after the name of every segment.
+    private static final String LAST_NAME = "~";
+
+    private final ObjectStore store;
+    private final Map<String, StoredLog> byPrefix = new HashMap<>();
+    private final Map<String, String> topicNames = new HashMap<>();
+
+    private StoreCatalog(ObjectStore store) {
+        this.store = store;
+    }
+
+    /// Returns the partitions, sorted by cluster, topic and number.
+    ///
+    /// @param clusterId null for all clusters
+    public static List<StoredLog> list(ObjectStore store, @Nullable String clusterId)
+            throws IOException {
+        var catalog = new StoreCatalog(store);
+        var prefix = clusterId == null ? "" : KeyPrefixes.ofTopics(clusterId);
+        var after = "";
+        for (boolean more = true; more; ) {
+            var page = store.list(prefix, after, PAGE_OBJECTS);
+            for (var object : page.objects()) {
+                after = catalog.add(object);
+            }
+            more = page.more();
+        }
+        return catalog.byPrefix.values().stream()
+                .map(log ->
+                        new StoredLog(
+                                log.clusterId(),
+                                catalog.topicNames.get(topicPrefix(log)),
+                                log.id()))
+                .sorted(
+                        Comparator.comparing(StoredLog::clusterId)
+                                .thenComparing(log -> Objects.requireNonNullElse(log.topic(), ""))
+                                .thenComparingLong(log -> log.id().getGeneration())
+                                .thenComparingInt(log -> log.id().getPartition()))
+                .toList();
+    }
+
+    /// Returns the key after which the listing continues.
+    private String add(StoredObject object) throws IOException {
+        var parts = KEY.matcher(object.key());
+        if (!parts.matches() || SegmentKey.parse(parts.group(5)).isEmpty()) {
+            return object.key();
+        }
+        var prefix = object.key().substring(0, parts.start(5));
+        var log = byPrefix.computeIfAbsent(prefix, _ -> logOf(parts));
+        if (!topicNames.containsKey(topicPrefix(log))) {
+            try {
+                var reader = log.reader(store);
+                topicNames.put(
+                        topicPrefix(log),
+                        reader.index(log.id(), reader.describe(object)).getTopic());
+            } catch (CorruptObjectException _) {
+                return object
+                        .key(); // Another object has the name, and a download reports this one.
+            } catch (StoreException e) {
+                if (e.kind() != StoreException.Kind.NOT_FOUND) {
+                    throw e;
+                }
+                return object.key(); // A running cluster has deleted it.
+            }
+        }
+        return prefix + LAST_NAME;
+    }
+
+    private static StoredLog logOf(Matcher parts) {
+        var clusterId =
+                ESCAPED.matcher(parts.group(1))
+                        .replaceAll(code ->
+                                Matcher.quoteReplacement(
+                                        Character.toString(Integer.parseInt(code.group(1), 16))));
+        return new StoredLog(
+                clusterId,
+                null,
+                TieredLog.newBuilder()
+                        .setTopicId(parts.group(2))
+                        .setGeneration(Long.parseLong(parts.group(3)))
+                        .setPartition(Integer.parseInt(parts.group(4)))
+                        .build());
+    }
+
+    private static String topicPrefix(StoredLog log) {
+        return KeyPrefixes.ofTopic(
+                log.clusterId(), log.id().getTopicId(), log.id().getGeneration());
+    }
+}

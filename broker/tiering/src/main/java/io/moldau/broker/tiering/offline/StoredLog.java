@@ -1,0 +1,33 @@
+package io.moldau.broker.tiering.offline;
+
+import io.moldau.broker.objectstore.ObjectStore;
+import io.moldau.broker.tiering.format.LogDiscovery;
+import io.moldau.broker.tiering.format.SegmentReader;
+import io.moldau.proto.tiering.TieredLog;
+import java.io.IOException;
+import org.jspecify.annotations.Nullable;
+
+/// A partition that has objects in a store.
+///
+/// @param topic the topic's name when its oldest object was uploaded; null if no object is readable
+/// @param id only the topic ID, the generation and the partition
+public record StoredLog(String clusterId, @Nullable String topic, TieredLog id) {
+    private static final long INDEX_CACHE_BYTES = 8L << 20;
+
+    SegmentReader reader(ObjectStore store) {
+        return new SegmentReader(store, clusterId, INDEX_CACHE_BYTES);
+    }
+
+    /// Returns the offsets and segments that the objects show.
+    public TieredLog discover(ObjectStore store) throws IOException {
+        return LogDiscovery.discover(reader(store), id);
+    }
+
+    /// Returns the name of the partition's directory in a log directory. The name comes from the
+    /// store, so it is used only if it is a valid topic name.
+    public String directoryName() {
+        return (topic != null && topic.matches("[\\w.-]{1,249}") ? topic : id.getTopicId())
+                + "-"
+                + id.getPartition();
+    }
+}
