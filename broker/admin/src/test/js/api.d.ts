@@ -121,6 +121,14 @@ declare namespace Api {
       request: { topic: string; replicas?: boolean; search?: string | null; sort?: string | null; descending?: boolean; skip?: number | null; limit?: number | null; };
       response: TopicSegmentPage;
     };
+    "GET /topics/{topic}/tiers": {
+      request: { topic: string; search?: string | null; sort?: string | null; descending?: boolean; skip?: number | null; limit?: number | null; };
+      response: PartitionTiersPage;
+    };
+    "GET /store/requests": {
+      request: { search?: string | null; sort?: string | null; descending?: boolean; skip?: number | null; limit?: number | null; };
+      response: StoreRequestsPage;
+    };
     "GET /topics/{topic}/records": {
       request: { topic: string; partition?: number | null; from?: "newest" | "oldest" | "offset" | "time" | null; offset?: string | null; timestampMs?: number | null; cursor?: string | null; search?: string | null; searchIn?: "all" | "key" | "value" | "headers" | null; limit?: number | null; filter?: string | null; keyFormat?: "auto" | "text" | "json" | "int16" | "int32" | "int64" | "float32" | "float64" | "uuid" | "hex" | "base64" | "avro" | "protobuf" | "json_schema" | null; valueFormat?: "auto" | "text" | "json" | "int16" | "int32" | "int64" | "float32" | "float64" | "uuid" | "hex" | "base64" | "avro" | "protobuf" | "json_schema" | null; waitMs?: number | null; truncateBytes?: number | null; };
       response: RecordPage;
@@ -527,6 +535,23 @@ declare namespace Api {
     partition: number;
     offset: string;
   }
+  interface PartitionTiers {
+    partition: number;
+    startOffset: string | null;
+    localStartOffset: string | null;
+    tieredEndOffset: string;
+    localBytes: number | null;
+    remoteBytes: number;
+    remoteSegments: number;
+    uploadLagSegments: number | null;
+    uploadLagBytes: number | null;
+    problem: string | null;
+  }
+  interface PartitionTiersPage {
+    items: Array<PartitionTiers>;
+    total: number;
+    unavailableNodes: Array<UnavailableNode>;
+  }
   interface PartitionTrim {
     partition: number;
     startOffset: string;
@@ -640,6 +665,18 @@ declare namespace Api {
     oldestRemainingMs: number;
     deadLetterError: string | null;
   }
+  interface StoreRequests {
+    node: number;
+    operation: string;
+    requests: number;
+    errors: number;
+    bytes: number;
+  }
+  interface StoreRequestsPage {
+    items: Array<StoreRequests>;
+    total: number;
+    unavailableNodes: Array<UnavailableNode>;
+  }
   interface TopicConfig {
     name: string;
     value: string | null;
@@ -710,6 +747,7 @@ declare namespace Api {
     next: string;
     dueMs: number | null;
     reason: string;
+    tier: string | null;
   }
   interface TopicSegmentPage {
     items: Array<TopicSegment>;
@@ -730,6 +768,7 @@ declare namespace Api {
     bytesInPerSecond: number | null;
     bytesOutPerSecond: number | null;
     link: string | null;
+    remoteBytes: number | null;
   }
   interface TopicSummaryPage {
     items: Array<TopicSummary>;

@@ -54,7 +54,7 @@ public record TieredConfig(
     /// Returns true if a closed segment has reached either of the lags that delay its upload.
     ///
     /// @param laterBytes the size of the segments after it
-    boolean isUploadDue(long ageMs, long laterBytes, RetentionPolicy local) {
+    public boolean isUploadDue(long ageMs, long laterBytes, RetentionPolicy local) {
         long lagMs = copyLagMs == AS_LOCAL ? local.retentionMs() : copyLagMs;
         long lagBytes = copyLagBytes == AS_LOCAL ? local.retentionBytes() : copyLagBytes;
         return (lagMs < 0 && lagBytes < 0)

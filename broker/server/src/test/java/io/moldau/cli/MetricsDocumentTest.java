@@ -8,6 +8,7 @@ import static org.awaitility.Awaitility.await;
 import io.moldau.broker.api.streams.StreamsTestMember;
 import io.moldau.env.Clock;
 import io.moldau.testing.GeneratedSection;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
@@ -60,6 +61,8 @@ class MetricsDocumentTest {
         // given
         var settings =
                 Map.of(
+                        "remote.storage.url",
+                        Files.createDirectory(directory.resolve("store")).toUri().toString(),
                         "audit.log.file",
                         directory.resolve("audit.jsonl").toString(),
                         "offsets.retention.check.interval.ms",
@@ -71,7 +74,7 @@ class MetricsDocumentTest {
                 var source = new CliFixture(directory.resolve("source"))) {
             source.run("topics create linked");
             node.run("link", "create", "old", "--from", source.address(), "--topics", "linked");
-            node.run("topics", "create", "orders", "-p", "1");
+            node.run("topics", "create", "orders", "-p", "1", "-c", "remote.storage.enable=true");
             node.produce("orders", 0, false);
             node.commit("billing", "orders", 5);
             try (var admin = node.admin()) {

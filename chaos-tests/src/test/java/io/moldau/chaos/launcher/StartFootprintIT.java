@@ -29,6 +29,8 @@ class StartFootprintIT {
             List.of(
                     "com.fasterxml.jackson.",
                     "io.micrometer.",
+                    "io.moldau.broker.objectstore.",
+                    "io.moldau.broker.tiering.",
                     "io.opentelemetry.",
                     "org.apache.avro.",
                     "org.apache.kafka.clients.consumer.internals.",

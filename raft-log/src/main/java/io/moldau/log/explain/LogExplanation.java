@@ -21,6 +21,8 @@ public final class LogExplanation {
     private final long highWatermark;
     private final String atNextCheck;
     private final RetentionPolicy retention;
+    private final String timeSetting;
+    private final String sizeSetting;
     private final int expiredCount;
 
     private LogExplanation(
@@ -34,10 +36,15 @@ public final class LogExplanation {
         this.nowMs = nowMs;
         this.highWatermark = highWatermark;
         this.atNextCheck = "at the next check, within " + UnitFormat.duration(checkIntervalMs);
-        this.retention =
-                config.deletes()
-                        ? new RetentionPolicy(config.retentionMs(), config.retentionBytes())
-                        : RetentionPolicy.NONE;
+        this.retention = config.localRetention();
+        this.timeSetting =
+                retention.retentionMs() == config.retention().retentionMs()
+                        ? "retention.ms"
+                        : "local.retention.ms";
+        this.sizeSetting =
+                retention.retentionBytes() == config.retention().retentionBytes()
+                        ? "retention.bytes"
+                        : "local.retention.bytes";
         this.expiredCount =
                 retention.countExpired(
                         log.segments().stream()
@@ -83,6 +90,15 @@ public final class LogExplanation {
     private Verdict explain(int index, LogSummary.Segment segment, boolean active) {
         if (active && segment.sizeBytes() == 0) {
             return untimed(NextAction.KEPT, "empty active segment");
+        }
+        if (active && config.tiered().enabled()) {
+            return index < expiredCount
+                    ? new Verdict(
+                            NextAction.CLOSED,
+                            nowMs,
+                            "active segment; %s: rolls %s"
+                                    .formatted(expiryReason(segment), atNextCheck))
+                    : explainActive(segment);
         }
         if (index < expiredCount) {
             return explainExpired(segment);
@@ -169,11 +185,14 @@ public final class LogExplanation {
     private String expiryReason(LogSummary.Segment segment) {
         return nowMs >= retention.expiryMs(segment.largestTimestampMs())
                 ? describeNewestRecord(segment)
-                        + ", retention.ms is "
+                        + ", "
+                        + timeSetting
+                        + " is "
                         + UnitFormat.duration(retention.retentionMs())
-                : "the log size is %s, retention.bytes is %s"
+                : "the log size is %s, %s is %s"
                         .formatted(
                                 UnitFormat.size(log.sizeBytes()),
+                                sizeSetting,
                                 UnitFormat.size(retention.retentionBytes()));
     }
 
@@ -188,7 +207,7 @@ public final class LogExplanation {
         long dueMs =
                 new IdleRollPolicy(log.segmentMs(), retention.retentionMs())
                         .dueMs(segment.startedMs(), log.lastAppendMs());
-        if (!config.deletes() && !config.compacts()) {
+        if (!config.deletes() && !config.compacts() && !config.tiered().enabled()) {
             return untimed(NextAction.KEPT, "active segment; cleanup.policy is empty");
         }
         var full = "when it reaches " + UnitFormat.size(config.segmentBytes());
@@ -198,7 +217,9 @@ public final class LogExplanation {
                                 describeNewestRecord(segment),
                                 describeRollTime(dueMs),
                                 full,
-                                describeExpiry(segment));
+                                config.tiered().enabled()
+                                        ? "; only closed segments are uploaded"
+                                        : describeExpiry(segment));
         return new Verdict(NextAction.CLOSED, dueMs, reason);
     }
 
@@ -222,21 +243,22 @@ public final class LogExplanation {
     }
 
     private Verdict explainClosed(int index, LogSummary.Segment segment) {
-        if (!config.deletes()) {
+        if (!config.deletes() && !config.tiered().enabled()) {
             return untimed(NextAction.KEPT, "retained indefinitely: cleanup.policy is empty");
         }
         long expiryMs = retention.expiryMs(segment.largestTimestampMs());
         if (expiryMs == Long.MAX_VALUE) {
-            return untimed(NextAction.KEPT, "retention.ms is -1, " + describeSizeLimit(index));
+            return untimed(NextAction.KEPT, timeSetting + " is -1, " + describeSizeLimit(index));
         }
         if (expiryMs <= nowMs) {
             var reason = describeNewestRecord(segment) + BLOCKED_BY_OLDER_SEGMENT;
             return untimed(NextAction.DELETED, reason);
         }
         var reason =
-                "%s, retention.ms is %s: deleted in %s"
+                "%s, %s is %s: deleted in %s"
                         .formatted(
                                 describeNewestRecord(segment),
+                                timeSetting,
                                 UnitFormat.duration(retention.retentionMs()),
                                 UnitFormat.duration(expiryMs - nowMs));
         return new Verdict(NextAction.DELETED, expiryMs, reason);
@@ -245,14 +267,15 @@ public final class LogExplanation {
     /// Describes how much more must be written before size-based retention deletes this segment.
     private String describeSizeLimit(int index) {
         if (retention.retentionBytes() < 0) {
-            return "retention.bytes is -1: retained indefinitely";
+            return sizeSetting + " is -1: retained indefinitely";
         }
         long laterBytes = 0;
         for (var later : log.segments().subList(index + 1, log.segments().size())) {
             laterBytes += later.sizeBytes();
         }
-        return "retention.bytes is %s: deleted after another %s is written"
+        return "%s is %s: deleted after another %s is written"
                 .formatted(
+                        sizeSetting,
                         UnitFormat.size(retention.retentionBytes()),
                         UnitFormat.size(Math.max(0, retention.retentionBytes() - laterBytes)));
     }

@@ -17,6 +17,8 @@ public record SegmentReport(
         KEPT,
         /// The segment is rolled, so that it can be deleted or compacted.
         CLOSED,
+        /// The segment of a tiered topic is copied to the object store.
+        UPLOADED,
         DELETED,
         COMPACTED
     }

@@ -347,13 +347,15 @@ class AdminServerTest {
                                                         true,
                                                         KEPT,
                                                         Long.MAX_VALUE,
-                                                        "empty")))));
+                                                        "empty")),
+                                        -1,
+                                        null)));
 
         // then
         assertThat(PageFormats.SEGMENTS.write(3, segments).lines().skip(1))
                 .containsExactly(
-                        "3\t1\tleader\t0\t100\t5000\t1000\t2000\t8000\tfalse\tdeleted\t12000\told\told",
-                        "3\t1\tleader\t100\t100\t0\t\t\t\ttrue\tkept\t\tempty\tempty");
+                        "3\t1\tleader\t0\t100\t5000\t1000\t2000\t8000\tfalse\tdeleted\t12000\told\told\t",
+                        "3\t1\tleader\t100\t100\t0\t\t\t\ttrue\tkept\t\tempty\tempty\t");
     }
 
     @Test

@@ -20,7 +20,7 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "explain",
         description = {
-            "Explain when each segment of a topic will be deleted or compacted and why, and which"
+            "Explain when each segment of a topic will be uploaded, deleted or compacted and why, and which"
                     + " open transactions block read_committed consumers.",
             "The segment data comes from the nodes' admin endpoints (admin.listen)."
         })
@@ -52,12 +52,23 @@ final class ExplainTopicCommand extends DiagnosticsCommand {
                         .sorted(
                                 Comparator.comparingInt(TopicSegment::partition)
                                         .thenComparingInt(TopicSegment::node)
+                                        .thenComparing(segment -> !isRemote(segment))
                                         .thenComparingLong(TopicSegment::baseOffset))
                         .toList());
         if (!asJson()) {
+            if (segments.items().stream().anyMatch(segment -> segment.tier() != null)) {
+                var tiers =
+                        TierTable.read(diagnostics(admin), topic, this::printNotice)
+                                .only(onlyPartitions);
+                session().out().print("\n" + tiers.asText(session()));
+            }
             BlockingTransactions.describe(admin, topic, onlyPartitions)
                     .forEach(line -> session().out().println(line));
         }
+    }
+
+    private static boolean isRemote(TopicSegment segment) {
+        return "remote".equals(segment.tier());
     }
 
     private Set<Node> nodes(Admin admin) throws Exception {
@@ -92,6 +103,7 @@ final class ExplainTopicCommand extends DiagnosticsCommand {
                             .column("next", TopicSegment::next)
                             .column("dueMs", TopicSegment::dueMs)
                             .column("reason", TopicSegment::reason)
+                            .column("tier", TopicSegment::tier)
                             .build();
             print(all.withLegacyField("why", "reason"), "");
             return;
@@ -103,7 +115,7 @@ final class ExplainTopicCommand extends DiagnosticsCommand {
                 table.row(
                         row.partition(),
                         row.node(),
-                        row.active() ? "active" : "closed",
+                        row.active() ? "active" : isRemote(row) ? "remote" : "closed",
                         row.baseOffset() + "-" + row.endOffset(),
                         UnitFormat.size(row.sizeBytes()),
                         row.ageMs() == null ? null : UnitFormat.duration(Math.max(0, row.ageMs())),
@@ -127,7 +139,7 @@ final class ExplainTopicCommand extends DiagnosticsCommand {
         return switch (row.next()) {
             case "deleted" -> dueNow ? session().red(line) : line;
             case "compacted" -> dueNow ? session().yellow(line) : line;
-            case "closed" -> session().green(line);
+            case "closed", "uploaded" -> session().green(line);
             default -> session().dim(line);
         };
     }

@@ -9,6 +9,7 @@ import io.moldau.cli.common.CliException;
 import io.moldau.cli.common.CommandGroup;
 import io.moldau.cli.common.DurabilitySummary;
 import io.moldau.cli.common.Lookups;
+import io.moldau.cli.endpoint.DiagnosticsCommand;
 import io.moldau.cli.text.Table;
 import io.moldau.metadata.BalancerCommand;
 import java.util.ArrayList;
@@ -175,8 +176,9 @@ public final class TopicsCommand extends CommandGroup {
 
     @Command(
             name = "describe",
-            description = "Show the partitions, leaders, replicas and setting overrides of topics.")
-    static final class DescribeTopics extends AdminCommand {
+            description =
+                    "Show the partitions, leaders, replicas and setting overrides of topics, and the local and remote sizes of tiered topics.")
+    static final class DescribeTopics extends DiagnosticsCommand {
         @Parameters(
                 paramLabel = "TOPIC",
                 arity = "0..*",
@@ -189,10 +191,24 @@ public final class TopicsCommand extends CommandGroup {
             var json = new ArrayList<Object>();
             for (var topic : describe(admin, selected).values()) {
                 var configs = Lookups.config(admin, ConfigResource.Type.TOPIC, topic.name()).get();
+                var overrides = overrides(configs);
+                var tiers =
+                        Boolean.parseBoolean(
+                                        overrides.get(TopicConfig.REMOTE_LOG_STORAGE_ENABLE_CONFIG))
+                                ? TierTable.read(
+                                        diagnostics(admin), topic.name(), this::printNotice)
+                                : null;
                 if (asJson()) {
-                    json.add(asObject(topic, overrides(configs), durability(configs)));
+                    var object = asObject(topic, overrides, durability(configs));
+                    if (tiers != null) {
+                        object.put("tiers", tiers.forJson().asObjects());
+                    }
+                    json.add(object);
                 } else {
-                    printText(topic, overrides(configs), durability(configs));
+                    printText(topic, overrides, durability(configs));
+                    if (tiers != null) {
+                        session().out().print(tiers.asText(session()) + "\n");
+                    }
                 }
             }
             if (asJson()) {

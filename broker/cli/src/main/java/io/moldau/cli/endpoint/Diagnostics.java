@@ -11,7 +11,9 @@ import io.moldau.broker.admin.model.GroupModel.OffsetExpiry;
 import io.moldau.broker.admin.model.GroupModel.OffsetSnapshot;
 import io.moldau.broker.admin.model.GroupModel.Rebalance;
 import io.moldau.broker.admin.model.Page;
+import io.moldau.broker.admin.model.TopicModel.PartitionTiers;
 import io.moldau.broker.admin.model.TopicModel.SegmentsRequest;
+import io.moldau.broker.admin.model.TopicModel.TopicListRequest;
 import io.moldau.broker.admin.model.TopicModel.TopicSegment;
 import io.moldau.broker.admin.model.TrashModel.DeletedTopic;
 import io.moldau.broker.admin.model.TrashModel.DeletedTopicRequest;
@@ -83,6 +85,13 @@ public final class Diagnostics {
                                 page -> new SegmentsRequest(topic, withFollowers, page)),
                 () -> nodes,
                 pages -> pages.segments(topic));
+    }
+
+    /// Returns no items unless the topic is tiered.
+    public List<PartitionTiers> tiers(String topic) throws Exception {
+        return withoutFallback(
+                        () -> api.list(ApiRoutes.TIERS, page -> new TopicListRequest(topic, page)))
+                .items();
     }
 
     public List<Rebalance> rebalances(String group, Node coordinator) throws Exception {

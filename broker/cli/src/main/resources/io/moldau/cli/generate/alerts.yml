@@ -169,6 +169,26 @@ groups:
         annotations:
           summary: "The balancer cannot restore, drain or add {{ $value }} replicas"
 
+      - alert: MoldauObjectStoreFailing
+        expr: moldau_remote_failing_tasks > 0
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} cannot write, read or delete objects of tiered storage"
+
+      - alert: MoldauUploadsBehind
+        expr: moldau_remote_upload_behind_seconds > 300
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }}: uploads to the object store hang or do not keep up"
+
+      - alert: MoldauObjectStoreMissing
+        expr: max by (job) (moldau_remote_brokers_without_store) > 0
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $value }} brokers have no remote.storage.url although topics are tiered"
+
       - alert: MoldauLinkStalled
         expr: max by (link) (moldau_link_stalled_seconds) > 60 or min by (link) (moldau_link_metadata_up) == 0
         for: 1m

@@ -230,6 +230,7 @@ public final class FetchItem {
             remoteLoad = load;
         } else if (load.isCompletedExceptionally()) {
             fail(PartitionTier.errorOf(load.exceptionNow()), leadership);
+            partition.tier().count(logs -> logs.onFetchFailed(partition.name().topic()));
         } else if (bytesMax >= 0) {
             var chunk = load.resultNow();
             try {
@@ -418,6 +419,11 @@ public final class FetchItem {
             finishedChunk.onReadToEnd();
         }
         partition.traffic().sent(taken.length());
+        if (isRemote) {
+            partition
+                    .tier()
+                    .count(logs -> logs.onFetched(partition.name().topic(), taken.length()));
+        }
         return taken;
     }
 

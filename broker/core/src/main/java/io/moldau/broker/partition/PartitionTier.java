@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.kafka.common.errors.KafkaStorageException;
@@ -153,6 +154,14 @@ public final class PartitionTier {
         long end = log.logStartOffset();
         return remote(state, logs -> search.run(logs, state, end))
                 .thenApply(found -> found.or(() -> local));
+    }
+
+    /// Runs `counter` unless this node has no object store. May be called from any thread.
+    void count(Consumer<RemoteLogs> counter) {
+        var logs = remoteLogs.get();
+        if (logs != null) {
+            counter.accept(logs);
+        }
     }
 
     /// See [RemoteLogs#timestampNear].

@@ -33,4 +33,9 @@ public interface RemoteLogs {
 
     /// Deletes the records below `offset`. Completes when the quorum has committed that.
     CompletableFuture<?> moveStart(TieredLog log, int leaderEpoch, long offset);
+
+    /// Counts a fetch that returned remote records.
+    void onFetched(String topic, int bytes);
+
+    void onFetchFailed(String topic);
 }

@@ -79,6 +79,9 @@ public final class JmxService implements AutoCloseable {
             QuotaBeans.define(root, node);
             TopicBeans.define(root, node);
             StorageBeans.define(root, node);
+            if (node.remoteStats() != null) {
+                TieringBeans.define(root, node.remoteStats());
+            }
             new ReplicaBeans(node).define(root);
         }
     }

@@ -19,6 +19,7 @@ import io.moldau.broker.admin.cluster.NodeQueries.MetricsReport;
 import io.moldau.broker.admin.cluster.ReportCache;
 import io.moldau.broker.admin.report.GroupReporter;
 import io.moldau.broker.admin.report.NodeReporter;
+import io.moldau.broker.admin.report.TieringReporter;
 import io.moldau.broker.admin.report.TopicReporter;
 import io.moldau.broker.admin.resource.ApiDispatcher;
 import io.moldau.broker.admin.route.ApiException;
@@ -27,9 +28,11 @@ import io.moldau.broker.api.RequestRouter;
 import io.moldau.broker.config.AdminSecurity;
 import io.moldau.broker.config.definition.ClusterSettings;
 import io.moldau.broker.config.definition.LogSettings;
+import io.moldau.broker.metrics.RemoteStats;
 import io.moldau.broker.partition.GroupLagCalculator;
 import io.moldau.broker.traffic.TrafficHistory;
 import java.util.ArrayList;
+import java.util.function.Supplier;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
@@ -46,6 +49,7 @@ final class AdminApi implements RouteSecurity {
     private final RequestRouter router;
     private final Monitoring monitoring;
     private final LocalHealth health;
+    private final @Nullable Supplier<RemoteStats> remoteStats;
     private final TrafficHistory history;
     private @Nullable LocalNode localNode;
     private @Nullable HttpApi dispatcher;
@@ -66,7 +70,9 @@ final class AdminApi implements RouteSecurity {
             NetworkSubsystem network,
             RequestRouter router,
             Monitoring monitoring,
-            LocalHealth health) {
+            LocalHealth health,
+            @Nullable Supplier<RemoteStats> remoteStats) {
+        this.remoteStats = remoteStats;
         this.health = health;
         this.node = coordinators.node();
         this.membership = membership;
@@ -221,6 +227,8 @@ final class AdminApi implements RouteSecurity {
     private void serveNodeQueries(LocalNode local) {
         var reporter =
                 new NodeReporter(coordinators.replicaManager(), network.server(), node.clock());
+        var tiering = new TieringReporter(node.nodeId(), remoteStats);
+        local.serve(NodeQueries.TIERS, request -> tiering.tiers(request.topic()));
         local.serve(
                 NodeQueries.NODE,
                 _ ->
@@ -228,7 +236,8 @@ final class AdminApi implements RouteSecurity {
                                 security.certificates(),
                                 health.stall(),
                                 (double) FileDescriptors.used() / FileDescriptors.limit(),
-                                security.auditor().isFailing()));
+                                security.auditor().isFailing(),
+                                tiering.store()));
         local.serve(NodeQueries.TRAFFIC, _ -> NodeReporter.recentTraffic(history));
         local.serve(NodeQueries.CLIENTS, _ -> reporter.clients(network.telemetry().summaries()));
         local.serve(NodeQueries.DENIALS, _ -> reporter.denials(security.authorization().denials()));

@@ -13,6 +13,7 @@ import io.moldau.broker.kafkaimport.ImportException;
 import io.moldau.broker.kafkaimport.ImportLoader;
 import io.moldau.broker.kafkaimport.PendingImport;
 import io.moldau.broker.limits.LimitedStore;
+import io.moldau.broker.metrics.RemoteStats;
 import io.moldau.broker.net.BindFailedException;
 import io.moldau.broker.net.BoundListener;
 import io.moldau.broker.net.SocketServer;
@@ -34,6 +35,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -125,10 +128,7 @@ public final class BrokerNode implements AutoCloseable {
         add(audit.begin(node, authentication.tokens()));
         storage = add(StorageSubsystem.start(node, directories));
         var replicas = storage.replicaManager();
-        if (config.role() != NodeRole.CONTROLLER) {
-            ObjectStoreSetup.storeConfig(config)
-                    .ifPresent(store -> add(TieringSubsystem.open(node, storage, store)));
-        }
+        var remoteStats = openTiering(node);
         clusterServices = new ClusterServices(config, node.settings(), quorum, replicas, failure);
         add(components.add(clusterServices));
         var coordinators = add(CoordinatorSubsystem.open(node, replicas));
@@ -152,7 +152,7 @@ public final class BrokerNode implements AutoCloseable {
             quorum.submit(node.settings().bootstrapCommand()).join();
         }
         var network = add(bindListeners(node, authentication, router, telemetry, options));
-        add(JmxSubsystem.open(cluster, coordinators, shareGroups, network));
+        add(JmxSubsystem.open(cluster, coordinators, shareGroups, network, remoteStats));
         register(node, directories, replicas.logManager());
         subsystems.forEach(Subsystem::start);
 
@@ -166,7 +166,8 @@ public final class BrokerNode implements AutoCloseable {
                         network,
                         router,
                         monitoring,
-                        new LocalHealth(node, storage.directories()));
+                        new LocalHealth(node, storage.directories()),
+                        remoteStats);
         membership.link().ifPresent(adminApi::connect);
         monitoring.start(node, admin, adminApi);
         if (membership.link().isEmpty() && options.acceptsNewNodes()) {
@@ -178,6 +179,15 @@ public final class BrokerNode implements AutoCloseable {
         subsystems.add(subsystem);
         membership.link().ifPresent(subsystem::connect);
         return subsystem;
+    }
+
+    /// Returns null, and loads no class of tiered storage, unless this is a broker with a store.
+    private @Nullable Supplier<RemoteStats> openTiering(NodeContext node) {
+        if (config.role() == NodeRole.CONTROLLER || !ObjectStoreSetup.isConfigured(config)) {
+            return null;
+        }
+        var store = ObjectStoreSetup.storeConfig(config).orElseThrow();
+        return add(TieringSubsystem.open(node, storage, store)).status()::snapshot;
     }
 
     private NetworkSubsystem bindListeners(

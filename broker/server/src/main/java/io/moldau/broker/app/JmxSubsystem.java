@@ -4,8 +4,10 @@ import io.moldau.broker.api.Futures;
 import io.moldau.broker.jmx.JmxService;
 import io.moldau.broker.jmx.JmxUsers;
 import io.moldau.broker.jmx.MonitoredNode;
+import io.moldau.broker.metrics.RemoteStats;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// The MBeans and the metrics reporters. They are created when the first of their users appears.
@@ -24,7 +26,8 @@ final class JmxSubsystem implements Subsystem, AutoCloseable {
             ClusterSubsystem cluster,
             CoordinatorSubsystem coordinators,
             ShareSubsystem share,
-            NetworkSubsystem network) {
+            NetworkSubsystem network,
+            @Nullable Supplier<RemoteStats> remoteStats) {
         var context = cluster.node();
         var storage = cluster.storage();
         var node =
@@ -40,7 +43,8 @@ final class JmxSubsystem implements Subsystem, AutoCloseable {
                         share.requests().manager().stats(),
                         share.requests().sessions(),
                         network.server(),
-                        network.quotas());
+                        network.quotas(),
+                        remoteStats);
         var jmx = context.components().add(new JmxSubsystem(node));
         if (JmxUsers.existAtStartup(context.config())) {
             jmx.activate();

@@ -1,8 +1,12 @@
 package io.moldau.broker.app;
 
+import io.moldau.broker.app.remote.StartupProbe;
+import io.moldau.broker.app.remote.TieringMetrics;
+import io.moldau.broker.app.remote.TieringStatus;
 import io.moldau.broker.config.definition.TieringSettings;
 import io.moldau.broker.disk.DataDir;
 import io.moldau.broker.disk.DiskSpaceLevel;
+import io.moldau.broker.metrics.MetricSource;
 import io.moldau.broker.objectstore.ObjectStore;
 import io.moldau.broker.objectstore.ObjectStores;
 import io.moldau.broker.objectstore.StoreConfig;
@@ -20,7 +24,7 @@ import java.util.function.LongSupplier;
 
 /// Tiered storage, on a broker that has `remote.storage.url`.
 record TieringSubsystem(
-        NodeContext node, TieredStorage tiering, ObjectStore store, StoreStats requests)
+        NodeContext node, TieredStorage tiering, ObjectStore store, TieringStatus status)
         implements Subsystem {
     private static final String CACHE_DIRECTORY = "remote-cache";
     private static final long INDEX_CACHE_BYTES = 32L << 20;
@@ -74,7 +78,17 @@ record TieringSubsystem(
                                         store,
                                         options,
                                         workers));
-        return new TieringSubsystem(node, tiering, store, requests);
+        var probe =
+                node.components()
+                        .add(
+                                new StartupProbe(
+                                        store,
+                                        storeConfig.toString(),
+                                        node.quorum().image().clusterId(),
+                                        node.nodeId(),
+                                        node.clock()));
+        return new TieringSubsystem(
+                node, tiering, store, new TieringStatus(tiering, requests, probe, node.clock()));
     }
 
     /// The threads are never interrupted, because that would close the segment files that they
@@ -103,5 +117,11 @@ record TieringSubsystem(
     @Override
     public void start() {
         tiering.start();
+        status.probe().start();
+    }
+
+    @Override
+    public List<MetricSource> metrics() {
+        return List.of(new TieringMetrics(status::snapshot, node.quorum()::image));
     }
 }

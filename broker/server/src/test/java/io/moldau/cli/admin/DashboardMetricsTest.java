@@ -1,9 +1,11 @@
 package io.moldau.cli.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.moldau.cli.MonitoredNodeFixture;
 import io.moldau.env.Clock;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Set;
@@ -73,10 +75,21 @@ class DashboardMetricsTest {
                 new MonitoredNodeFixture(
                         directory,
                         Clock.system(),
-                        Map.of("audit.log.file", directory.resolve("audit.jsonl").toString()));
-        node.run("topics", "create", "orders", "-p", "1");
+                        Map.of(
+                                "remote.storage.url",
+                                Files.createDirectory(directory.resolve("store"))
+                                        .toUri()
+                                        .toString(),
+                                "remote.log.manager.task.interval.ms",
+                                "20",
+                                "audit.log.file",
+                                directory.resolve("audit.jsonl").toString()));
+        node.run("topics", "create", "orders", "-p", "1", "-c", "remote.storage.enable=true");
         node.produce("orders", 0, false);
         node.commit("billing", "orders", 5);
+        await().until(() ->
+                node.metrics().stream()
+                        .anyMatch(line -> line.startsWith("moldau_remote_local_bytes{")));
         var lines = node.metrics();
         exported =
                 lines.stream()

@@ -55,6 +55,20 @@ final class RemoteLogService implements RemoteLogs {
         return lookUp(() -> search(log, endOffset).largest(timestampMsMin));
     }
 
+    @Override
+    public void onFetched(String topic, int bytes) {
+        var stats = context.stats().of(topic);
+        stats.fetches().increment();
+        stats.fetchedBytes().add(bytes);
+    }
+
+    @Override
+    public void onFetchFailed(String topic) {
+        var stats = context.stats().of(topic);
+        stats.fetches().increment();
+        stats.fetchErrors().increment();
+    }
+
     private TimestampSearch search(TieredLog log, long endOffset) {
         return new TimestampSearch(context.reader(), context.writer().buffers(), log, endOffset);
     }

@@ -1,5 +1,6 @@
 package io.moldau.broker.tiering;
 
+import io.moldau.broker.metrics.RemoteStats;
 import io.moldau.broker.partition.Partition;
 import io.moldau.broker.tiering.format.LogDiscovery;
 import io.moldau.metadata.Outcome;
@@ -7,6 +8,7 @@ import io.moldau.proto.tiering.LogChange;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// The background work for one tiered partition while this node leads it. Confined to the
 /// partition's shard thread, except where noted.
@@ -22,6 +24,8 @@ final class TieredLeader {
     private final Activity adoption;
     private long retentionDueMs = Long.MIN_VALUE;
     private long sweepDueMs;
+    private final UploadLag lag = new UploadLag();
+    private volatile RemoteStats.@Nullable Led measured;
 
     TieredLeader(Partition partition, TieringContext context) {
         this.partition = partition;
@@ -60,6 +64,9 @@ final class TieredLeader {
         partition.query(
                 local -> {
                     uploader.step(leadership, local);
+                    measured =
+                            lag.measure(
+                                    partition, leadership.log(), local, context.clock().wallMs());
                     if (nowMs() >= retentionDueMs) {
                         retentionDueMs =
                                 nowMs() + RETENTION_INTERVALS * context.options().taskIntervalMs();
@@ -153,5 +160,10 @@ final class TieredLeader {
                         retention.failure(),
                         deletion.failure())
                 .filter(Objects::nonNull);
+    }
+
+    /// Returns the state at the last step, if there was one. May be called from any thread.
+    Stream<RemoteStats.Led> measured() {
+        return Stream.ofNullable(measured);
     }
 }

@@ -1,5 +1,6 @@
 package io.moldau.broker.tiering;
 
+import io.moldau.broker.metrics.RemoteStats;
 import io.moldau.broker.objectstore.ObjectStore;
 import io.moldau.broker.partition.Partition;
 import io.moldau.broker.partition.ReplicaManager;
@@ -135,6 +136,14 @@ public final class TieredStorage implements AutoCloseable {
                         Stream.of(context.marker().failure(), deleter.failure())
                                 .filter(Objects::nonNull),
                         ofPartitions)
+                .toList();
+    }
+
+    /// Returns the state of the partitions that this node leads, as of the last task interval.
+    public List<RemoteStats.Led> partitions() {
+        return leaders.stream()
+                .flatMap(each -> each.byPartition.values().stream())
+                .flatMap(TieredLeader::measured)
                 .toList();
     }
 

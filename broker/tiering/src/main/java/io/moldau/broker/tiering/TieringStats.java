@@ -13,7 +13,10 @@ public final class TieringStats {
             LongAdder uploadErrors,
             LongAdder uploadedBytes,
             LongAdder deletions,
-            LongAdder deletionErrors) {}
+            LongAdder deletionErrors,
+            LongAdder fetches,
+            LongAdder fetchErrors,
+            LongAdder fetchedBytes) {}
 
     private final Map<String, Topic> topics = new ConcurrentHashMap<>();
 
@@ -22,6 +25,9 @@ public final class TieringStats {
                 topic,
                 _ ->
                         new Topic(
+                                new LongAdder(),
+                                new LongAdder(),
+                                new LongAdder(),
                                 new LongAdder(),
                                 new LongAdder(),
                                 new LongAdder(),

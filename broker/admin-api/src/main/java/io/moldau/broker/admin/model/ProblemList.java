@@ -46,6 +46,7 @@ public final class ProblemList {
     private static final double LIMIT_USAGE_MAX = 0.8;
     private static final long LAG_SECONDS_MAX = 600;
     private static final int GROUPS_MAX = 10;
+    public static final long UPLOADS_BEHIND_MS_MAX = 300_000;
 
     private final List<Problem> problems = new ArrayList<>();
     private boolean hasController = true;
@@ -142,6 +143,44 @@ public final class ProblemList {
                     node,
                     name + " is close to its limit of open files or connections.");
         }
+    }
+
+    public void addBrokerWithoutStore(int node) {
+        add(
+                ProblemKind.STORE_MISSING,
+                node,
+                "Node %s has no remote.storage.url, so it can neither upload nor read the remote records of the tiered partitions that it leads: set it and restart the node."
+                        .formatted(node));
+    }
+
+    /// @param activity completes the sentence "failed to"
+    /// @param affected empty if the work is for the whole node
+    public void addStoreFailure(
+            ProblemKind kind,
+            int node,
+            String activity,
+            String reason,
+            List<TopicPartition> affected) {
+        if (affected.isEmpty()) {
+            add(kind, node, "Node %s failed to %s: %s.".formatted(node, activity, reason));
+        }
+        var text = "a leader, node %s, that failed to %s: %s".formatted(node, activity, reason);
+        affected.forEach(partition -> addPartition(kind, text, partition));
+    }
+
+    public void addUploadsBehind(TopicPartition partition) {
+        addPartition(
+                ProblemKind.UPLOADS_BEHIND,
+                "an upload lag that has not fallen for %s, so the local disks fill: run 'moldau topics explain'"
+                        .formatted(UnitFormat.duration(UPLOADS_BEHIND_MS_MAX)),
+                partition);
+    }
+
+    public void addAdopting(TopicPartition partition) {
+        addPartition(
+                ProblemKind.REMOTE_UNREADABLE,
+                "not been compared with the object store since 'moldau recover', so remote records cannot be read yet: the leader must reach the store",
+                partition);
     }
 
     public void checkLink(LinkSummary link) {

@@ -18,6 +18,7 @@ public final class TopicModel {
 
     /// @param sizeBytes the size of one copy: the sum of the leaders' logs
     /// @param link the cluster link that copies the topic
+    /// @param remoteBytes the size in the object store; null unless the topic is tiered
     public record TopicSummary(
             String name,
             String id,
@@ -31,7 +32,31 @@ public final class TopicModel {
             @Nullable Double recordsInPerSecond,
             @Nullable Double bytesInPerSecond,
             @Nullable Double bytesOutPerSecond,
-            @Nullable String link) {}
+            @Nullable String link,
+            @Nullable Long remoteBytes) {}
+
+    /// A partition of a tiered topic. The records from `startOffset` to `tieredEndOffset` are in
+    /// the object store, and those from `localStartOffset` on are on the leader's disk.
+    ///
+    /// @param uploadLagSegments the closed segments that are not uploaded, like `uploadLagBytes`
+    /// @param problem why the uploads or deletions do not proceed
+    public record PartitionTiers(
+            int partition,
+            @Exact @Nullable Long startOffset,
+            @Exact @Nullable Long localStartOffset,
+            @Exact long tieredEndOffset,
+            @Nullable Long localBytes,
+            long remoteBytes,
+            long remoteSegments,
+            @Nullable Integer uploadLagSegments,
+            @Nullable Long uploadLagBytes,
+            @Nullable String problem) {}
+
+    /// A node's requests to the object store since its start, including retries.
+    ///
+    /// @param operation `put`, `get`, `delete` or `list`
+    public record StoreRequests(
+            int node, String operation, long requests, long errors, long bytes) {}
 
     /// @param endOffset the high watermark
     public record TopicPartitionState(
@@ -118,8 +143,10 @@ public final class TopicModel {
 
     /// A segment of a replica. The timestamps are null if it is empty.
     ///
-    /// @param next what happens next: `kept`, `closed`, `deleted` or `compacted`
+    /// @param next what happens next: `kept`, `closed`, `uploaded`, `deleted` or `compacted`
     /// @param dueMs when it happens; null if time alone does not cause it
+    /// @param tier null unless the topic is tiered: `local`, `both` for an uploaded segment, or
+    ///   `remote` for the one item that stands for all segments in the object store
     public record TopicSegment(
             int node,
             int partition,
@@ -133,7 +160,8 @@ public final class TopicModel {
             boolean active,
             String next,
             @Nullable Long dueMs,
-            String reason) {}
+            String reason,
+            @Nullable String tier) {}
 
     /// @param replicas whether to include the segments of followers
     public record SegmentsRequest(String topic, boolean replicas, PageQuery page) {}

@@ -66,7 +66,9 @@ import io.moldau.broker.admin.model.SessionModel.Session;
 import io.moldau.broker.admin.model.TopicModel.AlterTopicConfigsRequest;
 import io.moldau.broker.admin.model.TopicModel.CreatePartitionsRequest;
 import io.moldau.broker.admin.model.TopicModel.CreateTopicRequest;
+import io.moldau.broker.admin.model.TopicModel.PartitionTiers;
 import io.moldau.broker.admin.model.TopicModel.SegmentsRequest;
+import io.moldau.broker.admin.model.TopicModel.StoreRequests;
 import io.moldau.broker.admin.model.TopicModel.TopicConfig;
 import io.moldau.broker.admin.model.TopicModel.TopicListRequest;
 import io.moldau.broker.admin.model.TopicModel.TopicPartitionState;
@@ -226,6 +228,14 @@ public final class ApiRoutes {
             list("GET /topics/{topic}/segments", SegmentsRequest.class, TopicSegment.class)
                     .summary("Lists the segments, and when each is deleted or compacted")
                     .requires(onTopic(DESCRIBE, ApiKeys.METADATA));
+    public static final ApiRoute<TopicListRequest, Page<PartitionTiers>> TIERS =
+            list("GET /topics/{topic}/tiers", TopicListRequest.class, PartitionTiers.class)
+                    .summary("Lists the local and remote parts of a tiered topic's partitions")
+                    .requires(onTopic(DESCRIBE, ApiKeys.METADATA));
+    public static final ApiRoute<PageQuery, Page<StoreRequests>> STORE_REQUESTS =
+            list("GET /store/requests", PageQuery.class, StoreRequests.class)
+                    .summary("Counts each node's requests to the object store")
+                    .requires(onCluster(DESCRIBE, ApiKeys.DESCRIBE_LOG_DIRS));
     public static final ApiRoute<ReadRecordsRequest, RecordPage> RECORDS =
             route("GET /topics/{topic}/records", ReadRecordsRequest.class, RecordPage.class)
                     .summary("Reads, searches or waits for records")

@@ -34,7 +34,7 @@ public final class PageFormats {
     public static final TsvFormat<TopicSegment> SEGMENTS =
             new TsvFormat<>(
                     TopicSegment.class,
-                    "node partition role=leader baseOffset endOffset sizeBytes firstTimestampMs lastTimestampMs ageMs active next dueMs why=reason reason",
+                    "node partition role=leader baseOffset endOffset sizeBytes firstTimestampMs lastTimestampMs ageMs active next dueMs why=reason reason tier",
                     Map.of("role", Map.of("true", "leader", "false", "follower")));
     public static final TsvFormat<OffsetSnapshot> OFFSET_HISTORY =
             new TsvFormat<>(OffsetSnapshot.class, "node atMs topic partition offset", Map.of());

@@ -104,7 +104,7 @@ class PageFormatsTest {
         assertThat(PageFormats.SEGMENTS.read(page.replace('|', '\t').lines().toList()))
                 .containsExactly(
                         new TopicSegment(
-                                2, 0, false, 0, 5, 80, null, null, null, true, "kept", null,
-                                "new"));
+                                2, 0, false, 0, 5, 80, null, null, null, true, "kept", null, "new",
+                                null));
     }
 }

@@ -11,6 +11,7 @@ import io.moldau.broker.admin.model.Empty;
 import io.moldau.broker.admin.model.GroupModel.GroupOffset;
 import io.moldau.broker.admin.model.GroupModel.GroupRequest;
 import io.moldau.broker.admin.model.GroupModel.Rebalance;
+import io.moldau.broker.admin.model.TopicModel.StoreRequests;
 import io.moldau.broker.admin.model.TopicModel.TopicRequest;
 import io.moldau.broker.admin.model.TopicModel.TopicSegment;
 import java.io.ByteArrayInputStream;
@@ -42,6 +43,8 @@ public final class NodeQueries {
             NodeQuery.of("sizes", TopicNames.class, SizesReport.class);
     public static final NodeQuery<TopicRequest, SegmentsReport> SEGMENTS =
             NodeQuery.of("segments", TopicRequest.class, SegmentsReport.class);
+    public static final NodeQuery<TopicRequest, TiersReport> TIERS =
+            NodeQuery.of("tiers", TopicRequest.class, TiersReport.class);
     public static final NodeQuery<Empty, GroupsReport> GROUPS =
             NodeQuery.of("groups", Empty.class, GroupsReport.class);
     public static final NodeQuery<GroupRequest, OffsetsReport> OFFSETS =
@@ -65,7 +68,35 @@ public final class NodeQueries {
             @Nullable String stall,
             @Nullable Double busy,
             @Nullable Double limitUsage,
-            @Nullable String auditProblem) {}
+            @Nullable String auditProblem,
+            @Nullable StoreReport store) {}
+
+    /// The state of a node that has an object store.
+    ///
+    /// @param behind the partitions whose uploads hang or do not keep up
+    public record StoreReport(
+            List<StoreRequests> requests,
+            List<StoreFailure> failures,
+            List<PartitionName> behind) {}
+
+    /// @param activity completes the sentence "failed to"
+    /// @param reason that of the first failure
+    /// @param partitions empty if the work is for the whole node
+    public record StoreFailure(String activity, String reason, List<PartitionName> partitions) {}
+
+    public record PartitionName(String topic, int partition) {}
+
+    /// @param partitions those that the node leads
+    public record TiersReport(List<LocalTier> partitions) {}
+
+    public record LocalTier(
+            int partition,
+            long startOffset,
+            long localStartOffset,
+            long localBytes,
+            int lagSegments,
+            long lagBytes,
+            @Nullable String problem) {}
 
     /// @param gzipBase64 the Prometheus text, which can exceed the size of a message
     public record MetricsReport(String gzipBase64) {

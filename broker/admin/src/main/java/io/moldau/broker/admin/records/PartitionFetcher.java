@@ -15,6 +15,7 @@ import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchResponseData;
+import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.TimestampType;
 import org.apache.kafka.common.record.internal.DefaultRecord;
 import org.apache.kafka.common.record.internal.DefaultRecordBatch;
@@ -37,6 +38,9 @@ final class PartitionFetcher {
 
     private static final int CHUNK_HEADERS_MAX = 100_000;
     private static final int RECORD_HEADERS_MAX = 10_000;
+
+    private static final int REMOTE_WAIT_MS = 500;
+    private static final int REMOTE_WAITS_MAX = 20;
 
     private final ApiCall call;
     private final TopicPartition partition;
@@ -85,8 +89,35 @@ final class PartitionFetcher {
         return decode(records, aborted, from, isStable ? Math.min(to, lastStableOffset) : to);
     }
 
+    /// A fetch of remote records is empty until they are downloaded, so it is repeated.
     private FetchResponseData.PartitionData send(
             long offset, int bytesMax, IsolationLevel isolation) {
+        for (int waits = 0; waits <= REMOTE_WAITS_MAX; waits++) {
+            var response = send(offset, bytesMax, isolation, waits == 0 ? 0 : REMOTE_WAIT_MS);
+            var data = response.responses().getFirst().partitions().getFirst();
+            ApiException.check(data.errorCode(), null);
+            if (FetchResponse.recordsSize(data) > 0
+                    || response.throttleTimeMs() > 0
+                    || !isUploaded(offset)) {
+                return data;
+            }
+        }
+        throw ApiException.of(
+                Errors.REQUEST_TIMED_OUT,
+                "The object store has not returned offset %s of %s yet. Try again."
+                        .formatted(offset, partition));
+    }
+
+    private boolean isUploaded(long offset) {
+        var log =
+                call.image()
+                        .tieredLogs()
+                        .log(call.topic(partition.topic()).id(), partition.partition());
+        return log != null && offset < log.getEndOffset();
+    }
+
+    private FetchResponseData send(
+            long offset, int bytesMax, IsolationLevel isolation, int waitMs) {
         var fetched =
                 new FetchRequestData.FetchPartition()
                         .setPartition(partition.partition())
@@ -95,6 +126,8 @@ final class PartitionFetcher {
         var request =
                 new FetchRequestData()
                         .setReplicaId(-1)
+                        .setMaxWaitMs(waitMs)
+                        .setMinBytes(waitMs == 0 ? 0 : 1)
                         .setMaxBytes(bytesMax)
                         .setIsolationLevel(isolation.id())
                         .setTopics(
@@ -105,9 +138,7 @@ final class PartitionFetcher {
         int leader = call.leader(partition.topic(), partition.partition());
         var response = call.send(leader, request, FETCH_VERSION, FetchResponseData.class);
         ApiException.check(response.errorCode(), null);
-        var data = response.responses().getFirst().partitions().getFirst();
-        ApiException.check(data.errorCode(), null);
-        return data;
+        return response;
     }
 
     private Chunk decode(MemoryRecords fetched, AbortedTransactions aborted, long from, long to) {

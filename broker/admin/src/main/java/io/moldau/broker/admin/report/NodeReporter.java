@@ -5,6 +5,7 @@ import io.moldau.broker.access.RecentDenials;
 import io.moldau.broker.admin.cluster.NodeQueries.ClientsReport;
 import io.moldau.broker.admin.cluster.NodeQueries.DenialsReport;
 import io.moldau.broker.admin.cluster.NodeQueries.NodeReport;
+import io.moldau.broker.admin.cluster.NodeQueries.StoreReport;
 import io.moldau.broker.admin.cluster.NodeQueries.TrafficReport;
 import io.moldau.broker.admin.model.AccessModel.Denial;
 import io.moldau.broker.admin.model.ClusterModel.Client;
@@ -56,7 +57,8 @@ public final class NodeReporter {
             List<CertificateValidity> certificates,
             Optional<String> stall,
             double fileUsage,
-            boolean isAuditLogFailing) {
+            boolean isAuditLogFailing,
+            @Nullable StoreReport store) {
         var interval = sampler.sample();
         double connectionUsage =
                 (double) server.connectionCount() / Math.max(1, server.connectionsMax());
@@ -73,7 +75,8 @@ public final class NodeReporter {
                 Math.max(fileUsage, connectionUsage),
                 isAuditLogFailing
                         ? "cannot write its audit log: check the disk and the permissions of audit.log.file"
-                        : null);
+                        : null,
+                store);
     }
 
     private static Disk disk(DataDir directory) {

@@ -27,6 +27,7 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
@@ -168,7 +169,9 @@ public final class TopicReporter {
     public static List<TopicSegment> segments(int nodeId, List<PartitionReport> partitions) {
         return partitions.stream()
                 .flatMap(partition ->
-                        partition.segments().stream()
+                        Stream.concat(
+                                        Stream.ofNullable(partition.remote()),
+                                        partition.segments().stream())
                                 .map(report -> segment(nodeId, partition, report)))
                 .toList();
     }
@@ -190,6 +193,19 @@ public final class TopicReporter {
                 report.active(),
                 JsonType.nameOf(report.next()),
                 report.dueMs() == Long.MAX_VALUE ? null : report.dueMs(),
-                report.reason());
+                report.reason(),
+                tierOf(partition, report));
+    }
+
+    private static @Nullable String tierOf(PartitionReport partition, SegmentReport report) {
+        if (partition.tieredEndOffset() < 0) {
+            return null;
+        }
+        if (report.equals(partition.remote())) {
+            return "remote";
+        }
+        return !report.active() && report.segment().endOffset() <= partition.tieredEndOffset()
+                ? "both"
+                : "local";
     }
 }

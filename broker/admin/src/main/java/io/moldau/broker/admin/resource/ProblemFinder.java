@@ -55,6 +55,7 @@ public final class ProblemFinder {
         var problems = new ProblemList();
         checkNodes(image, nodes, problems);
         checkPartitions(image, problems);
+        TieringResource.findProblems(image, nodes, problems);
         // Without a majority, the metadata still names the last controller.
         if (quorum.leaderId() < 0 || image.controllerId() == ClusterImage.NO_CONTROLLER) {
             problems.addNoController();

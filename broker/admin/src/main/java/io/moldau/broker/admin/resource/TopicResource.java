@@ -68,6 +68,7 @@ record TopicResource(ReportCache<TopicsReport> reports, Supplier<BrokerConfig> s
         handlers.on(ApiRoutes.PARTITIONS, TopicResource::partitions);
         handlers.on(ApiRoutes.PRODUCERS, TopicResource::producers);
         handlers.on(ApiRoutes.SEGMENTS, TopicResource::segments);
+        TieringResource.register(handlers);
         handlers.onChange(ApiRoutes.CREATE_TOPIC, TopicResource::create);
         handlers.onChange(ApiRoutes.DELETE_TOPIC, TopicResource::delete);
         handlers.onChange(ApiRoutes.CREATE_PARTITIONS, TopicResource::createPartitions);
@@ -130,7 +131,8 @@ record TopicResource(ReportCache<TopicsReport> reports, Supplier<BrokerConfig> s
                 rates == null ? null : rates.recordsIn(),
                 rates == null ? null : rates.bytesIn(),
                 rates == null ? null : rates.bytesOut(),
-                linked != null && Links.isCopy(linked) ? linked.getLink() : null);
+                linked != null && Links.isCopy(linked) ? linked.getLink() : null,
+                TieringResource.remoteBytes(image, topic));
     }
 
     /// Looking up an offset opens the log, so it is done only for the page unless the order needs

@@ -105,6 +105,8 @@ class ApiAccessTest {
                     new Sample<>(ApiRoutes.PARTITIONS, new TopicListRequest(TOPIC, FIRST_PAGE)),
                     new Sample<>(ApiRoutes.TOPIC_CONFIGS, new TopicListRequest(TOPIC, FIRST_PAGE)),
                     new Sample<>(ApiRoutes.PRODUCERS, new TopicListRequest(TOPIC, FIRST_PAGE)),
+                    new Sample<>(ApiRoutes.TIERS, new TopicListRequest(TOPIC, FIRST_PAGE)),
+                    new Sample<>(ApiRoutes.STORE_REQUESTS, FIRST_PAGE),
                     new Sample<>(ApiRoutes.SEGMENTS, new SegmentsRequest(TOPIC, true, FIRST_PAGE)),
                     new Sample<>(
                             ApiRoutes.RECORDS,

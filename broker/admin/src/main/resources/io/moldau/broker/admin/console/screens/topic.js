@@ -173,7 +173,10 @@ function Retention({ topic }) {
         label: "Partition",
         sort: "partition",
         style: "nowrap",
-        cell: (each) => [span("name", each.partition), all && muted(` on node ${each.node}`)],
+        cell: (each) => [
+          span("name", each.partition),
+          each.tier === "remote" ? muted(" in the store") : all && muted(` on node ${each.node}`),
+        ],
       },
       { label: "Base offset", sort: "baseOffset", style: "number optional", cell: (each) => count(each.baseOffset) },
       { label: "Size", sort: "sizeBytes", style: "number", cell: (each) => bytes(each.sizeBytes) },
@@ -195,6 +198,46 @@ function Retention({ topic }) {
   });
 }
 
+/** @param {TabProps} props */
+function Tiers({ topic }) {
+  return serverList("GET /topics/{topic}/tiers", {
+    name: "partitions",
+    request: { topic: topic.name },
+    searchable: false,
+    columns: [
+      {
+        label: "Partition",
+        sort: "partition",
+        cell: (each) => div("badges", span("name", each.partition), each.problem !== null && muted(text(each.problem))),
+      },
+      { label: "Start offset", sort: "startOffset", style: "number optional", cell: (each) => count(each.startOffset) },
+      { label: "Local start", style: "number optional", cell: (each) => count(each.localStartOffset) },
+      { label: "Tiered end", style: "number optional", cell: (each) => count(each.tieredEndOffset) },
+      { label: "Local", sort: "localBytes", style: "number", cell: (each) => bytes(each.localBytes) },
+      { label: "Remote", sort: "remoteBytes", style: "number", cell: (each) => bytes(each.remoteBytes) },
+      { label: "Upload lag", sort: "uploadLagBytes", style: "number", cell: (each) => bytes(each.uploadLagBytes) },
+    ],
+    empty: emptyState("This topic is not tiered", p(null, "Set remote.storage.enable=true to upload its segments.")),
+    command: moldau("topics describe", [topic.name]),
+  });
+}
+
+function StoreRequests() {
+  return serverList("GET /store/requests", {
+    name: "request counters",
+    request: {},
+    searchable: false,
+    columns: [
+      { label: "Node, all topics", sort: "node", cell: (each) => span("name", `Node ${each.node}`) },
+      { label: "Operation", sort: "operation", cell: (each) => mono(each.operation) },
+      { label: "Requests since start", sort: "requests", style: "number", cell: (each) => count(each.requests) },
+      { label: "Errors", sort: "errors", style: "number", cell: (each) => count(each.errors) },
+      { label: "Transferred", sort: "bytes", style: "number optional", cell: (each) => bytes(each.bytes) },
+    ],
+    empty: emptyState("No object store", p(null, "No node has remote.storage.url.")),
+  });
+}
+
 /** @type {Record<string, import("preact").FunctionComponent<TabProps>>} */
 const TABS = {
   partitions: Partitions,
@@ -203,7 +246,11 @@ const TABS = {
   consumers: Consumers,
   producers: Producers,
   retention: Retention,
+  tiers: Tiers,
+  store: StoreRequests,
 };
+
+const TIERED_TABS = ["tiers", "store"];
 
 /** @param {{topic: string, tab: string}} props */
 export function TopicScreen({ topic: name, tab }) {
@@ -226,13 +273,17 @@ export function TopicScreen({ topic: name, tab }) {
       ? [
           stats([
             ["Partitions", count(topic.partitions), `× ${plural(topic.replicationFactor, "replica")}`],
-            ["Size", bytes(topic.sizeBytes)],
+            topic.remoteBytes === null
+              ? ["Size", bytes(topic.sizeBytes)]
+              : ["Local size", bytes(topic.sizeBytes), `${bytes(topic.remoteBytes)} remote`],
             ["In", byteRate(topic.bytesInPerSecond), `${compact(topic.recordsInPerSecond)} records/s`],
             ["Out", byteRate(topic.bytesOutPerSecond)],
           ]),
           tabs(
             tab,
-            Object.keys(TABS).map((key) => [key, words(key), href("topics", name, key)]),
+            Object.keys(TABS)
+              .filter((key) => topic.remoteBytes !== null || !TIERED_TABS.includes(key))
+              .map((key) => [key, words(key), href("topics", name, key)]),
           ),
           h((Object.hasOwn(TABS, tab) && TABS[tab]) || Partitions, { topic }),
         ]
