@@ -24,8 +24,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Callers that receive their responses together send their next requests at slightly different
 /// times. With several callers, the next entry therefore lingers until as many further batches have
-/// arrived as the previous entry contained, but no longer than that entry took. Only one entry is
-/// in flight unless many bytes are waiting.
+/// arrived as the previous entry contained, but at most twice as long as that entry took. Only one
+/// entry is in flight unless many bytes are waiting.
 ///
 /// An urgent batch neither lingers nor waits for the entries in flight. It overtakes all waiting
 /// batches except those of its own submitter.
@@ -54,6 +54,9 @@ final class BatchingAppender implements EntryAppender {
     /// delay.
     private static final int LINGER_BATCHES_MIN = 4;
 
+    /// If an entry takes less, another one costs little more than the timer.
+    private static final long SLOW_ENTRY_NANOS = TimeUnit.MICROSECONDS.toNanos(500);
+
     private static final long LINGER_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(2);
 
     /// Runs a task once after a delay.
@@ -68,6 +71,7 @@ final class BatchingAppender implements EntryAppender {
     private final EntryAppender log;
     private final LongSupplier commitIndex;
     private final Runnable onIdle;
+    private final LongSupplier nanoTime;
     private final Timer lingerTimer;
     private final AtomicInteger sending = new AtomicInteger();
 
@@ -88,7 +92,12 @@ final class BatchingAppender implements EntryAppender {
     /// @param commitIndex returns the commit index
     /// @param onIdle runs when an entry has been applied and no other entry is in flight
     BatchingAppender(
-            EntryAppender log, LongSupplier commitIndex, Runnable onIdle, Timer lingerTimer) {
+            EntryAppender log,
+            LongSupplier commitIndex,
+            Runnable onIdle,
+            LongSupplier nanoTime,
+            Timer lingerTimer) {
+        this.nanoTime = nanoTime;
         this.lingerTimer = lingerTimer;
         this.log = log;
         this.commitIndex = commitIndex;
@@ -148,7 +157,7 @@ final class BatchingAppender implements EntryAppender {
         if (waiting.isEmpty() || inFlight >= (isFull ? IN_FLIGHT_ENTRIES_MAX : 1)) {
             return null;
         }
-        if (!isFull && expectedCount >= LINGER_BATCHES_MIN && waiting.size() < expectedCount) {
+        if (!isFull && waiting.size() < expectedCount) {
             startLingering();
             return null;
         }
@@ -184,7 +193,7 @@ final class BatchingAppender implements EntryAppender {
             long lingerRound = round;
             linger =
                     lingerTimer.schedule(
-                            Math.min(lastNanos, LINGER_NANOS_MAX),
+                            Math.min(2 * lastNanos, LINGER_NANOS_MAX),
                             () -> onLingerExpired(lingerRound));
         }
     }
@@ -206,7 +215,7 @@ final class BatchingAppender implements EntryAppender {
             batches.add(each.content());
         }
         var entry = Message.valueOf(SubmissionBatch.entry(commitIndex.getAsLong(), batches));
-        long startNanos = System.nanoTime();
+        long startNanos = nanoTime.getAsLong();
         var result = log.append(entry);
         var sent = new Sent(result, startNanos);
         synchronized (this) {
@@ -224,8 +233,11 @@ final class BatchingAppender implements EntryAppender {
         entries.remove(sent);
         inFlight--;
         check(inFlight >= 0, "a log entry completed twice");
-        lastNanos = System.nanoTime() - sent.startNanos();
-        expectedCount = inFlight == 0 ? batches + waiting.size() : 0;
+        lastNanos = nanoTime.getAsLong() - sent.startNanos();
+        int callers = batches + waiting.size();
+        boolean lingers =
+                inFlight == 0 && callers >= LINGER_BATCHES_MIN && lastNanos >= SLOW_ENTRY_NANOS;
+        expectedCount = lingers ? callers : 0;
     }
 
     private void completeBatches(
@@ -264,7 +276,7 @@ final class BatchingAppender implements EntryAppender {
         boolean idleNow;
         synchronized (this) {
             tickScheduled = false;
-            long now = System.nanoTime();
+            long now = nanoTime.getAsLong();
             for (var sent : entries) {
                 if (now - sent.startNanos() > TIMEOUT_NANOS) {
                     expired.add(sent);

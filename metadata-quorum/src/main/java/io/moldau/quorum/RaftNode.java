@@ -32,6 +32,7 @@ final class RaftNode {
                         new LocalAppender(division, link),
                         () -> division.getRaftLog().getLastCommittedIndex(),
                         link::broadcastCommitIndex,
+                        System::nanoTime,
                         link::schedule);
     }
 

@@ -28,10 +28,15 @@ class BatchingAppenderTest {
     private final List<Appended> log = new ArrayList<>();
     private final List<String> idle = new ArrayList<>();
     private final List<FutureTask<?>> timers = new ArrayList<>();
+    private long nanos;
     private long committed;
     private final BatchingAppender appender =
             new BatchingAppender(
-                    this::append, () -> committed, () -> idle.add("idle"), this::schedule);
+                    this::append,
+                    () -> committed,
+                    () -> idle.add("idle"),
+                    () -> nanos,
+                    this::schedule);
 
     private CompletableFuture<Long> append(Message entry) {
         var result = new CompletableFuture<Long>();
@@ -39,8 +44,8 @@ class BatchingAppenderTest {
         return result;
     }
 
-    private Future<?> schedule(long nanos, Runnable task) {
-        timers.add(new FutureTask<>(task, nanos));
+    private Future<?> schedule(long delayNanos, Runnable task) {
+        timers.add(new FutureTask<>(task, delayNanos));
         return timers.getLast();
     }
 
@@ -149,6 +154,7 @@ class BatchingAppenderTest {
         for (int sequence = 1; sequence <= 4; sequence++) {
             var _ = appendBatch(sequence, 10);
         }
+        nanos += 1_000_000;
         log.getFirst().result().complete(20L);
         assertThat(log).hasSize(1);
     }
@@ -156,6 +162,7 @@ class BatchingAppenderTest {
     @Test
     void doesNotLingerForASingleCaller() {
         var _ = appendBatch(1, 10);
+        nanos += 1_000_000;
         log.getFirst().result().complete(20L);
 
         var _ = appendBatch(2, 10);

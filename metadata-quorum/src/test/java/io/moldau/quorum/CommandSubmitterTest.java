@@ -52,6 +52,7 @@ class CommandSubmitterTest {
                         entry -> append(entry, random, submitter[0]),
                         () -> 0,
                         () -> {},
+                        System::nanoTime,
                         BatchingAppender::scheduleOnVirtualThread);
         submitter[0] = new CommandSubmitter(() -> faulty, () -> 1);
 
