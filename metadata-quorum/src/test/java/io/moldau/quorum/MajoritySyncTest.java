@@ -4,6 +4,7 @@ import static io.moldau.quorum.TestCluster.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.moldau.metadata.Images;
 import io.moldau.metadata.MetadataCommand;
 import io.moldau.metadata.Outcome;
 import io.moldau.quorum.TestCluster.Node;
@@ -31,14 +32,15 @@ class MajoritySyncTest {
     private static final Duration OBSERVATION = Duration.ofMillis(150);
 
     private static final MetadataCommand ORDINARY = TestCluster.commit("g", 0, 1);
-    private static final MetadataCommand URGENT = new MetadataCommand.FenceNode(9, 1);
 
     @TempDir static Path temp;
     private static TestCluster cluster;
+    private static int lastId = 1;
 
     @BeforeAll
     static void start() {
         cluster = new TestCluster(temp).withTimeouts(TIMEOUTS).bootstrap(3);
+        TestCluster.submitAndWait(cluster.leader(), Images.node(lastId, lastId, null));
     }
 
     @AfterAll
@@ -52,25 +54,33 @@ class MajoritySyncTest {
         "0, 0, false", "0, 1, false", "0, 0, true", "0, 2, true",
         "1, 0, false", "1, 1, false", "1, 2, false", "1, 1, true"
     })
-    void acknowledgesNothingThatOnlyOneNodeHasSynced(
-            int syncing, int submitting, boolean isUrgent) {
+    void appliesNothingThatOnlyOneNodeHasSynced(int syncing, int submitting, boolean isUrgent) {
         var nodes = idleNodesWithLeaderFirst();
 
         var held = nodes.stream().filter(node -> node != nodes.get(syncing)).toList();
         held.forEach(node -> node.disk.holdLog());
 
-        var outcome = nodes.get(submitting).quorum().submit(isUrgent ? URGENT : ORDINARY);
+        int id = ++lastId;
+        var command = isUrgent ? Images.node(id, id, null) : Images.topic("t" + id, id, 1, 1);
+
+        var outcome = nodes.get(submitting).quorum().submit(command);
 
         try {
             await().atMost(TIMEOUT)
                     .pollInterval(Duration.ofMillis(5))
                     .until(() -> held.stream().allMatch(node -> node.disk.isHoldingASync()));
             assertHeldBack(outcome);
-
+            assertThat(nodes).noneMatch(node -> hasApplied(node, id));
         } finally {
             held.forEach(node -> node.disk.release());
         }
         assertThat(outcome).succeedsWithin(TIMEOUT);
+        assertThat(hasApplied(nodes.get(submitting), id)).isTrue();
+    }
+
+    private static boolean hasApplied(Node node, int id) {
+        var image = node.quorum().image();
+        return image.node(id) != null || image.topic("t" + id) != null;
     }
 
     @Test
