@@ -3,6 +3,7 @@ package io.moldau.chaos.fault;
 import io.moldau.chaos.run.ClusterControl;
 import io.moldau.chaos.run.ClusterMonitor;
 import io.moldau.chaos.run.ManagedCluster;
+import io.moldau.chaos.store.S3Server;
 import io.moldau.chaos.timeline.ClusterSample;
 import io.moldau.chaos.timeline.RunClock;
 import java.util.ArrayList;
@@ -26,6 +27,7 @@ public final class FaultContext {
     private final RunClock clock;
     private final Clients clients;
     private final LivenessCheck liveness;
+    private final Optional<S3Server> store;
     private final CountDownLatch stopped = new CountDownLatch(1);
     private final Set<Integer> reserved = new HashSet<>();
 
@@ -43,7 +45,8 @@ public final class FaultContext {
             ClusterMonitor monitor,
             RunClock clock,
             Clients clients,
-            LivenessCheck liveness) {
+            LivenessCheck liveness,
+            Optional<S3Server> store) {
         this.nodes = nodes;
         this.managedCluster =
                 nodes instanceof ManagedCluster managed ? Optional.of(managed) : Optional.empty();
@@ -51,6 +54,7 @@ public final class FaultContext {
         this.clock = clock;
         this.clients = clients;
         this.liveness = liveness;
+        this.store = store;
     }
 
     ClusterControl nodes() {
@@ -63,6 +67,11 @@ public final class FaultContext {
     ManagedCluster managedCluster() {
         return managedCluster.orElseThrow(
                 () -> new FaultSkippedException("not supported on an external cluster"));
+    }
+
+    /// @throws FaultSkippedException if the run is not tiered
+    S3Server store() {
+        return store.orElseThrow(() -> new FaultSkippedException("the run has no S3 server"));
     }
 
     ClusterMonitor monitor() {

@@ -43,6 +43,8 @@ final class FaultInjectors {
             case SLOW_NODE -> MachineFaultInjector::slowDown;
             case VANISH -> MachineFaultInjector::vanish;
             case RACK_LOSS -> MachineFaultInjector::loseRack;
+            case STORE_STOP -> StoreFaultInjector::stop;
+            case STORE_PAUSE -> StoreFaultInjector::pause;
         };
     }
 

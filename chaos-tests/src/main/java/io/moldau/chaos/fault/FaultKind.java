@@ -101,7 +101,13 @@ public enum FaultKind {
     VANISH(Family.AVAILABILITY, 6_000, 12_000),
 
     /// Makes all nodes of a rack disappear.
-    RACK_LOSS(Family.AVAILABILITY, 6_000, 12_000);
+    RACK_LOSS(Family.AVAILABILITY, 6_000, 12_000),
+
+    /// Kills the S3 server of a tiered run, and starts it again later.
+    STORE_STOP(Family.STORE, 1_000, 12_000),
+
+    /// Pauses the S3 server of a tiered run, so that its requests get no response.
+    STORE_PAUSE(Family.STORE, 1_000, 15_000);
 
     private static final Map<String, String> LEGACY_LABELS =
             Map.of(
@@ -129,7 +135,10 @@ public enum FaultKind {
 
         /// One disk, machine or rack of an otherwise healthy cluster, which must remain available.
         /// No other fault may affect a node meanwhile, so that the [LivenessCheck] applies.
-        AVAILABILITY
+        AVAILABILITY,
+
+        /// The S3 server of a tiered run.
+        STORE
     }
 
     FaultKind(Family family, long durationMsMin, long durationMsMax) {
@@ -192,7 +201,7 @@ public enum FaultKind {
 
     /// Returns false if every node keeps all its functions during the fault.
     boolean affectsNodes() {
-        return this != ELECT && this != CLIENT_CRASH;
+        return this != ELECT && this != CLIENT_CRASH && family != Family.STORE;
     }
 
     /// Returns the name that is used on the command line.
@@ -235,6 +244,7 @@ public enum FaultKind {
             case CLIENT -> "clients";
             case DISK -> "disks";
             case AVAILABILITY -> "availability";
+            case STORE -> "store";
         };
     }
 

@@ -122,6 +122,7 @@ public final class FaultSchedule {
 
     private static boolean excludes(FaultKind one, FaultKind other) {
         return (one.family() == Family.AVAILABILITY && other.affectsNodes())
+                || (one.family() == Family.STORE && other.family() == Family.STORE)
                 || (one == FaultKind.FULL_RESTORE && other.changesAssignments());
     }
 
@@ -180,7 +181,9 @@ public final class FaultSchedule {
                             DISK_NEARLY_FULL,
                             DISK_SWAP,
                             LOG_DIR_SWAP,
-                            LOG_DIR_ROLLBACK ->
+                            LOG_DIR_ROLLBACK,
+                            STORE_STOP,
+                            STORE_PAUSE ->
                             List.of(FaultTarget.ONE);
                 };
         boolean allNodes =

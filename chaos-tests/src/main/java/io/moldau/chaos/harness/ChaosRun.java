@@ -114,7 +114,7 @@ public final class ChaosRun {
                         config.topics(),
                         config.partitions(),
                         (short) Math.min(REPLICAS, cluster.nodes().ids().size()),
-                        Map.of("min.insync.replicas", "2"),
+                        cluster.topicSettings(),
                         config.workloads(),
                         cluster.security().map(RunSecurity::clientSettings).orElse(Map.of()));
         ProgressReporter progress;
@@ -133,12 +133,26 @@ public final class ChaosRun {
                     var liveness = newLivenessCheck(cluster.nodes(), probe);
                     faultContext =
                             new FaultContext(
-                                    cluster.nodes(), monitor, clock, workload::crashOne, liveness);
+                                    cluster.nodes(),
+                                    monitor,
+                                    clock,
+                                    workload::crashOne,
+                                    liveness,
+                                    cluster.store().map(RunStore::server));
                     injectFaults(cluster.nodes(), monitor, liveness, progress);
                     probeOutages = probe.outages();
                 }
                 progress.print("all faults reverted; reading all records back");
-                result = workload.finish(FINAL_READ_TIMEOUT);
+                result =
+                        workload.finish(
+                                FINAL_READ_TIMEOUT,
+                                () ->
+                                        cluster.store()
+                                                .ifPresent(store ->
+                                                        store.awaitOnlyRemote(
+                                                                monitor,
+                                                                workload.topics(),
+                                                                problems::add)));
                 checkStalls(
                         result, workloadConfig.stallAllowance().plus(config.overriddenTimeouts()));
                 samples = sampler.samples();
@@ -365,6 +379,7 @@ public final class ChaosRun {
                 Duration.ofNanos(clock.nanos()),
                 config.replay(),
                 config.workloads().stream().map(kind -> kind.label()).sorted().toList(),
-                skipped);
+                skipped,
+                cluster.store().flatMap(RunStore::totals));
     }
 }

@@ -2,6 +2,7 @@ package io.moldau.chaos.harness;
 
 import io.moldau.chaos.fault.FaultKind;
 import io.moldau.chaos.run.ExternalCluster;
+import io.moldau.chaos.store.S3Program;
 import io.moldau.chaos.workload.WorkloadKind;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -22,6 +23,7 @@ import java.util.Set;
 /// @param overrides the node settings, as `key=value`
 /// @param replay the command line that reproduces the fault schedule
 /// @param secure whether the nodes require TLS, SCRAM and ACLs
+/// @param store the S3 server to start, if the topics are tiered
 public record ChaosRunConfig(
         int nodes,
         Duration duration,
@@ -38,7 +40,8 @@ public record ChaosRunConfig(
         List<String> overrides,
         Optional<Target> target,
         String replay,
-        boolean secure) {
+        boolean secure,
+        Optional<S3Program> store) {
     public ChaosRunConfig {
         faults = Set.copyOf(faults);
         workloads = Set.copyOf(workloads);

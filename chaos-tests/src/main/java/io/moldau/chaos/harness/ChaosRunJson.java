@@ -4,6 +4,7 @@ import io.moldau.broker.text.Json;
 import io.moldau.chaos.check.HistoryCheckResult.UnavailableInterval;
 import io.moldau.chaos.fault.FaultKind;
 import io.moldau.chaos.report.RunReport;
+import io.moldau.chaos.report.TieredTotals;
 import io.moldau.chaos.timeline.FaultSpan;
 import io.moldau.chaos.timeline.Outage.Service;
 import java.math.BigDecimal;
@@ -53,6 +54,7 @@ final class ChaosRunJson {
         fields.put("recoveryMaxS", seconds(checkResult.recoveryNanos(1)));
         fields.put("longestStallS", seconds(result.longestStallNanos()));
         fields.put("isrRecovery", result.recoveries());
+        info.tiered().ifPresent(totals -> fields.put("tiered", fieldsOf(totals)));
         fields.put("problems", report.problems());
         fields.put("skipped", info.skipped());
         fields.put("replay", info.replay());
@@ -61,6 +63,16 @@ final class ChaosRunJson {
                 "faults", countBy(report.faults(), fault -> FaultKind.legacyLabel(fault.kind())));
         fields.put("wholeAgain", result.recoveries());
         return Json.of(fields);
+    }
+
+    private static Map<String, Object> fieldsOf(TieredTotals totals) {
+        var fields = new LinkedHashMap<String, Object>();
+        fields.put("server", totals.server());
+        fields.put("objects", totals.objects());
+        fields.put("bytes", totals.bytes());
+        fields.put("remoteOffsets", totals.remoteOffsets());
+        fields.put("offsets", totals.offsets());
+        return fields;
     }
 
     private static Map<String, BigDecimal> longestOutages(RunReport report, Service service) {

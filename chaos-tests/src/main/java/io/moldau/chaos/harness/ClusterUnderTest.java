@@ -15,7 +15,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.EnumSet;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -23,7 +25,11 @@ import org.apache.kafka.common.Node;
 
 /// The cluster of a run: either one that the harness starts, or an external one.
 record ClusterUnderTest(
-        ClusterControl nodes, String name, Path baseDirectory, Optional<RunSecurity> security)
+        ClusterControl nodes,
+        String name,
+        Path baseDirectory,
+        Optional<RunSecurity> security,
+        Optional<RunStore> store)
         implements AutoCloseable {
     private static final int SMALL_DISK_MB_MIN = 512;
     private static final int RECORD_BYTES = 400;
@@ -50,11 +56,27 @@ record ClusterUnderTest(
     private static ClusterUnderTest startManaged(ChaosRunConfig config) throws IOException {
         var baseDirectory = config.outputDirectory().resolve("nodes");
         ManagedCluster.delete(baseDirectory);
+        var store =
+                config.store()
+                        .map(program -> new RunStore(program, baseDirectory.resolve("store")));
+        try {
+            store.ifPresent(present -> present.server().start());
+            return startNodes(config, baseDirectory, store);
+        } catch (IOException | RuntimeException e) {
+            store.ifPresent(RunStore::close);
+            throw e;
+        }
+    }
+
+    private static ClusterUnderTest startNodes(
+            ChaosRunConfig config, Path baseDirectory, Optional<RunStore> store)
+            throws IOException {
         var security =
                 config.secure()
                         ? Optional.of(new RunSecurity(baseDirectory))
                         : Optional.<RunSecurity>empty();
         var settings = new ArrayList<>(SETTINGS);
+        store.ifPresent(present -> settings.addAll(present.nodeSettings()));
         settings.addAll(config.overrides());
         boolean needsSmallDisk = config.faults().contains(FaultKind.DISK_FULL);
         var nodes =
@@ -68,7 +90,7 @@ record ClusterUnderTest(
                                 config.faults().contains(FaultKind.RACK_LOSS),
                                 security.map(RunSecurity::nodeArguments).orElse(List.of())));
         return new ClusterUnderTest(
-                nodes, "Moldau " + BuildInfo.version(), baseDirectory, security);
+                nodes, "Moldau " + BuildInfo.version(), baseDirectory, security, store);
     }
 
     /// Returns twice the expected size of all records of the run.
@@ -92,6 +114,7 @@ record ClusterUnderTest(
                     new ExternalCluster(target.bootstrap(), ids, target.commands()),
                     target.name(),
                     config.outputDirectory(),
+                    Optional.empty(),
                     Optional.empty());
         }
     }
@@ -155,6 +178,12 @@ record ClusterUnderTest(
         return messages;
     }
 
+    Map<String, String> topicSettings() {
+        var settings = new HashMap<>(Map.of("min.insync.replicas", "2"));
+        store.ifPresent(_ -> settings.putAll(RunStore.TOPIC_SETTINGS));
+        return settings;
+    }
+
     /// Stops the nodes if the harness started them.
     void stopManagedNodes() {
         if (nodes instanceof ManagedCluster managed) {
@@ -164,14 +193,18 @@ record ClusterUnderTest(
 
     /// Deletes the data of a cluster that the harness started. The history and the report are kept.
     void deleteData() {
-        if (nodes instanceof ManagedCluster managed) {
-            managed.close();
+        if (nodes instanceof ManagedCluster) {
+            close();
             ManagedCluster.delete(baseDirectory);
         }
     }
 
     @Override
     public void close() {
-        nodes.close();
+        try {
+            nodes.close();
+        } finally {
+            store.ifPresent(RunStore::close);
+        }
     }
 }

@@ -3,6 +3,7 @@ package io.moldau.chaos.harness;
 import io.moldau.chaos.fault.FaultKind;
 import io.moldau.chaos.report.ReportText;
 import io.moldau.chaos.run.ExternalCluster.Action;
+import io.moldau.chaos.store.S3Program;
 import io.moldau.chaos.workload.WorkloadKind;
 import io.moldau.cli.common.DurationConverter;
 import java.io.IOException;
@@ -87,13 +88,13 @@ public final class RunCommand implements Callable<Integer> {
             paramLabel = "FAULT",
             description = {
                 "Inject only these faults, by name or by family (processes, links, admin, clients,"
-                        + " disks, availability):",
+                        + " disks, availability, store):",
                 "kill, fast-restart, term, rolling, pause, clock, partition-one-way, partition,"
                         + " isolate, delay, throttle, blackhole, reset, voters, reassign, elect,"
                         + " balance, client-crash, truncate, flip-bits, stale-log, delete-index,"
                         + " power-loss, disk-loss, disk-full, disk-hang, log-dir-hang,"
                         + " metadata-hang, disk-slow, disk-nearly-full, full-restore, disk-swap,"
-                        + " log-dir-swap, log-dir-rollback, slow-node, vanish, rack-loss."
+                        + " log-dir-swap, log-dir-rollback, slow-node, vanish, rack-loss, store-stop, store-pause."
             })
     private List<String> faults = List.of();
 
@@ -135,6 +136,19 @@ public final class RunCommand implements Callable<Integer> {
             names = "--secure",
             description = "Clients use TLS and SCRAM, and the nodes enforce ACLs.")
     private boolean secure;
+
+    @Option(
+            names = "--tiered",
+            description =
+                    "The topics use tiered storage, in an S3 server that the run starts, stops and pauses.")
+    private boolean tiered;
+
+    @Option(
+            names = "--s3-server",
+            paramLabel = "PATH",
+            description =
+                    "With --tiered: MinIO's executable, or a directory with the jars of S3Proxy (default: minio on the PATH, or a server that the build has installed).")
+    private Path s3Server;
 
     @Option(
             names = "--executable",
@@ -311,6 +325,12 @@ public final class RunCommand implements Callable<Integer> {
             throw usageError(
                     "--upgrade-from: %s is not an executable file.".formatted(upgradeFrom));
         }
+        if (tiered && (external != null || upgradeFrom != null)) {
+            throw usageError("--tiered cannot be combined with --target or --upgrade-from.");
+        }
+        if (s3Server != null && !tiered) {
+            throw usageError("--s3-server needs --tiered.");
+        }
         long effectiveSeed =
                 seed != null ? seed : ThreadLocalRandom.current().nextLong(1L << SEED_BITS);
         var directory = out != null ? out : Path.of("chaos-" + effectiveSeed);
@@ -330,7 +350,22 @@ public final class RunCommand implements Callable<Integer> {
                 overrides,
                 Optional.ofNullable(external).map(ExternalClusterOptions::target),
                 replay(spec.commandLine().getParseResult(), effectiveSeed),
-                secure);
+                secure,
+                tiered ? Optional.of(s3Program()) : Optional.empty());
+    }
+
+    private S3Program s3Program() {
+        if (s3Server != null) {
+            return S3Program.at(s3Server)
+                    .orElseThrow(() ->
+                            usageError(
+                                    "--s3-server: %s is neither an executable file nor a directory with the jars of S3Proxy."
+                                            .formatted(s3Server)));
+        }
+        return S3Program.find(System.getenv().getOrDefault("PATH", ""), executable())
+                .orElseThrow(() ->
+                        usageError(
+                                "--tiered needs an S3 server, but minio is not on the PATH. Install MinIO, or pass its executable or a directory with the jars of S3Proxy as --s3-server PATH."));
     }
 
     private ParameterException usageError(String message) {
@@ -338,11 +373,18 @@ public final class RunCommand implements Callable<Integer> {
     }
 
     private Set<FaultKind> faults() {
+        Set<FaultKind> kinds;
         try {
-            return faults.isEmpty() ? EnumSet.allOf(FaultKind.class) : FaultKind.of(faults);
+            kinds = faults.isEmpty() ? EnumSet.allOf(FaultKind.class) : FaultKind.of(faults);
         } catch (IllegalArgumentException e) {
             throw usageError(e.getMessage());
         }
+        boolean removed =
+                !tiered && kinds.removeIf(kind -> kind.family() == FaultKind.Family.STORE);
+        if (removed && !faults.isEmpty()) {
+            throw usageError("The faults store-stop and store-pause need --tiered.");
+        }
+        return kinds;
     }
 
     private Set<WorkloadKind> workloads() {

@@ -136,6 +136,17 @@ public final class ReportPage {
                                 Html.duration(checkResult.recoveryNanos(0.99)),
                                 Html.duration(checkResult.recoveryNanos(1))));
         tile("", Html.count(report.maxLag()), "maximum consumer group lag");
+        report.info()
+                .tiered()
+                .ifPresent(totals ->
+                        tile(
+                                "",
+                                Html.count(totals.remoteOffsets()),
+                                "of %s offsets read from %s, which had %s objects"
+                                        .formatted(
+                                                Html.count(totals.offsets()),
+                                                totals.server(),
+                                                Html.count(totals.objects()))));
         out.append("</div>\n");
     }
 

@@ -43,6 +43,7 @@ public final class ReportText {
                                         row.targets())));
         lines.addAll(HistoryCheckFormatter.of(report.checkResult()));
         lines.add("max lag           " + report.maxLag());
+        info.tiered().ifPresent(totals -> lines.add("tiered            " + totals));
         info.skipped().forEach(reason -> lines.add("skipped           " + reason));
         report.problems().forEach(problem -> lines.add("chaos: FAILED  " + problem));
         if (!report.checkResult().anomalies().isEmpty()) {

@@ -8,6 +8,7 @@ import io.moldau.chaos.timeline.Outage;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -71,6 +72,7 @@ public record RunReport(
     /// @param duration the time from the start of the run to the end of the final read
     /// @param replay the command line that reproduces the fault schedule
     /// @param skipped the requested faults and workloads that were skipped, each with its reason
+    /// @param tiered empty unless the topics were tiered
     public record RunInfo(
             String broker,
             long seed,
@@ -79,7 +81,8 @@ public record RunReport(
             Duration duration,
             String replay,
             List<String> workloads,
-            List<String> skipped) {
+            List<String> skipped,
+            Optional<TieredTotals> tiered) {
         public RunInfo {
             workloads = List.copyOf(workloads);
             skipped = List.copyOf(skipped);

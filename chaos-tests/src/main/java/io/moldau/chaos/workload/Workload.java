@@ -157,6 +157,11 @@ public final class Workload implements AutoCloseable {
     ///
     /// @param timeout applies separately to catching up and to reading
     public WorkloadResult finish(Duration timeout) {
+        return finish(timeout, () -> {});
+    }
+
+    /// @param beforeFinalRead runs when the other consumers have stopped
+    public WorkloadResult finish(Duration timeout, Runnable beforeFinalRead) {
         if (config.kinds().contains(WorkloadKind.TXN)) {
             awaitRecordOnEveryPartition();
         }
@@ -164,6 +169,7 @@ public final class Workload implements AutoCloseable {
         boolean nothingTruncated = awaitLogEnds();
         boolean caughtUp = clients.awaitGroups(System.nanoTime() + timeout.toNanos());
         clients.stopConsuming();
+        beforeFinalRead.run();
         boolean complete = readAll(System.nanoTime() + timeout.toNanos());
         clients.checkShareGroups(System.nanoTime() + timeout.toNanos());
         clients.describeTopics(timeout);

@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -31,7 +32,7 @@ class NemesisTest {
                     Integer::toString,
                     Duration.ZERO);
     private final FaultContext context =
-            new FaultContext(nodes, monitor, clock, _ -> "process 7", liveness);
+            new FaultContext(nodes, monitor, clock, _ -> "process 7", liveness, Optional.empty());
     private final RecordingListener listener = new RecordingListener();
     private final Nemesis nemesis = new Nemesis(context, listener);
 

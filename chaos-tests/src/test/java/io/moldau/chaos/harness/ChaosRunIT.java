@@ -65,6 +65,37 @@ class ChaosRunIT {
     }
 
     @Test
+    void noTieredRecordIsLostWhileTheStoreAndTheNodesFail() {
+        // given
+        var out = AcceptanceSupport.workDirectory().resolve("chaos-run-tiered");
+
+        // when
+        var run =
+                CliInvocation.run(
+                        Duration.ofMinutes(7)
+                                .plusSeconds((long) (Double.parseDouble(MINUTES) * 30)),
+                        "chaos",
+                        "run",
+                        "--tiered",
+                        "--s3-server",
+                        AcceptanceSupport.client("s3proxy").toString(),
+                        "--minutes",
+                        Double.toString(Double.parseDouble(MINUTES) / 2),
+                        "--seed",
+                        SEED,
+                        "--faults",
+                        "store,kill,pause,disk-loss",
+                        "--workload",
+                        "assign,txn",
+                        "--out",
+                        out.toString());
+
+        // then
+        assertThat(run.output())
+                .contains("the S3 server: reverted", "were only in S3Proxy", "chaos: passed");
+    }
+
+    @Test
     @Tag(Tier.NIGHT)
     void upgradesTheNodesDuringFaultsAndThenUsesTheBalancer() throws Exception {
         // given

@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 class ChaosRunJsonTest {
@@ -38,7 +39,8 @@ class ChaosRunJsonTest {
                         Duration.ofSeconds(61),
                         "moldau chaos run --target-name 'a \"good\" one'",
                         List.of("assign"),
-                        List.of("disk-full: no\nreason"));
+                        List.of("disk-full: no\nreason"),
+                        Optional.empty());
         var faults =
                 List.of(
                         new FaultSpan("partition", "node 1", SECOND, 2 * SECOND, ""),

@@ -91,7 +91,8 @@ class PlantedBugsIT {
                 bug.settings(),
                 Optional.empty(),
                 "planted bug: " + bug,
-                false);
+                false,
+                Optional.empty());
     }
 
     private static ChaosRunConfig withSeed(ChaosRunConfig config, long seed) {
@@ -111,6 +112,7 @@ class PlantedBugsIT {
                 config.overrides(),
                 config.target(),
                 config.replay(),
-                config.secure());
+                config.secure(),
+                config.store());
     }
 }

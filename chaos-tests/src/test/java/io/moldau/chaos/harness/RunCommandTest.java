@@ -2,7 +2,11 @@ package io.moldau.chaos.harness;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.PrintWriter;
+import java.io.StringWriter;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import picocli.CommandLine;
 
 class RunCommandTest {
@@ -34,5 +38,26 @@ class RunCommandTest {
         var again = line.substring("moldau chaos run ".length()).split(" ");
 
         assertThat(replayOf(again)).isEqualTo(line);
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+                    --faults store                   | store-pause need --tiered
+                    --s3-server minio                | --s3-server needs --tiered
+                    --tiered --s3-server missing     | missing is neither an executable file nor
+                    --tiered --target 127.0.0.1:1    | --tiered cannot be combined
+                    """)
+    void invalidTieringOptionsAreRejected(String arguments, String message) {
+        var errors = new StringWriter();
+
+        int status =
+                parser().setErr(new PrintWriter(errors))
+                        .execute((arguments + " --executable moldau").split(" "));
+
+        assertThat(status).isEqualTo(CommandLine.ExitCode.USAGE);
+        assertThat(errors.toString()).contains(message);
     }
 }

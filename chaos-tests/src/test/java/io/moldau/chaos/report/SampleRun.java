@@ -13,6 +13,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
 import java.util.TreeMap;
 
@@ -137,7 +138,8 @@ final class SampleRun {
                         Duration.ofSeconds(SECONDS),
                         "moldau chaos run --seed 42",
                         List.of("assign", "group", "metadata"),
-                        List.of("kafka-python: the Python module is not installed"));
+                        List.of("kafka-python: the Python module is not installed"),
+                        Optional.empty());
         return new RunReport(info, faults, cluster, load, List.of(), checkResult, problems);
     }
 
@@ -163,7 +165,8 @@ final class SampleRun {
                         Duration.ZERO,
                         "moldau chaos run --seed 1",
                         List.of(),
-                        List.of());
+                        List.of(),
+                        Optional.empty());
         var checkResult =
                 new HistoryCheckResult(
                         List.of(), Map.of(), Map.of(), 0, 0, 0, List.of(), List.of());
