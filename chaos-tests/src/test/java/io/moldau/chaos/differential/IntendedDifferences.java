@@ -83,7 +83,7 @@ final class IntendedDifferences {
         }
 
         /// Documents a difference that accepts no field: the sequences avoid it or detect it from
-        /// the clusters' states, or [PermissionsIT] asserts it.
+        /// the clusters' states, or [PermissionsIT] or [TieredDifferentialIT] asserts it.
         Entry withoutRule(String api) {
             return rule(api, "(?!)", "", "");
         }
@@ -154,6 +154,18 @@ final class IntendedDifferences {
                                     ANY,
                                     ANY)
                             .when(DifferenceConditions::onlyKafkaFoundDeletedRecord),
+                    safer(
+                                    "In a tiered topic, a lookup of the maximum timestamp (-3) includes the records that are only in the object store. Kafka searches only the local ones.")
+                            .withoutRule("ListOffsets"),
+                    safer(
+                                    "The last tiered offset (-5) is -1 once all tiered records are deleted. Kafka returns a deleted offset.")
+                            .withoutRule("ListOffsets"),
+                    byDesign(
+                                    "The first offset that waits for its upload (-6) is the start offset if a tiered partition is empty. Kafka returns -1.")
+                            .withoutRule("ListOffsets"),
+                    byDesign(
+                                    "Only the leader reads from the object store. A follower returns OFFSET_NOT_AVAILABLE for a record that it no longer has, so that the consumer asks the leader.")
+                            .withoutRule("Fetch"),
                     byDesign(
                                     "The coordinators store their state in the metadata quorum, so `__consumer_offsets` is written only while clients read it, `__transaction_state` is empty, and `__share_group_state` does not exist.")
                             .rule(
