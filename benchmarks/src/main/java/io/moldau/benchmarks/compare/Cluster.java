@@ -12,6 +12,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import org.apache.kafka.common.utils.Utils;
 
 /// The broker processes of one system. Closing the cluster, or terminating this JVM, kills them and
 /// deletes their data. Their logs remain.
@@ -108,6 +109,22 @@ final class Cluster implements AutoCloseable {
     /// Sends SIGKILL to a node and waits until it has exited.
     synchronized void kill(int id) {
         running.remove(id).process().destroyForcibly().onExit().join();
+    }
+
+    /// Deletes the data of a node that is not running.
+    void deleteData(int id) throws IOException {
+        Utils.delete(processes.node(id).data().toFile());
+    }
+
+    /// Writes the modified pages of the nodes' file system, so that they delay no measurement.
+    void syncFiles() throws IOException, InterruptedException {
+        if (new ProcessBuilder("sync", "--file-system", home.toString())
+                        .inheritIO()
+                        .start()
+                        .waitFor()
+                != 0) {
+            throw new IOException("cannot sync " + home);
+        }
     }
 
     synchronized void killAll() {

@@ -14,6 +14,13 @@ final class Latencies {
         micros[count++] = Math.clamp(nanos / 1000, 0, Integer.MAX_VALUE);
     }
 
+    /// `other` must no longer change.
+    void addAll(Latencies other) {
+        for (int i = 0; i < other.count; i++) {
+            add(other.micros[i] * 1000L);
+        }
+    }
+
     /// Returns the nearest-rank percentile; 990 per mille is p99.
     synchronized double percentileMs(int perMille) {
         if (count == 0) {

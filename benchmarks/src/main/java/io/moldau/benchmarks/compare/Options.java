@@ -281,7 +281,7 @@ final class Options {
         return parameters;
     }
 
-    private static void requireRange(String name, int value, int min, int max) {
+    static void requireRange(String name, int value, int min, int max) {
         require(min <= value && value <= max, name + " must be between " + min + " and " + max);
     }
 
