@@ -8,6 +8,7 @@ import io.moldau.chaos.run.TopicFixtures;
 import io.moldau.testing.Tier;
 import java.net.InetAddress;
 import java.net.Socket;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -110,6 +111,26 @@ class NodeAlertsIT {
                             .configs(Map.of("errors.deadletterqueue.group.enable", "true")));
             prometheus.awaitOnly();
             prometheus.assertNoUnexpectedAlerts();
+        }
+    }
+
+    @Test
+    void missingObjectStoreFiresAnAlertUntilItIsCreated() throws Exception {
+        int adminPort = AcceptanceSupport.freePort();
+        var store = directory.resolve("store");
+        try (var _ =
+                        AcceptanceSupport.startBroker(
+                                "store-alert",
+                                "admin.listen=127.0.0.1:" + adminPort,
+                                "remote.storage.url=" + store.toUri());
+                var prometheus =
+                        new PrometheusProcess(
+                                directory.resolve("watch"), List.of("127.0.0.1:" + adminPort))) {
+            prometheus.awaitOnly("MoldauObjectStoreFailing");
+
+            Files.createDirectory(store);
+
+            prometheus.awaitOnly();
         }
     }
 

@@ -160,6 +160,21 @@ class TieredOperationsTest {
     }
 
     @Test
+    void reportsAPartitionUntilItIsComparedWithTheStoreAfterARecovery() throws Exception {
+        startWithRemoteRecords();
+        stop();
+        CommandResult.of("recover --yes --data " + directory.resolve("data")).assertSuccess();
+        var settings = TieredClients.settings(directory.resolve("store"));
+        Files.move(directory.resolve("store"), directory.resolve("unmounted"));
+
+        start(settings);
+
+        awaitHealth("not been compared with the object store");
+        Files.move(directory.resolve("unmounted"), directory.resolve("store"));
+        until(() -> !run("cluster health").text().contains("not been compared"));
+    }
+
+    @Test
     void recordBrowserAndConsumeWaitForASlowStore() throws Exception {
         startWithRemoteRecords();
         // After the first, each segment takes two seconds.
