@@ -183,7 +183,10 @@ record TieredClients(String bootstrap, Admin admin) implements AutoCloseable {
 
     static List<Path> segments(Path store, BrokerNode node, String topic) throws IOException {
         var id = node.image().topic(topic).id().toString();
-        return objects(store).stream().filter(file -> file.toString().contains(id)).toList();
+        return objects(store).stream()
+                .filter(file ->
+                        file.toString().contains(id) && file.toString().endsWith(".segment"))
+                .toList();
     }
 
     @Override
