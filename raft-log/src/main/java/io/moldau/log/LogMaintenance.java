@@ -37,7 +37,7 @@ final class LogMaintenance {
     }
 
     /// See [PartitionLog#maintain].
-    boolean run(long nowMs, long highWatermark) {
+    boolean run(long nowMs, long highWatermark, boolean mayRoll) {
         segments.deferredOps().schedule();
         if (epochPruningPending) {
             pruneOldEpochs();
@@ -57,7 +57,7 @@ final class LogMaintenance {
         if (!segments.isEmpty()) {
             int expired = Math.max(countExpired(nowMs, highWatermark), countBelowLogStart());
             // Keep one segment: its base offset records the log end offset.
-            if (expired == segments.count() || rollDueMs() <= nowMs) {
+            if (expired == segments.count() || (mayRoll && rollDueMs() <= nowMs)) {
                 appender.roll(nowMs);
             }
             if (expired > 0) {

@@ -345,7 +345,12 @@ public final class PartitionLog {
     /// If nothing is due, this costs one comparison, so it can be called frequently on thousands of
     /// idle logs.
     public boolean maintain(long nowMs, long highWatermark) {
-        return !closed && maintenance.run(nowMs, highWatermark);
+        return !closed && maintenance.run(nowMs, highWatermark, true);
+    }
+
+    /// Like [#maintain], but does not roll the active segment because of its age.
+    public boolean applyRetention(long nowMs, long highWatermark) {
+        return !closed && maintenance.run(nowMs, highWatermark, false);
     }
 
     /// Returns a snapshot of the segments and the compaction state.

@@ -50,6 +50,7 @@ public final class FetchItem {
     private long divergingEndOffset = -1;
     private @Nullable FileSlice slice;
     private boolean isRemote;
+    private boolean isStoreError;
     private @Nullable RemoteChunk finishedChunk; // If the slice reaches its end.
     private @Nullable CompletableFuture<?> remoteLoad;
 
@@ -170,6 +171,7 @@ public final class FetchItem {
                         : highWatermark;
         this.aborted = List.of();
         this.isRemote = false;
+        this.isStoreError = false;
         this.finishedChunk = null;
         this.remoteLoad = null;
         this.logStartOffset = partition.tier().startOffset(log);
@@ -179,6 +181,10 @@ public final class FetchItem {
         long readable = Math.min(highWatermark, log.logEndOffset());
         if (isFollower && (fetchOffset < localStartOffset || fetchOffset > readable)) {
             error = Errors.OFFSET_NOT_AVAILABLE;
+            return;
+        }
+        if (partition.tier().isAdopting() && fetchOffset > readable) {
+            failForStore(Errors.OFFSET_NOT_AVAILABLE, leadership);
             return;
         }
         if (lastFetchedEpoch >= 0 && fetchOffset >= localStartOffset && diverges(log)) {
@@ -229,7 +235,7 @@ public final class FetchItem {
         if (!load.isDone()) {
             remoteLoad = load;
         } else if (load.isCompletedExceptionally()) {
-            fail(PartitionTier.errorOf(load.exceptionNow()), leadership);
+            failForStore(PartitionTier.errorOf(load.exceptionNow()), leadership);
             partition.tier().count(logs -> logs.onFetchFailed(partition.name().topic()));
         } else if (bytesMax >= 0) {
             var chunk = load.resultNow();
@@ -246,9 +252,22 @@ public final class FetchItem {
                 finishedChunk = from + sizeBytes() == file.sizeBytes() ? chunk : null;
             } catch (UncheckedIOException e) {
                 chunk.discard(e);
-                fail(Errors.KAFKA_STORAGE_ERROR, leadership);
+                failForStore(Errors.KAFKA_STORAGE_ERROR, leadership);
             }
         }
+    }
+
+    /// The Java consumer repeats a fetch after such an error without a backoff, so the response is
+    /// delayed as if the partition had no new records.
+    private void failForStore(Errors storeError, PartitionImage leadership) {
+        fail(storeError, leadership);
+        remainingBytes = 0;
+        isStoreError = true;
+    }
+
+    /// Returns true if the item has no records because the store is slow or fails.
+    boolean awaitsStore() {
+        return remoteLoad != null || isStoreError;
     }
 
     /// Returns the download that the last read has started or joined, if it returned no records for
@@ -313,6 +332,7 @@ public final class FetchItem {
     }
 
     void fail(Errors error, PartitionImage leadership) {
+        isStoreError = false;
         releaseSlice();
         this.error = error;
         this.leaderId = leadership.leader();
@@ -325,7 +345,10 @@ public final class FetchItem {
 
     /// Returns true if the result must be returned immediately, regardless of its size.
     boolean mustRespondNow() {
-        return error != Errors.NONE || divergingEpoch >= 0 || preferredReplica >= 0 || isRemote;
+        return (error != Errors.NONE && !isStoreError)
+                || divergingEpoch >= 0
+                || preferredReplica >= 0
+                || isRemote;
     }
 
     int sizeBytes() {

@@ -32,7 +32,10 @@ public final class FetchJob implements FetchWaiter {
 
     /// How long a fetch that asks for no delay waits for the object store if it has no other
     /// records.
-    private static final long REMOTE_WAIT_MS = 500;
+    static final long REMOTE_WAIT_MS = 500;
+
+    /// The most downloads that wake one fetch. A future keeps its callbacks while the store hangs.
+    private static final int AWAITED_LOADS_MAX = 8;
 
     private enum Phase {
         READING,
@@ -178,6 +181,7 @@ public final class FetchJob implements FetchWaiter {
             complete();
             return;
         }
+        var loads = remoteLoads();
         cancelTimer =
                 scheduler.schedule(
                         maxWaitMs > 0 && minBytes > 0 ? maxWaitMs : REMOTE_WAIT_MS, this::wake);
@@ -185,27 +189,44 @@ public final class FetchJob implements FetchWaiter {
         if (minBytes > 0 && accumulatedBytes.get() >= minBytes) {
             wake();
         }
-        wakeAfterRemoteLoads();
+        wakeAfter(loads);
     }
 
-    /// Returns true if the response would be empty only because records are being downloaded.
+    /// Returns true if the response would be empty only because of the object store.
     private boolean needsRemoteRecords() {
         boolean isLoading = false;
         for (var item : items) {
             if (item.sizeBytes() > 0 || item.mustRespondNow()) {
                 return false;
             }
-            isLoading |= item.remoteLoad() != null;
+            isLoading |= item.awaitsStore();
         }
         return isLoading;
     }
 
-    /// A download continues when this fetch ends, so the client's next fetch finds its result.
-    private void wakeAfterRemoteLoads() {
+    /// Returns the first downloads that items wait for, and marks all such items to be read again.
+    private List<CompletableFuture<?>> remoteLoads() {
+        List<CompletableFuture<?>> loads = List.of();
         for (var item : items) {
             var load = item.remoteLoad();
             if (load != null) {
-                var _ = load.whenComplete((_, _) -> onReadable(item, Integer.MAX_VALUE));
+                item.markChanged();
+                loads = loads.isEmpty() ? new ArrayList<>() : loads;
+                if (loads.size() < AWAITED_LOADS_MAX) {
+                    loads.add(load);
+                }
+            }
+        }
+        return loads;
+    }
+
+    /// A download continues when this fetch ends, and must not keep the fetch in memory then.
+    private void wakeAfter(List<CompletableFuture<?>> loads) {
+        if (!loads.isEmpty()) {
+            var parked = new AtomicReference<Runnable>(this::wake);
+            var _ = result.whenComplete((_, _) -> parked.set(() -> {}));
+            for (var load : loads) {
+                var _ = load.whenComplete((_, _) -> parked.get().run());
             }
         }
     }

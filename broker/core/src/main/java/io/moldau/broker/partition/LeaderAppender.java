@@ -177,7 +177,7 @@ final class LeaderAppender {
 
     /// After `moldau recover`, the object store may have records at the next offsets of this log.
     private boolean isAdopting() {
-        var tier = replica.view().tier();
+        var tier = replica.tier();
         return tier != null && tier.getAdopting();
     }
 

@@ -130,7 +130,7 @@ public final class Partition implements MovableLog {
     /// Applies new metadata. May be called from any thread. The shard applies the change before any
     /// operation that is submitted after this call.
     void applyMetadata(PartitionView next) {
-        boolean tierChanged = !Objects.equals(tier.state(), next.tier());
+        boolean tierChanged = !Objects.equals(replica.view().tier(), next.tier());
         replica.updateView(next);
         if (!awaitsRecovery()) {
             shard().execute(replica::applyMetadata);
@@ -140,10 +140,12 @@ public final class Partition implements MovableLog {
         }
     }
 
-    /// An upload or a new start offset may allow local segments to be deleted.
+    /// An upload or a new start offset may allow local segments to be deleted. A roll must wait for
+    /// the periodic check: with old timestamps it is always due, and each upload would cause the
+    /// next.
     private void onTierChanged() {
         if (replica.logHandle().isOpen()) {
-            maintain();
+            maintain(false);
         }
     }
 
@@ -195,7 +197,7 @@ public final class Partition implements MovableLog {
     /// Returns true if the high watermark may be reported to consumers. A new leader must first
     /// catch up with what earlier leaders committed. Must run on the shard thread.
     public boolean isHighWatermarkCurrent() {
-        return replica.isHighWatermarkCurrent();
+        return replica.isHighWatermarkCurrent() && !tier.isAdopting();
     }
 
     /// Appends a producer's batch and passes the result to `callback`. The result is delayed until
@@ -278,10 +280,16 @@ public final class Partition implements MovableLog {
                         return replica.logHandle().prefetch(offset, readBytes, reads, onLoaded);
                     }
                     var load = tier.read(remote, log, offset);
-                    if (load.isDone()) {
+                    if (load.isCompletedExceptionally()) {
+                        var _ =
+                                shard().schedule(
+                                                FetchJob.REMOTE_WAIT_MS,
+                                                onLoaded); // Delays the retry.
+                    } else if (load.isDone()) {
                         return false;
+                    } else {
+                        var _ = load.whenComplete((_, _) -> shard().offer(onLoaded));
                     }
-                    var _ = load.whenComplete((_, _) -> shard().offer(onLoaded));
                     return true;
                 },
                 false);
@@ -363,6 +371,10 @@ public final class Partition implements MovableLog {
     /// Opens the log if necessary, because retention also applies to idle partitions.
     @Override
     public boolean maintain() {
+        return maintain(true);
+    }
+
+    private boolean maintain(boolean mayRoll) {
         if (awaitsRecovery()) {
             return false;
         }
@@ -376,7 +388,10 @@ public final class Partition implements MovableLog {
                                     ? 0
                                     : tier.deletableEnd(open, highWatermark());
                     recordDeleter.followTieredStart();
-                    boolean deletedSegments = open.maintain(nowMs, deletableEnd);
+                    boolean deletedSegments =
+                            mayRoll
+                                    ? open.maintain(nowMs, deletableEnd)
+                                    : open.applyRetention(nowMs, deletableEnd);
                     if (deletedSegments) {
                         replica.onLogStartAdvanced();
                     }

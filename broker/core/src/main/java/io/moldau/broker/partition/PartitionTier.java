@@ -37,9 +37,15 @@ public final class PartitionTier {
         this.remoteLogs = remoteLogs;
     }
 
-    /// Returns null unless the topic is tiered. May be called from any thread.
+    /// Returns null unless the topic is tiered.
     public @Nullable TieredLog state() {
-        return replica.view().tier();
+        return replica.tier();
+    }
+
+    /// Returns true while the store may have records beyond the local log, after `moldau recover`.
+    public boolean isAdopting() {
+        var state = state();
+        return state != null && state.getAdopting();
     }
 
     /// Returns the first offset that clients can read.
@@ -103,17 +109,34 @@ public final class PartitionTier {
     /// Returns the offset that [#offsetForTimestamp] finds, or [Long#MAX_VALUE] if it finds none.
     /// Returns null while the store is searched; a later call with the same `key` has that result.
     public @Nullable Long pollOffsetForTimestamp(PartitionLog log, String key, long timestampMs) {
+        return poll(
+                "time " + key,
+                () ->
+                        offsetForTimestamp(log, timestampMs)
+                                .thenApply(found ->
+                                        found.map(TimestampOffset::offset).orElse(Long.MAX_VALUE)));
+    }
+
+    /// Returns the offset from which this log may differ from the log of an earlier leader epoch.
+    /// Returns null while the store is searched; a later call has that result.
+    public @Nullable Long pollEndOfEpoch(PartitionLog log, int epoch) {
+        if (endsInStore(log, epoch)) {
+            var state = state();
+            return poll(
+                    "epoch " + epoch,
+                    () ->
+                            remote(state, logs -> logs.endOffsetFor(state, epoch))
+                                    .thenApply(EpochEnd::endOffset));
+        }
+        long endOffset = log.endOffsetFor(epoch).endOffset();
+        return Math.max(log.logStartOffset(), endOffset < 0 ? log.logEndOffset() : endOffset);
+    }
+
+    private @Nullable Long poll(String key, Supplier<CompletableFuture<Long>> start) {
         if (searches == null) {
             searches = new HashMap<>();
         }
-        var search =
-                searches.computeIfAbsent(
-                        key,
-                        _ ->
-                                offsetForTimestamp(log, timestampMs)
-                                        .thenApply(found ->
-                                                found.map(TimestampOffset::offset)
-                                                        .orElse(Long.MAX_VALUE)));
+        var search = searches.computeIfAbsent(key, _ -> start.get());
         if (search.isDone()) {
             searches.remove(key);
         }
@@ -172,16 +195,19 @@ public final class PartitionTier {
     /// See [PartitionLog#visibleEndFor].
     public CompletableFuture<EpochEnd> visibleEndFor(
             PartitionLog log, int epoch, int currentEpoch) {
-        var state = remoteAt(log, startOffset(log));
-        boolean endsInStore =
-                state != null
-                        && epoch >= 0
-                        && epoch < currentEpoch
-                        && (state.getAdopting() || epoch < state.getNewest().getLastEpoch())
-                        && epoch < log.epochOf(log.logStartOffset()).orElse(Integer.MAX_VALUE);
-        return endsInStore
+        var state = state();
+        return endsInStore(log, epoch)
                 ? remote(state, logs -> logs.endOffsetFor(state, epoch))
                 : CompletableFuture.completedFuture(log.visibleEndFor(epoch, currentEpoch));
+    }
+
+    private boolean endsInStore(PartitionLog log, int epoch) {
+        var state = remoteAt(log, startOffset(log));
+        return isAdopting()
+                || (state != null
+                        && epoch >= 0
+                        && epoch < state.getNewest().getLastEpoch()
+                        && epoch < log.epochOf(log.logStartOffset()).orElse(Integer.MAX_VALUE));
     }
 
     /// See [RemoteLogs#moveStart]. This node must be the leader.

@@ -220,7 +220,8 @@ public final class ReplicaManager {
                             : null;
             if (partition != null
                     && !Objects.equals(
-                            partition.tier().state(), source.tieredLogs().log(topic.id(), i))) {
+                            partition.replica().view().tier(),
+                            source.tieredLogs().log(topic.id(), i))) {
                 partition.applyMetadata(viewOf(partition.name(), assigned, source));
             }
         }

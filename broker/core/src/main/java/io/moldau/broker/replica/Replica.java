@@ -9,11 +9,13 @@ import io.moldau.log.LogConfig;
 import io.moldau.log.PartitionLog;
 import io.moldau.log.batch.TxnEndMarker;
 import io.moldau.log.segment.LogCorruption;
+import io.moldau.proto.tiering.TieredLog;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.function.Supplier;
 import org.apache.kafka.common.errors.KafkaStorageException;
+import org.jspecify.annotations.Nullable;
 
 /// This node's replica of a partition: its log, its role and its high watermark. Confined to the
 /// replica's shard thread, except where noted.
@@ -76,6 +78,12 @@ public final class Replica {
     /// Returns the latest metadata. May be called from any thread.
     public PartitionView view() {
         return roleManager.view();
+    }
+
+    /// Returns the tiered state that belongs to the current role, or null unless the topic is
+    /// tiered. Unlike that of [#view()], it does not change during a task of the shard.
+    public @Nullable TieredLog tier() {
+        return roleManager.tier();
     }
 
     /// Returns the entry point for followers' streams. May be called from any thread.
@@ -278,7 +286,7 @@ public final class Replica {
             highWatermark.onOpened(log, roleManager.role() instanceof ReplicaRole.SoleReplica);
             logHandle.repairEpochCache(roleManager.latestEpoch());
             if (roleManager.role() instanceof ReplicaRole.SoleReplica) {
-                TierAlignment.align(view().tier(), logHandle, highWatermark);
+                TierAlignment.align(tier(), logHandle, highWatermark);
             }
         }
 

@@ -4,6 +4,7 @@ import static io.moldau.env.Invariant.check;
 
 import io.moldau.broker.disk.DiskSpaceLevel;
 import io.moldau.metadata.PartitionImage;
+import io.moldau.proto.tiering.TieredLog;
 import org.apache.kafka.common.errors.KafkaStorageException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -24,6 +25,7 @@ final class RoleManager implements RoleOwner {
     private final ReplicaFailureHandler failureHandler;
     private volatile PartitionView view;
     private ReplicaRole role;
+    private @Nullable TieredLog tier;
     private @Nullable PartitionView transitionView;
     private boolean stopped;
     private boolean isRoleDeferred;
@@ -41,6 +43,7 @@ final class RoleManager implements RoleOwner {
         this.highWatermark = highWatermark;
         this.listener = listener;
         this.view = view;
+        this.tier = view.tier();
         this.followerRequests = new FollowerRequestDispatcher(context, logHandle, this::role);
         this.failureHandler = new ReplicaFailureHandler(context, logHandle, this::view);
         this.role =
@@ -66,6 +69,11 @@ final class RoleManager implements RoleOwner {
 
     ReplicaRole role() {
         return role;
+    }
+
+    /// See [Replica#tier].
+    @Nullable TieredLog tier() {
+        return tier;
     }
 
     /// See [Replica#hasLedSince].
@@ -113,6 +121,7 @@ final class RoleManager implements RoleOwner {
         }
         var next = view;
         var previous = role;
+        tier = next.tier();
         check(
                 next.image().leaderEpoch() >= previous.leaderEpoch(),
                 "leader epoch %s is lower than the previous epoch %s",

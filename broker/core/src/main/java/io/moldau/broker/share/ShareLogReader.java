@@ -89,10 +89,7 @@ record ShareLogReader(Partition partition) {
     /// Returns the offset from which this log may differ from the log of an earlier leader epoch.
     /// It is below that leader's high watermark only after an unclean election or a power failure.
     @Nullable Long endOfEpoch(int leaderEpoch) {
-        return query(log -> {
-            long endOffset = log.endOffsetFor(leaderEpoch).endOffset();
-            return Math.max(log.logStartOffset(), endOffset < 0 ? log.logEndOffset() : endOffset);
-        });
+        return query(log -> partition.tier().pollEndOfEpoch(log, leaderEpoch));
     }
 
     /// See [Partition#prefetch].

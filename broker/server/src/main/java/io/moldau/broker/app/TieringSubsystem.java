@@ -99,7 +99,8 @@ record TieringSubsystem(
         return pool;
     }
 
-    /// The cache leaves the space of a data directory that is nearly full to the producers.
+    /// The cache leaves the space of a data directory that is nearly full to the producers. It is
+    /// not used while that disk hangs, because the shards of other disks would wait for it.
     private static LongSupplier cacheBytes(long configured, Path cache, List<DataDir> directories) {
         var shared =
                 directories.stream()
@@ -108,10 +109,14 @@ record TieringSubsystem(
                                         .startsWith(directory.root().toAbsolutePath()))
                         .findFirst()
                         .orElse(null);
-        return () ->
-                shared == null || shared.diskSpaceLevel() == DiskSpaceLevel.ENOUGH
-                        ? configured
-                        : Math.min(configured, LOW_DISK_CACHE_BYTES);
+        return () -> {
+            if (shared != null && !shared.isResponsive()) {
+                return 0;
+            }
+            return shared == null || shared.diskSpaceLevel() == DiskSpaceLevel.ENOUGH
+                    ? configured
+                    : Math.min(configured, LOW_DISK_CACHE_BYTES);
+        };
     }
 
     @Override

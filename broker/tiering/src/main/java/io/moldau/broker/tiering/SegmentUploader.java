@@ -6,7 +6,10 @@ import io.moldau.env.FailureCauses;
 import io.moldau.log.LogTiering;
 import io.moldau.log.PartitionLog;
 import io.moldau.log.UploadSource;
+import io.moldau.log.segment.LogCorruption;
 import io.moldau.proto.tiering.LogChange;
+import io.moldau.proto.tiering.TieredLog;
+import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -42,18 +45,32 @@ final class SegmentUploader {
         if (local.flushDue()) {
             partition.replica().logHandle().startFlush();
         }
-        if (isDue(leadership, local)) {
+        var corruption = blockingCorruption(leadership, local);
+        if (corruption != null) {
+            var reason =
+                    "The local log is corrupt at offset %s, and no other replica has taken over. Restore the file, or delete the records up to the end of its segment with DeleteRecords"
+                            .formatted(corruption.fromOffset());
+            upload.start(
+                    () -> CompletableFuture.failedFuture(new IOException(reason)), onCommitted);
+        } else if (isDue(leadership, local)) {
             upload.start(this::uploadInTurn, onCommitted);
         } else {
             upload.clearFailure();
         }
     }
 
-    /// The aborted transactions of a corrupt log may be incomplete, so it is repaired first.
+    /// The transactions that corrupt records have aborted may be unknown, so nothing is uploaded
+    /// until those records are repaired or deleted.
+    private @Nullable LogCorruption blockingCorruption(Leadership leadership, PartitionLog local) {
+        var corruption = partition.replica().logHandle().corruption();
+        long from = Math.max(leadership.log().getEndOffset(), local.logStartOffset());
+        return corruption != null && corruption.fromOffset() >= from ? corruption : null;
+    }
+
     private boolean isDue(Leadership leadership, PartitionLog local) {
         if (local.config().tiered().copyDisabled()
                 || leadership.log().getAdopting()
-                || partition.replica().logHandle().corruption() != null
+                || blockingCorruption(leadership, local) != null
                 || !context.marker().isFound()) {
             return false;
         }
@@ -128,9 +145,35 @@ final class SegmentUploader {
                         stats.uploadedBytes().add(bytes);
                     } else {
                         stats.uploadErrors().increment();
+                        deleteIfDropped(leadership.log(), nonce);
                         onFailed(FailureCauses.unwrap(failure));
                     }
                 });
+    }
+
+    /// An upload can outlast the deletion of its topic's objects, after which nothing would list
+    /// them.
+    private void deleteIfDropped(TieredLog log, long nonce) {
+        var logs = context.commands().metadata().image().tieredLogs();
+        var current = logs.log(partition.topicId(), log.getPartition());
+        if (logs.state().getLastGeneration() >= log.getGeneration()
+                && (current == null || current.getGeneration() != log.getGeneration())) {
+            var reader = context.reader();
+            var _ =
+                    Activity.call(
+                            context.workers().maintenance(),
+                            () -> {
+                                reader.list(
+                                        log,
+                                        (key, object) -> {
+                                            if (key.nonce() == nonce) {
+                                                reader.store().delete(object.key());
+                                            }
+                                            return false;
+                                        });
+                                return true;
+                            });
+        }
     }
 
     private void onFailed(Throwable failure) {

@@ -5,6 +5,7 @@ import java.util.function.LongSupplier;
 
 /// A node's settings for tiered storage.
 ///
+/// @param cacheBytes 0 while the cache's disk must not be used
 /// @param objectBytes the record bytes in an object; a larger segment becomes several objects
 /// @param chunkBytes the record bytes that are downloaded, verified and cached together
 /// @param taskIntervalMs how often each leader checks for work

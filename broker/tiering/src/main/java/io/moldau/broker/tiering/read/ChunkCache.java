@@ -10,6 +10,7 @@ import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -107,6 +108,10 @@ public final class ChunkCache {
         }
     }
 
+    boolean isUsable() {
+        return capacityBytes.getAsLong() > 0;
+    }
+
     /// Returns the chunk that contains `offset`, which may still be loading, or null.
     @Nullable Entry use(LogId log, long offset) {
         Entry entry;
@@ -202,6 +207,7 @@ public final class ChunkCache {
             synchronized (this) {
                 entry = waiting.peek();
                 if (entry == null
+                        || !isUsable()
                         || calls.isThrottled()
                         || !canFree(Math.min(entry.chargedBytes, capacityBytes.getAsLong()))) {
                     return;
@@ -260,11 +266,15 @@ public final class ChunkCache {
                                 })
                         .whenComplete((file, failure) -> {
                             onLoaded(entry, file);
-                            var _ =
-                                    failure == null
-                                            ? ready.complete(entry)
-                                            : ready.completeExceptionally(failure);
-                            admitWaiting();
+                            if (failure == null) {
+                                ready.complete(entry);
+                                admitWaiting();
+                            } else {
+                                // The call may have been rejected before it could delete them.
+                                evicted.forEach(files::delete);
+                                Optional.ofNullable(cached).ifPresent(files::delete);
+                                ready.completeExceptionally(failure);
+                            }
                         });
     }
 

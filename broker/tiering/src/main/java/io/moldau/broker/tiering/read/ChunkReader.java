@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import org.apache.kafka.common.errors.KafkaStorageException;
 
 /// Finds the chunk for a fetch offset, has the cache download it, and reads ahead. Thread-safe.
 public final class ChunkReader {
@@ -40,6 +41,10 @@ public final class ChunkReader {
 
     /// See [io.moldau.broker.partition.RemoteLogs#read].
     public CompletableFuture<RemoteChunk> read(TieredLog log, long offset, long localStartOffset) {
+        if (!cache.isUsable()) {
+            return CompletableFuture.failedFuture(
+                    new KafkaStorageException("the disk of the cache does not respond"));
+        }
         var position = new Position(LogId.of(log), offset);
         var cached = cache.use(position.log(), offset);
         if (cached != null) {

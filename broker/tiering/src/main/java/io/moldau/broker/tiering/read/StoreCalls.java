@@ -51,7 +51,9 @@ public final class StoreCalls {
         Runnable task =
                 () -> {
                     try {
-                        result.complete(call.call());
+                        if (!result.isDone()) { // A lookup may have timed out in the queue.
+                            result.complete(call.call());
+                        }
                     } catch (IOException | RuntimeException | OutOfMemoryError e) {
                         onFailure(e);
                         result.completeExceptionally(
