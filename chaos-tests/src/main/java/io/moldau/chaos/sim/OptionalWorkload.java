@@ -10,6 +10,7 @@ public enum OptionalWorkload {
     LASTING_FAULT,
     SHARE_GROUPS,
     STREAMS_GROUPS,
+    TIERING,
     TRANSACTIONS;
 
     boolean isIn(Scenario scenario) {
@@ -20,6 +21,7 @@ public enum OptionalWorkload {
             case LASTING_FAULT -> scenario.lastingFault().isPresent();
             case STREAMS_GROUPS -> scenario.hasStreamsGroup();
             case SHARE_GROUPS -> scenario.hasShareGroup();
+            case TIERING -> scenario.hasTiering();
             case TRANSACTIONS -> scenario.transactionalProducers() > 0;
         };
     }

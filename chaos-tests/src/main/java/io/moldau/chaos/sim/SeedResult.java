@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
 /// @param acknowledgedCommits the number of acknowledged offset commits
 /// @param takeovers how many times a node became the coordinator of a group
 /// @param balancerMoves how many times the balancer changed a partition
+/// @param uploads how many objects were committed to tiered storage
 /// @param faultCounts how many times each fault was injected
 /// @param trace one line per event; empty unless tracing is enabled
 public record SeedResult(
@@ -23,12 +24,13 @@ public record SeedResult(
         long acknowledgedCommits,
         long takeovers,
         int balancerMoves,
+        int uploads,
         int leaderEpochs,
         long virtualMs,
         Map<SimFault, Long> faultCounts,
         String trace) {
     static SeedResult ofFailedSetup(Scenario scenario, String failure) {
-        return new SeedResult(scenario, failure, 0, 0, 0, 0, 0, 0, 0, 0, Map.of(), "");
+        return new SeedResult(scenario, failure, 0, 0, 0, 0, 0, 0, 0, 0, 0, Map.of(), "");
     }
 
     public boolean failed() {

@@ -29,6 +29,7 @@ public final class SeedRunner {
     private final LongAdder commits = new LongAdder();
     private final LongAdder takeovers = new LongAdder();
     private final LongAdder balancerMoves = new LongAdder();
+    private final LongAdder uploads = new LongAdder();
     private final LongAdder virtualMs = new LongAdder();
     private final Map<SimFault, Long> faultCounts = new ConcurrentHashMap<>();
     private final AtomicReference<SeedResult> firstFailure = new AtomicReference<>();
@@ -104,6 +105,7 @@ public final class SeedRunner {
             commits.add(result.acknowledgedCommits());
             takeovers.add(result.takeovers());
             balancerMoves.add(result.balancerMoves());
+            uploads.add(result.uploads());
             virtualMs.add(result.virtualMs());
             result.faultCounts().forEach((fault, n) -> faultCounts.merge(fault, n, Long::sum));
             if (result.failed()) {
@@ -168,6 +170,11 @@ public final class SeedRunner {
 
     public long balancerMoves() {
         return balancerMoves.sum();
+    }
+
+    /// Returns how many objects were committed to tiered storage.
+    public long uploads() {
+        return uploads.sum();
     }
 
     public double virtualHours() {

@@ -26,17 +26,21 @@ final class SimNemesis {
                     SimFault.COMMAND_LOSS,
                     SimFault.COMMAND_DUPLICATE,
                     SimFault.DROP,
-                    SimFault.DUPLICATE);
+                    SimFault.DUPLICATE,
+                    SimFault.STORE_FAILURE,
+                    SimFault.STORE_CORRUPTION);
 
     private final SimCluster cluster;
     private final SimGroups groups;
     private final SimAdmin admin;
+    private final SimTiering tiering;
     private final TimedFaults timedFaults;
     private final ProcessFaults processFaults;
     private final DataLossFaults dataLossFaults;
     private boolean healed;
 
-    SimNemesis(SimCluster cluster, SimGroups groups, SimAdmin admin) {
+    SimNemesis(SimCluster cluster, SimGroups groups, SimAdmin admin, SimTiering tiering) {
+        this.tiering = tiering;
         this.cluster = cluster;
         this.groups = groups;
         this.admin = admin;
@@ -78,6 +82,11 @@ final class SimNemesis {
             case ISOLATION -> isolate(node, random);
             case STREAM_FAILURE -> breakStream(random);
             case DELAY, LAG, COMMAND_LOSS, COMMAND_DUPLICATE, DROP, DUPLICATE -> {} // In transit.
+            case STORE_FAILURE, STORE_CORRUPTION -> {} // In each request.
+            case STORE_DELAY -> cluster.store().slowDown(random.between(20, 800));
+            case STORE_OUTAGE -> cluster.store().makeUnreachable(random.between(20, 600));
+            case LOCAL_RETENTION -> tiering.changeSettings(random);
+            case TIERING_DISABLED -> tiering.disableTemporarily(random);
             case FENCING -> fence(node);
             case CONTROLLER_CHANGE -> cluster.controller().failOver();
             case ELECTION ->
@@ -248,6 +257,7 @@ final class SimNemesis {
         cluster.network().heal();
         cluster.metadata().heal();
         cluster.deleteShortLivedTopic();
+        tiering.heal();
         for (var node : cluster.nodes()) {
             node.resume();
             node.setIsolated(false);

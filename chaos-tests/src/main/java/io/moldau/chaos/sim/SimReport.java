@@ -28,7 +28,8 @@ record SimReport(SeedRunner runner, long firstSeed, long startNanos) {
         double seconds = seconds();
         return String.format(
                 Locale.ROOT,
-                "%s seeds in %.0f s (%.0f/s), %s with groups, %s with transactions, %s with the balancer and %s moves, %.1f virtual"
+                "%s seeds in %.0f s (%.0f/s), %s with groups, %s with transactions, %s with the balancer and %s moves,"
+                        + " %s with tiering and %s uploads, %.1f virtual"
                         + " hours, %s faults, %s events, %s leader epochs, %s takeovers, %s records and"
                         + " %s commits acknowledged%s",
                 runner.seeds(),
@@ -38,6 +39,8 @@ record SimReport(SeedRunner runner, long firstSeed, long startNanos) {
                 runner.seedsWith(OptionalWorkload.TRANSACTIONS),
                 runner.seedsWith(OptionalWorkload.BALANCER),
                 runner.balancerMoves(),
+                runner.seedsWith(OptionalWorkload.TIERING),
+                runner.uploads(),
                 runner.virtualHours(),
                 total(runner.faultCounts()),
                 runner.events(),
@@ -84,6 +87,8 @@ record SimReport(SeedRunner runner, long firstSeed, long startNanos) {
         fields.put("seedsWithTransactions", runner.seedsWith(OptionalWorkload.TRANSACTIONS));
         fields.put("seedsWithBalancer", runner.seedsWith(OptionalWorkload.BALANCER));
         fields.put("balancerMoves", runner.balancerMoves());
+        fields.put("seedsWithTiering", runner.seedsWith(OptionalWorkload.TIERING));
+        fields.put("uploads", runner.uploads());
         fields.put("failedSeeds", runner.failedSeeds());
         fields.put("virtualHours", rounded(runner.virtualHours(), 2));
         fields.put("events", runner.events());

@@ -6,6 +6,7 @@ import io.moldau.chaos.sim.client.CompetingCommitter;
 import io.moldau.chaos.sim.client.SimAdmin;
 import io.moldau.chaos.sim.client.SimBalancerOperator;
 import io.moldau.chaos.sim.client.SimProducer;
+import io.moldau.chaos.sim.client.SimReplayConsumer;
 import io.moldau.chaos.sim.client.SimStandaloneConsumer;
 import io.moldau.chaos.sim.client.SimTransactionalProducer;
 import io.moldau.chaos.sim.client.TransactionAtomicityChecker;
@@ -58,6 +59,7 @@ public final class Simulation {
                         "broker.replica",
                         "broker.partition",
                         "broker.storage",
+                        "broker.tiering",
                         "broker.txn",
                         "broker.disk")) {
             Logging.setLevel("io.moldau." + loggerName, Optional.of(LogThreshold.OFF));
@@ -82,12 +84,14 @@ public final class Simulation {
     private final TransactionTimeoutChecker timeoutChecker;
     private final CompetingCommitter competingCommitter;
     private final SimCompaction compaction;
+    private final SimTiering tiering;
 
     private Simulation(Scenario scenario, MutationHooks hooks, boolean tracing) {
         cluster = new SimCluster(scenario, hooks, tracing);
         groups = new SimGroups(cluster);
         admin = new SimAdmin(cluster);
-        nemesis = new SimNemesis(cluster, groups, admin);
+        tiering = new SimTiering(cluster);
+        nemesis = new SimNemesis(cluster, groups, admin, tiering);
         cluster.replicationChecker().listen(nemesis::onImage);
         balancerOperator = new SimBalancerOperator(cluster);
         balancerChecker = new BalancerChecker(cluster);
@@ -153,6 +157,7 @@ public final class Simulation {
                 groups.acknowledgedCommits(),
                 groups.takeovers(),
                 balancerChecker.moves(),
+                cluster.objectChecker() == null ? 0 : cluster.objectChecker().committedObjects(),
                 leaderEpochs,
                 cluster.scheduler().nowMs(),
                 cluster.faultCounts(),
@@ -187,10 +192,12 @@ public final class Simulation {
             }
         }
         compaction.checkReplicas();
-        groups.checkStates();
+        var replays = tiering.replay();
+        groups.checkStates(replays.stream().map(SimReplayConsumer::batches).toList());
         if (!transactionalProducers.isEmpty()) {
-            atomicityChecker.check();
+            atomicityChecker.check(replays);
         }
+        tiering.checkDeletion();
     }
 
     private void runLastingFault(SimFault fault) {
@@ -271,6 +278,10 @@ public final class Simulation {
             if (unmetCondition != null) {
                 return unmetCondition;
             }
+        }
+        var pendingUpload = tiering.unmetCondition();
+        if (pendingUpload != null) {
+            return pendingUpload;
         }
         var openTransaction = compaction.unmetCondition();
         return openTransaction != null ? openTransaction : admin.unmetCondition();

@@ -73,9 +73,18 @@ class MutantTest {
         assertDetected(mutant, OptionalWorkload.COMPACTION::isIn);
     }
 
+    @ParameterizedTest
+    @EnumSource
+    void detectsTieringMutant(TieringMutant mutant) {
+        assertThat(assertDetected(mutant, OptionalWorkload.TIERING::isIn))
+                .contains(mutant.violation());
+    }
+
+    /// Returns the first failure.
+    ///
     /// @param canExpose selects the scenarios that can expose the bug; other seeds are skipped, but
     ///   count toward the budget
-    private static void assertDetected(MutationHooks mutant, Predicate<Scenario> canExpose) {
+    private static String assertDetected(MutationHooks mutant, Predicate<Scenario> canExpose) {
         for (int seed = 1; seed <= SEED_BUDGET; seed++) {
             var scenario = Scenario.of(seed, EnumSet.noneOf(SimFault.class));
             if (!canExpose.test(scenario)) {
@@ -84,9 +93,9 @@ class MutantTest {
             var result = Simulation.run(scenario, mutant, false);
             if (result.failed()) {
                 System.out.printf("%-40s %5d seeds: %s%n", mutant, seed, result.failure());
-                return;
+                return result.failure();
             }
         }
-        assertThat(SEED_BUDGET).as("number of seeds that did not detect %s", mutant).isZero();
+        throw new AssertionError("%s seeds did not detect %s".formatted(SEED_BUDGET, mutant));
     }
 }

@@ -43,6 +43,7 @@ class SimulationTest {
                 .isGreaterThan(runner.seedsWith(OptionalWorkload.GROUPS) * 5);
         assertThat(runner.balancerMoves())
                 .isGreaterThan(runner.seedsWith(OptionalWorkload.BALANCER));
+        assertThat(runner.uploads()).isGreaterThan(runner.seedsWith(OptionalWorkload.TIERING) * 5);
         assertThat(runner.takeovers()).isGreaterThan(runner.seedsWith(OptionalWorkload.GROUPS));
     }
 

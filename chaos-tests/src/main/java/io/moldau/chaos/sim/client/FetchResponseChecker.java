@@ -39,7 +39,7 @@ record FetchResponseChecker(SimCluster cluster) {
                 if (bytes > 0) {
                     checkSize(partitionData, total == 0, limits, limits.bytesMax() - total);
                     total += bytes;
-                } else if (isReadable(partitionData, sessionPartitions)) {
+                } else if (isReadable(topic.topicId(), partitionData, sessionPartitions)) {
                     emptyButReadable = partitionData;
                 }
             }
@@ -53,7 +53,9 @@ record FetchResponseChecker(SimCluster cluster) {
         }
     }
 
-    private static boolean isReadable(
+    /// A fetch may end before the download of its records does.
+    private boolean isReadable(
+            Uuid topic,
             PartitionData partitionData,
             Map<TopicPartition, FetchRequest.PartitionData> sessionPartitions) {
         var requested =
@@ -62,7 +64,9 @@ record FetchResponseChecker(SimCluster cluster) {
         return requested != null
                 && partitionData.errorCode() == Errors.NONE.code()
                 && partitionData.preferredReadReplica() < 0
-                && requested.fetchOffset < partitionData.highWatermark();
+                && requested.fetchOffset < partitionData.highWatermark()
+                && !cluster.replicationChecker()
+                        .mayBeRemote(partitionData.partitionIndex(), topic, requested.fetchOffset);
     }
 
     private void checkSize(
@@ -115,7 +119,9 @@ record FetchResponseChecker(SimCluster cluster) {
             if (!SimBatches.isValid(records, at)) {
                 return onCorruptBatch(partitionData.partitionIndex(), next);
             }
-            if (base > next) {
+            if (base > next && skipsDeletedRecords(partitionData.partitionIndex(), topic, base)) {
+                next = base;
+            } else if (base > next) {
                 return onGap(partitionData.partitionIndex(), next, base);
             }
             for (int i = (int) (next - base); i < SimBatches.count(records, at); i++) {
@@ -130,6 +136,14 @@ record FetchResponseChecker(SimCluster cluster) {
             at += (int) BatchLayout.sizeBytes(records, at);
         }
         return next;
+    }
+
+    /// While tiered storage is disabled, replicas start at different offsets. After it is enabled
+    /// again, one may upload records that the next leader no longer has, and leave a gap after
+    /// them.
+    private boolean skipsDeletedRecords(int partition, Uuid topic, long base) {
+        return cluster.scenario().has(SimFault.TIERING_DISABLED)
+                && cluster.replicationChecker().isDeletedBelow(partition, topic, base);
     }
 
     /// Keeps the position, so that the consumer retries until the replica has repaired the

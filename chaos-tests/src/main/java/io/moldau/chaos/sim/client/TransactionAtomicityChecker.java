@@ -77,10 +77,15 @@ public final class TransactionAtomicityChecker {
     }
 
     /// Checks all transactions. Must be called after the cluster has recovered.
-    public void check() {
+    ///
+    /// @param replays the consumers that have read the partitions of a tiered topic, or none
+    public void check(List<SimReplayConsumer> replays) {
         var visible = new ArrayList<Set<Long>>();
         for (int partition = 0; partition < cluster.scenario().partitions(); partition++) {
-            visible.add(readCommitted(cluster.leaderOf(partition).log()));
+            visible.add(
+                    replays.isEmpty()
+                            ? readCommitted(cluster.leaderOf(partition).log())
+                            : replays.get(partition).visibleRecords());
         }
         var withVisibleRecords = new HashSet<Integer>();
         var withMissingRecords = new HashSet<Integer>();

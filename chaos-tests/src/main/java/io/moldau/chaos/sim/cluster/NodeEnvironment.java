@@ -6,6 +6,7 @@ import io.moldau.chaos.sim.metadata.SimMetadataQuorum;
 import io.moldau.chaos.sim.network.SimNetwork;
 import io.moldau.chaos.sim.network.SimPeer;
 import io.moldau.chaos.sim.network.SimStreams;
+import io.moldau.chaos.sim.tier.SimObjectStore;
 import io.moldau.chaos.sim.world.SimContext;
 import io.moldau.chaos.sim.world.SimLogLayout;
 import io.moldau.env.HostPort;
@@ -22,6 +23,7 @@ record NodeEnvironment(
         SimLogLayout layout,
         SimNetwork network,
         SimStreams streams,
+        SimObjectStore store,
         SimMetadataQuorum metadata,
         List<MetadataCommand> bootstrapCommands,
         SimController controller,

@@ -21,6 +21,7 @@ import io.moldau.broker.replication.stream.StreamConnection;
 import io.moldau.broker.replication.stream.StreamListener;
 import io.moldau.broker.shard.Shards;
 import io.moldau.broker.storage.LogManager;
+import io.moldau.broker.tiering.TieredStorage;
 import io.moldau.broker.txn.TransactionLimits;
 import io.moldau.chaos.sim.controller.SimBalancer;
 import io.moldau.chaos.sim.world.SimContext;
@@ -65,6 +66,7 @@ public final class SimBroker implements ClusterAccess, ReplicationTransport {
     private final ReplicaManager replicaManager;
     private final SimConsumerEndpoint endpoint;
     private final SimTransactionApis transactions;
+    private final @Nullable TieredStorage tiering;
     private final ShardDriver driver;
     private final List<TopicPartition> topicPartitions;
     private final @Nullable Partition[] hostedPartitions;
@@ -102,6 +104,10 @@ public final class SimBroker implements ClusterAccess, ReplicationTransport {
         settings.onBrokerConfigChanged(_ -> replicaManager.reconfigureAll());
         replicaManager.setQuotas(SimBalancer.quotasOf(context.scenario()));
         replicaManager.start(image);
+        tiering =
+                context.scenario().hasTiering()
+                        ? SimTieredStorage.open(node, environment, replicaManager, this::drive)
+                        : null;
         endpoint =
                 new SimConsumerEndpoint(
                         replicaManager, clock, this::schedule, metadataStore(), context.hooks());
@@ -205,6 +211,9 @@ public final class SimBroker implements ClusterAccess, ReplicationTransport {
             replication =
                     ReplicationService.start(
                             replicaManager, metadataStore(), this, context.scenario().settings());
+            if (tiering != null) {
+                tiering.start();
+            }
             drive();
         }
     }
@@ -273,7 +282,7 @@ public final class SimBroker implements ClusterAccess, ReplicationTransport {
     public void deleteRecords(int logIndex) {
         var partition = hostedPartitions[logIndex];
         if (partition != null && partition.replica().isLeader()) {
-            long start = partition.log().logStartOffset();
+            long start = partition.tier().startOffset(partition.log());
             long end = partition.highWatermark();
             if (end > start) {
                 long offset = random.between(start, end);
@@ -346,8 +355,16 @@ public final class SimBroker implements ClusterAccess, ReplicationTransport {
             if (partition != null) {
                 long before = logStartOf(partition);
                 partition.maintain();
+                if (context.hooks().deletesBeforeUpload()) {
+                    var _ =
+                            partition.query(
+                                    log -> log.maintain(node.nowMs(), partition.highWatermark()),
+                                    false);
+                }
                 long after = logStartOf(partition);
-                if (after > before && context.scenario().has(SimFault.RETENTION)) {
+                if (after > before
+                        && partition.tier().state() == null
+                        && context.scenario().has(SimFault.RETENTION)) {
                     environment.replicationChecker().onDeletion(node.replica(logIndex), after);
                 }
             }
@@ -431,6 +448,9 @@ public final class SimBroker implements ClusterAccess, ReplicationTransport {
     ///
     /// @throws UncheckedIOException if a disk operation fails
     void close() {
+        if (tiering != null) {
+            tiering.close();
+        }
         if (replication != null) {
             replication.close();
         }

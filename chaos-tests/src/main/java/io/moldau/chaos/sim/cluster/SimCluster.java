@@ -7,6 +7,8 @@ import io.moldau.chaos.sim.metadata.SimMetadataQuorum;
 import io.moldau.chaos.sim.network.SimNetwork;
 import io.moldau.chaos.sim.network.SimStream;
 import io.moldau.chaos.sim.network.SimStreams;
+import io.moldau.chaos.sim.tier.ObjectChecker;
+import io.moldau.chaos.sim.tier.SimObjectStore;
 import io.moldau.chaos.sim.world.EventScheduler;
 import io.moldau.chaos.sim.world.MutationHooks;
 import io.moldau.chaos.sim.world.Scenario;
@@ -14,6 +16,7 @@ import io.moldau.chaos.sim.world.SimContext;
 import io.moldau.chaos.sim.world.SimFault;
 import io.moldau.chaos.sim.world.SimLogLayout;
 import io.moldau.chaos.sim.world.SimRandom;
+import io.moldau.chaos.sim.world.TieringScenario;
 import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.FeatureLevel;
 import io.moldau.metadata.MetadataCommand;
@@ -22,6 +25,7 @@ import io.moldau.metadata.MetadataCommand.AlterConfigs;
 import io.moldau.metadata.MetadataCommand.ConfigChange;
 import io.moldau.metadata.MetadataCommand.CreateTopic;
 import io.moldau.metadata.MetadataCommand.DeleteTopic;
+import io.moldau.metadata.MetadataCommand.RaiseFeatureLevel;
 import io.moldau.metadata.MetadataCommand.RegisterNode;
 import io.moldau.metadata.MetadataCommand.SetClusterId;
 import io.moldau.metadata.MetadataCommand.UnfenceNode;
@@ -42,9 +46,11 @@ import org.jspecify.annotations.Nullable;
 /// A simulated cluster: its nodes, network, metadata quorum, controller and replication checker.
 public final class SimCluster {
     public static final String MIN_ISR = "min.insync.replicas";
+    private static final String CLUSTER_ID = "simulated";
     private static final Uuid FIRST_TOPIC_ID = new Uuid(7, 7);
     private static final Uuid OFFSETS_TOPIC_ID = new Uuid(8, 8);
     private static final Uuid COMPACTED_TOPIC_ID = new Uuid(11, 11);
+    private static final Uuid LOCAL_TOPIC_ID = new Uuid(12, 12);
     private static final Uuid TRANSACTIONS_TOPIC_ID = new Uuid(9, 9);
 
     private final SimContext context;
@@ -54,6 +60,8 @@ public final class SimCluster {
     private final SimStreams streams;
     private final SimMetadataQuorum metadata;
     private final ReplicationChecker replicationChecker;
+    private final SimObjectStore store;
+    private final @Nullable ObjectChecker objectChecker;
     private final SimController controller;
     private final List<MetadataCommand> bootstrapCommands;
     private final List<SimNode> nodes = new ArrayList<>();
@@ -71,7 +79,12 @@ public final class SimCluster {
         }
         metadata = new SimMetadataQuorum(context, initialImage);
         replicationChecker = new ReplicationChecker(context, layout, initialImage, this::replicaOf);
-        metadata.setImageChecker(replicationChecker::onImage);
+        store = new SimObjectStore(context);
+        objectChecker =
+                scenario.hasTiering()
+                        ? new ObjectChecker(context, store, replicationChecker, initialImage)
+                        : null;
+        metadata.setImageChecker(this::checkImage);
         controller = new SimController(context, network, metadata);
         var environment =
                 new NodeEnvironment(
@@ -79,6 +92,7 @@ public final class SimCluster {
                         layout,
                         network,
                         streams,
+                        store,
                         metadata,
                         bootstrapCommands,
                         controller,
@@ -93,6 +107,13 @@ public final class SimCluster {
         nodes.forEach(SimNode::start);
     }
 
+    private void checkImage(ClusterImage image, MetadataCommand command) {
+        replicationChecker.onImage(image, command);
+        if (objectChecker != null) {
+            objectChecker.onImage(image);
+        }
+    }
+
     private @Nullable ReplicaView replicaOf(NodeImage nodeImage, int partition) {
         var node = node(nodeImage.id());
         return node.isAlive() && nodeImage.incarnation().equals(node.incarnationId())
@@ -104,7 +125,7 @@ public final class SimCluster {
     private static List<MetadataCommand> bootstrapCommands(Scenario scenario) {
         var commands = new ArrayList<MetadataCommand>();
         var random = new SimRandom(scenario.seed(), 4);
-        commands.add(new SetClusterId("simulated"));
+        commands.add(new SetClusterId(CLUSTER_ID));
         for (int id = 1; id <= scenario.nodes(); id++) {
             var register =
                     new RegisterNode(
@@ -119,6 +140,9 @@ public final class SimCluster {
                             true);
             commands.add(register);
             commands.add(new UnfenceNode(id, id));
+        }
+        if (scenario.hasTiering()) {
+            commands.add(new RaiseFeatureLevel(CLUSTER_ID, FeatureLevel.NEWEST));
         }
         // Reserves the IDs that non-transactional producers choose for themselves.
         commands.add(new AllocateProducerIds(1, 1));
@@ -210,7 +234,19 @@ public final class SimCluster {
         if (scenario.setsMinIsrOnTopic()) {
             configs.put(MIN_ISR, Integer.toString(scenario.minIsr()));
         }
+        if (scenario.hasTiering()) {
+            configs.putAll(TieringScenario.topicConfigs(scenario.seed()));
+        }
         return topicCommand(Scenario.TOPIC, id, assignment, configs);
+    }
+
+    /// Deletes the data topic. Clients and checkers expect one, so it is replaced with a topic that
+    /// is not tiered.
+    public void replaceWithLocalTopic() {
+        var old = metadata.latestImage().topic(Scenario.TOPIC);
+        var assignment = old.partitions().stream().map(PartitionImage::replicas).toList();
+        metadata.commit(new DeleteTopic(old.id()));
+        metadata.commit(topicCommand(Scenario.TOPIC, LOCAL_TOPIC_ID, assignment, Map.of()));
     }
 
     /// Deletes the topic and creates a new one with the same name.
@@ -286,6 +322,15 @@ public final class SimCluster {
 
     public SimMetadataQuorum metadata() {
         return metadata;
+    }
+
+    public SimObjectStore store() {
+        return store;
+    }
+
+    /// Returns null unless the scenario has tiered storage.
+    public @Nullable ObjectChecker objectChecker() {
+        return objectChecker;
     }
 
     public SimController controller() {

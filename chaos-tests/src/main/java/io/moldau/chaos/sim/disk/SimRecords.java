@@ -34,6 +34,15 @@ public final class SimRecords {
                 false);
     }
 
+    /// Returns whether the value represents a transaction marker of the producer.
+    public static boolean isMarkerOf(long record, long producerId) {
+        return producer(record) == MARKER_PRODUCER && sequence(record) >>> 17 == producerId;
+    }
+
+    public static boolean isCommitMarker(long marker) {
+        return (marker & 1) == 1;
+    }
+
     public static boolean isIdempotent(long record) {
         return (record & FIRE_AND_FORGET) == 0;
     }

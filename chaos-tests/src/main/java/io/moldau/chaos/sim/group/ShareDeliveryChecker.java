@@ -14,6 +14,7 @@ import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.consumer.AcknowledgeType;
 import org.apache.kafka.common.message.ShareFetchResponseData.AcquiredRecords;
@@ -196,14 +197,14 @@ final class ShareDeliveryChecker {
         history.finishedAt = Math.min(history.finishedAt, ++sequence);
     }
 
-    /// The final check of one partition, against the log of its leader.
-    void checkCompleteness(PartitionId partition, PartitionLog log) {
+    /// The final check of one partition, against all of its batches.
+    void checkCompleteness(PartitionId partition, Supplier<List<RecordBatch>> batches) {
         if (!hasStableOffsets() || cluster.scenario().mayLoseProducerState()) {
             return;
         }
         var isCommitted = new HashMap<Long, Boolean>();
         // In reverse order, each transaction's marker precedes its records.
-        for (var batch : batchesOf(log).reversed()) {
+        for (var batch : batches.get().reversed()) {
             if (batch.isControlBatch()) {
                 isCommitted.put(
                         batch.producerId(),
@@ -233,7 +234,7 @@ final class ShareDeliveryChecker {
         }
     }
 
-    private static List<RecordBatch> batchesOf(PartitionLog log) {
+    static List<RecordBatch> batchesOf(PartitionLog log) {
         var batches = new ArrayList<RecordBatch>();
         for (long offset = log.logStartOffset();
                 offset < log.logEndOffset();

@@ -29,6 +29,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import org.apache.kafka.common.record.internal.RecordBatch;
 import org.jspecify.annotations.Nullable;
 
 /// All groups of one simulation, and their coordinators.
@@ -228,8 +229,10 @@ public final class SimGroups {
 
     /// Checks that all up-to-date nodes have identical metadata, and that it contains the
     /// acknowledged commits.
-    public void checkStates() {
-        shareGroups.forEach(SimShareGroup::checkCompleteness);
+    ///
+    /// @param replayed the batches of each partition of a tiered topic, or none
+    public void checkStates(List<List<RecordBatch>> replayed) {
+        shareGroups.forEach(group -> group.checkCompleteness(replayed));
         byte[] expected = null;
         for (var coordinator : coordinators) {
             if (coordinator.applied() == cluster.metadata().latestIndex()) {

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.record.internal.RecordBatch;
 import org.jspecify.annotations.Nullable;
 
 /// A share group that consumes the data topic, with settings that are drawn from the seed.
@@ -153,10 +154,13 @@ final class SimShareGroup {
         return null;
     }
 
-    void checkCompleteness() {
+    void checkCompleteness(List<List<RecordBatch>> replayed) {
         for (int partition = 0; partition < cluster.scenario().partitions(); partition++) {
             var leader = cluster.leaderOf(partition);
-            checker.checkCompleteness(new PartitionId(leader.topicId(), partition), leader.log());
+            var batches = replayed.isEmpty() ? null : replayed.get(partition);
+            checker.checkCompleteness(
+                    new PartitionId(leader.topicId(), partition),
+                    () -> batches != null ? batches : ShareDeliveryChecker.batchesOf(leader.log()));
         }
     }
 }

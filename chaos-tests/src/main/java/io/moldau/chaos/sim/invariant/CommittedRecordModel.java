@@ -3,6 +3,7 @@ package io.moldau.chaos.sim.invariant;
 import static io.moldau.chaos.sim.world.InvariantViolation.require;
 
 import io.moldau.chaos.sim.disk.SimRecords;
+import io.moldau.chaos.sim.world.InvariantViolation;
 import io.moldau.chaos.sim.world.Scenario;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -21,6 +22,13 @@ final class CommittedRecordModel {
     private int committedEnd;
     private long requestedDeletionEnd;
     private long acknowledgedDeletionEnd;
+
+    /// The end offset of the records in the object store, or of those that were deleted from it.
+    private long tieredEnd;
+
+    /// The highest local start offset of any replica of a tiered partition.
+    private long localStartMax;
+
     private Uuid topicId;
     private int uncleanEpoch;
     private boolean awaitingUncleanLeader;
@@ -49,6 +57,8 @@ final class CommittedRecordModel {
         committedEnd = 0;
         requestedDeletionEnd = 0;
         acknowledgedDeletionEnd = 0;
+        tieredEnd = 0;
+        localStartMax = 0;
         uncleanEpoch = 0;
         awaitingUncleanLeader = false;
         acknowledged.clear();
@@ -159,14 +169,27 @@ final class CommittedRecordModel {
     /// records that it lacks.
     void adoptLeaderLog(ReplicaView leader) {
         awaitingUncleanLeader = false;
-        int end = (int) Math.min(committedEnd, leader.logStartOffset());
+        long comparedFrom =
+                scenario.hasTiering()
+                        ? Math.max(
+                                leader.logStartOffset(),
+                                Math.min(requestedDeletionEnd, leader.logEndOffset()))
+                        : leader.logStartOffset();
+        int end = (int) Math.min(committedEnd, comparedFrom);
         while (end < Math.min(committedEnd, leader.logEndOffset())
                 && matchesCommitted(leader, end)) {
             end++;
         }
         int kept = end;
         committedEnd = kept;
-        requestedDeletionEnd = Math.max(requestedDeletionEnd, leader.logStartOffset());
+        requestedDeletionEnd = Math.max(requestedDeletionEnd, leader.startOffset());
+        require(
+                Math.max(kept, requestedDeletionEnd) >= tieredEnd,
+                "node %s leads partition %s with a log that ends or differs at offset %s, but the object store has records up to %s",
+                leader.nodeId(),
+                partition,
+                kept,
+                tieredEnd);
         acknowledgedDeletionEnd = 0;
         acknowledged.values().removeIf(offset -> offset >= kept);
         checkedTo.clear();
@@ -182,20 +205,20 @@ final class CommittedRecordModel {
     /// Checks that a leader has all committed records, and none whose deletion was acknowledged.
     void checkLeaderCompleteness(ReplicaView leader) {
         require(
-                leader.logStartOffset() >= acknowledgedDeletionEnd,
+                leader.startOffset() >= acknowledgedDeletionEnd,
                 "deleted records reappeared: node %s leads partition %s with log start offset %s,"
                         + " but a deletion up to %s was acknowledged",
                 leader.nodeId(),
                 partition,
-                leader.logStartOffset(),
+                leader.startOffset(),
                 acknowledgedDeletionEnd);
         require(
-                leader.logStartOffset() <= requestedDeletionEnd,
+                leader.startOffset() <= requestedDeletionEnd,
                 "acknowledged record missing: node %s leads partition %s with log start offset %s,"
                         + " but records were deleted only up to %s",
                 leader.nodeId(),
                 partition,
-                leader.logStartOffset(),
+                leader.startOffset(),
                 requestedDeletionEnd);
         require(
                 leader.logEndOffset() >= committedEnd,
@@ -210,6 +233,98 @@ final class CommittedRecordModel {
                 recordOffset++) {
             checkRecord(leader, recordOffset);
         }
+    }
+
+    // ---- tiered storage ----
+
+    /// Called when the quorum has changed the remote log.
+    void onTierChanged(long startOffset, long endOffset) {
+        checkStart("the remote log", startOffset);
+        tieredEnd = endOffset;
+    }
+
+    /// Called when the remote records are deleted because tiered storage is disabled.
+    void onTieringDisabled() {
+        onDeletion(tieredEnd);
+        tieredEnd = 0;
+    }
+
+    void checkStart(String subject, long offset) {
+        require(
+                isDeletedBelow(offset),
+                "%s of partition %s starts at offset %s, but records were deleted only up to %s",
+                subject,
+                partition,
+                offset,
+                requestedDeletionEnd);
+    }
+
+    boolean isDeletedBelow(long offset) {
+        return offset <= requestedDeletionEnd;
+    }
+
+    boolean mayBeRemote(long offset) {
+        return offset < localStartMax;
+    }
+
+    void checkLocalStart(ReplicaView replica) {
+        long start = replica.logStartOffset();
+        localStartMax = Math.max(localStartMax, start);
+        require(
+                start <= tieredEnd || isDeletedBelow(start),
+                "node %s deleted the records of partition %s below offset %s, but uploads are committed only up to %s",
+                replica.nodeId(),
+                partition,
+                start,
+                tieredEnd);
+    }
+
+    /// Checks a record that must be the committed one even after an unclean election.
+    void checkCommitted(String source, long offset, long record, int epoch) {
+        if (isUncheckable(offset)) {
+            return;
+        }
+        require(
+                offset < committedEnd,
+                "%s has offset %s of partition %s, but records are committed only up to %s",
+                source,
+                offset,
+                partition,
+                committedEnd);
+        long expected = committed[(int) offset];
+        require(
+                expected == LogContentCache.UNREADABLE
+                        || (expected == record && epochs[(int) offset] == epoch),
+                "%s has record %x of epoch %s at offset %s of partition %s, which holds record %x of epoch %s",
+                source,
+                record,
+                epoch,
+                offset,
+                partition,
+                expected,
+                epochs[(int) offset]);
+    }
+
+    /// Checks that a `read_committed` consumer treats a batch as its transaction's marker requires.
+    void onTransactionalRead(long offset, long producerId, boolean isAborted) {
+        for (int at = (int) offset; at < committedEnd; at++) {
+            if (committed[at] == LogContentCache.UNREADABLE) {
+                return;
+            }
+            if (SimRecords.isMarkerOf(committed[at], producerId)) {
+                require(
+                        isAborted != SimRecords.isCommitMarker(committed[at]),
+                        "a consumer treats offset %s of partition %s as %s, contrary to the marker at offset %s",
+                        offset,
+                        partition,
+                        isAborted ? "aborted" : "committed",
+                        at);
+                return;
+            }
+        }
+        throw new InvariantViolation(
+                "a consumer received offset %s of partition %s before its transaction ended"
+                        .formatted(offset, partition));
     }
 
     // ---- responses to clients ----

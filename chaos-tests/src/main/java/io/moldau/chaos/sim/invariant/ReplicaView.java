@@ -30,6 +30,7 @@ public final class ReplicaView {
     private @Nullable Partition observed;
     private @Nullable PartitionLog log;
     private long highWatermark;
+    private long observedStartOffset;
     private int activeLeaderEpoch = NONE;
     private int lastEpoch = NONE;
     private boolean corrupt;
@@ -42,6 +43,9 @@ public final class ReplicaView {
 
         /// Called when the replica has truncated its log to `offset`.
         void onTruncation(ReplicaView replica, long offset);
+
+        /// Called when the start offset of the local log has changed.
+        void onLogStartChanged(ReplicaView replica);
 
         /// Called when the replica has become the leader in a new epoch.
         void onBecomeLeader(ReplicaView replica);
@@ -127,12 +131,27 @@ public final class ReplicaView {
         return log == null ? 0 : log.logStartOffset();
     }
 
+    /// Returns the start offset that clients see, which includes the records in the object store.
+    long startOffset() {
+        return log == null ? 0 : observed.tier().startOffset(log);
+    }
+
+    /// Returns whether the partition is tiered in the metadata that this node has applied.
+    boolean isTiered() {
+        return observed != null && observed.tier().state() != null;
+    }
+
     public long logEndOffset() {
         return log == null ? 0 : log.logEndOffset();
     }
 
     public long highWatermark() {
         return highWatermark;
+    }
+
+    /// Returns the high watermark before its change has been reported to the listener.
+    long currentHighWatermark() {
+        return observed.highWatermark();
     }
 
     public long record(long offset) {
@@ -240,6 +259,13 @@ public final class ReplicaView {
     private void observeLog() {
         long start = log.logStartOffset();
         long end = log.logEndOffset();
+        if (start != observedStartOffset) {
+            observedStartOffset = start;
+            if (context.scenario().hasTiering()) {
+                trace(53, start, "starts its local log at offset");
+                listener.onLogStartChanged(this);
+            }
+        }
         if (end < contents.end()) {
             trace(6, end, "truncates to offset");
             boolean isFullTruncation = start == end;

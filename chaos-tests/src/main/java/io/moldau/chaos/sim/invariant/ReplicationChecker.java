@@ -2,17 +2,22 @@ package io.moldau.chaos.sim.invariant;
 
 import static io.moldau.chaos.sim.world.InvariantViolation.require;
 
+import io.moldau.chaos.sim.disk.SimBatches;
 import io.moldau.chaos.sim.world.EventScheduler;
 import io.moldau.chaos.sim.world.Scenario;
 import io.moldau.chaos.sim.world.SimContext;
+import io.moldau.chaos.sim.world.SimFault;
 import io.moldau.chaos.sim.world.SimLogLayout;
+import io.moldau.log.batch.BatchLayout;
 import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.MetadataCommand;
 import io.moldau.metadata.MetadataCommand.AlterPartition;
 import io.moldau.metadata.MetadataCommand.ChangeBalancer;
+import io.moldau.metadata.MetadataCommand.ChangeTiering;
 import io.moldau.metadata.MetadataCommand.ElectLeaders;
 import io.moldau.metadata.NodeImage;
 import io.moldau.metadata.PartitionImage;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -28,6 +33,8 @@ import org.jspecify.annotations.Nullable;
 /// - No replica truncates committed records.
 /// - The ISR is a subset of the assigned replicas. Node epochs, leader epochs and partition epochs
 ///   never decrease.
+/// - A replica of a tiered partition deletes no record before its upload is committed, unless the
+///   record is deleted from the partition.
 /// - A record that was acknowledged to a producer is committed exactly once.
 public final class ReplicationChecker implements ReplicaView.Listener {
     private final Scenario scenario;
@@ -75,6 +82,16 @@ public final class ReplicationChecker implements ReplicaView.Listener {
     }
 
     @Override
+    public void onLogStartChanged(ReplicaView replica) {
+        if (replica.hasCurrentTopicId()) {
+            if (!replica.isTiered() && scenario.has(SimFault.RETENTION)) {
+                onDeletion(replica, replica.logStartOffset());
+            }
+            model(replica).checkLocalStart(replica);
+        }
+    }
+
+    @Override
     public void onCommitted(ReplicaView replica, long offset) {
         int partition = replica.partition();
         scheduler.recordEvent(
@@ -113,6 +130,10 @@ public final class ReplicationChecker implements ReplicaView.Listener {
         }
         if (model.isAwaitingUncleanLeader()) {
             model.adoptLeaderLog(replica);
+            if (scenario.hasTiering()) {
+                // The leader uploads up to the high watermark that it had before.
+                model.commit(replica, replica.currentHighWatermark());
+            }
         }
         model.checkLeaderCompleteness(replica);
     }
@@ -192,12 +213,56 @@ public final class ReplicationChecker implements ReplicaView.Listener {
                     "the leader epoch or partition epoch of partition %s decreased",
                     logIndex);
             onElection(logIndex, before, after, command);
+            onTier(logIndex, topic.id(), image, command);
         }
         require(
                 after.replicas().containsAll(after.isr()),
                 "ISR %s is not a subset of the replicas %s",
                 after.isr(),
                 after.replicas());
+    }
+
+    private void onTier(int logIndex, Uuid topicId, ClusterImage image, MetadataCommand command) {
+        var model = models.get(logIndex);
+        var tier = image.tieredLogs().log(topicId, layout.partitionOf(logIndex));
+        if (tier == null) {
+            model.onTieringDisabled();
+            return;
+        }
+        if (scenario.has(SimFault.RETENTION)
+                && command instanceof ChangeTiering(var change)
+                && change.getLog().hasMoveStart()) {
+            model.onDeletion(tier.getStartOffset());
+        }
+        model.onTierChanged(tier.getStartOffset(), tier.getEndOffset());
+    }
+
+    /// Checks the records of an object that the quorum has committed for the given offsets.
+    public void onUploadCommitted(int partition, long start, long end, ByteBuffer batches) {
+        var model = models.get(partition);
+        long next = start;
+        for (int at = 0; at < batches.limit(); at += (int) BatchLayout.sizeBytes(batches, at)) {
+            require(
+                    SimBatches.isValid(batches, at),
+                    "an object has a corrupt batch at offset %s",
+                    next);
+            long base = BatchLayout.baseOffset(batches, at);
+            require(
+                    base == next || (at == 0 && model.isDeletedBelow(Math.max(base, next))),
+                    "an object of partition %s continues offset %s with a batch at %s",
+                    partition,
+                    next,
+                    base);
+            next = base + SimBatches.count(batches, at);
+            for (long offset = Math.max(base, start); offset < next; offset++) {
+                model.checkCommitted(
+                        "an object",
+                        offset,
+                        SimBatches.record(batches, at, (int) (offset - base)),
+                        BatchLayout.leaderEpoch(batches, at));
+            }
+        }
+        require(next == end, "an object was committed up to offset %s, but ends at %s", end, next);
     }
 
     private void onElection(
@@ -310,11 +375,39 @@ public final class ReplicationChecker implements ReplicaView.Listener {
         models.get(partition).onOutOfRange(topic, offset);
     }
 
+    /// Called when a `read_committed` consumer has received a transactional batch.
+    public void onTransactionalRead(
+            int partition, long offset, long producerId, boolean isAborted) {
+        models.get(partition).onTransactionalRead(offset, producerId, isAborted);
+    }
+
+    /// Returns whether a replica may have to read the offset from the object store.
+    public boolean mayBeRemote(int partition, Uuid topic, long offset) {
+        var model = models.get(partition);
+        return topic.equals(model.topicId()) ? model.mayBeRemote(offset) : scenario.hasTiering();
+    }
+
+    /// Returns whether all records below the offset may have been deleted.
+    public boolean isDeletedBelow(int partition, Uuid topic, long offset) {
+        var model = models.get(partition);
+        return !topic.equals(model.topicId()) || model.isDeletedBelow(offset);
+    }
+
     public int acknowledgedRecords() {
         return models.stream().mapToInt(CommittedRecordModel::acknowledgedRecords).sum();
     }
 
     // ---- final checks ----
+
+    /// Checks the start offset that a consumer has received from the recovered cluster.
+    public void onReplayStarted(int partition, long offset) {
+        models.get(partition).checkStart("the replay", offset);
+    }
+
+    /// Checks a record that a consumer has received from the recovered cluster.
+    public void onReplayed(int partition, long offset, long record, int epoch) {
+        models.get(partition).checkCommitted("the replay", offset, record, epoch);
+    }
 
     /// Checks that no idempotent record is duplicated, and that each acknowledged record is at its
     /// acknowledged offset.

@@ -6,7 +6,9 @@ import io.moldau.broker.config.ConfigService;
 import io.moldau.broker.group.classic.GroupEvent;
 import io.moldau.broker.group.consumer.ConsumerHeartbeat;
 import io.moldau.broker.group.streams.StreamsHeartbeat;
+import io.moldau.broker.objectstore.ObjectStore;
 import io.moldau.broker.replication.ReplicaStateMachineFactory;
+import io.moldau.broker.tiering.TieringOptions;
 import io.moldau.env.Disk;
 import io.moldau.env.sim.SimDisk;
 import io.moldau.metadata.ClusterImage;
@@ -19,6 +21,7 @@ import io.moldau.metadata.streams.StreamsGroupImage;
 import io.moldau.quorum.balancer.plan.Thresholds;
 import io.moldau.quorum.controller.HealthSettings;
 import java.nio.file.Path;
+import java.util.function.Supplier;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchResponseData;
 
@@ -164,5 +167,30 @@ public interface MutationHooks extends ReplicaStateMachineFactory {
     /// Returns the thresholds that the balancer uses.
     default Thresholds balancerThresholds(Thresholds configured, ClusterImage image) {
         return configured;
+    }
+
+    /// Returns whether a tiered log applies its local retention to records that are not uploaded
+    /// yet.
+    default boolean deletesBeforeUpload() {
+        return false;
+    }
+
+    /// Returns the object store that a node uses.
+    ///
+    /// @param image supplies the node's metadata
+    default ObjectStore objectStore(ObjectStore store, Supplier<ClusterImage> image) {
+        return store;
+    }
+
+    /// Returns the options of a node's tiered storage.
+    default TieringOptions tieringOptions(TieringOptions configured) {
+        return configured;
+    }
+
+    /// Returns the command of tiered storage that the quorum decides.
+    ///
+    /// @param latest the quorum's image
+    default MetadataCommand tieringCommand(MetadataCommand command, ClusterImage latest) {
+        return command;
     }
 }

@@ -46,6 +46,7 @@ public record Scenario(
 
     private static final long TICK_MS = 50;
     private static final double COMPACTION_PROBABILITY = 0.2;
+    private static final double TIERING_PROBABILITY = 0.15;
     private static final double GROUPS_PROBABILITY = 0.4;
     private static final double BALANCER_PROBABILITY = 0.15;
     private static final double PARTIAL_FAILURES_PROBABILITY = 0.15;
@@ -61,6 +62,10 @@ public record Scenario(
     /// The faults that leave a node partly working, or that its peers cannot detect directly.
     private static final Set<SimFault> PARTIAL_FAILURES =
             EnumSet.range(SimFault.HUNG_DISK, SimFault.VANISHED_MACHINE);
+
+    /// The faults that require tiered storage.
+    private static final Set<SimFault> TIERING_FAULTS =
+            EnumSet.range(SimFault.STORE_DELAY, SimFault.TIERING_DISABLED);
 
     /// The faults other than a power loss that lose data.
     private static final Set<SimFault> DATA_LOSS_FAULTS =
@@ -102,6 +107,13 @@ public record Scenario(
                 groupRandom.chance(GROUPS_PROBABILITY) || needsGroups
                         ? 1 + groupRandom.below(2)
                         : 0;
+        if (hasTiering(seed) && !needsGroups && !drawsShareGroup(seed)) {
+            groups = 0; // Other groups fetch no records.
+        }
+        if (hasSingleReplica(seed) && groups == 0) {
+            replicas = 1;
+            minIsr = 1;
+        }
         // The balancer needs a spare node and more partitions to have a choice.
         var balancerRandom = new SimRandom(seed, 95);
         boolean hasBalancer = hasBalancer(seed);
@@ -131,12 +143,13 @@ public record Scenario(
         var faultIntervalsMs = new EnumMap<SimFault, Long>(SimFault.class);
         double probability = random.chance(0.2) ? 0.8 : 0.35;
         for (var fault : SimFault.values()) {
-            // These three faults relax the invariants that the checkers enforce, so they are drawn
+            // These faults relax the invariants that the checkers enforce, so they are drawn
             // less often.
             boolean keepsAllInvariants =
                     fault != SimFault.UNCLEAN_ELECTION
                             && fault != SimFault.RECREATION
-                            && fault != SimFault.RETENTION;
+                            && fault != SimFault.RETENTION
+                            && fault != SimFault.TIERING_DISABLED;
             boolean drawn = random.chance(keepsAllInvariants ? probability : probability / 3);
             long interval = random.between(100, 1200);
             boolean toleratesDataLoss =
@@ -145,6 +158,7 @@ public record Scenario(
             boolean allowed = toleratesDataLoss || !(losesData || fault == SimFault.POWER_LOSS);
             boolean isApplicable = groups > 0 || !GROUP_FAULTS.contains(fault);
             isApplicable &= fault != SimFault.RACK_LOSS || hasBalancer(seed);
+            isApplicable &= !TIERING_FAULTS.contains(fault) || hasTiering(seed);
             if (hasPartialFailures(seed)) {
                 drawn |= fault == drawLastingFault(seed);
             } else {
@@ -172,6 +186,7 @@ public record Scenario(
         return has(SimFault.DELETION)
                 || has(SimFault.RETENTION)
                 || has(SimFault.RECREATION)
+                || has(SimFault.TIERING_DISABLED)
                 || allowsUncleanElections();
     }
 
@@ -186,6 +201,7 @@ public record Scenario(
     /// restarts with the current level, and the cluster upgrades once all nodes have restarted.
     public boolean startsAtLevel4() {
         return !hasBalancer()
+                && !hasTiering()
                 && !hasPartialFailures()
                 && transactionalProducers() > 0
                 && new SimRandom(seed, 31).chance(0.25);
@@ -219,7 +235,10 @@ public record Scenario(
     /// Returns whether a streams group (KIP-1071) runs in addition to the consumer groups. It needs
     /// the current feature level from the start.
     public boolean hasStreamsGroup() {
-        return groups > 0 && !startsAtLevel4() && new SimRandom(seed, 85).chance(0.5);
+        return groups > 0
+                && !startsAtLevel4()
+                && !hasTiering()
+                && new SimRandom(seed, 85).chance(0.5);
     }
 
     /// Returns whether the balancer runs. It needs the current feature level from the start.
@@ -265,7 +284,27 @@ public record Scenario(
 
     /// Returns whether a share group consumes the data topic.
     public boolean hasShareGroup() {
-        return groups > 0 && !startsAtLevel4() && new SimRandom(seed, 75).chance(0.5);
+        return groups > 0 && !startsAtLevel4() && drawsShareGroup(seed);
+    }
+
+    private static boolean drawsShareGroup(long seed) {
+        return new SimRandom(seed, 75).chance(0.5);
+    }
+
+    /// Returns whether the data topic is tiered; see [TieringScenario].
+    public boolean hasTiering() {
+        return hasTiering(seed);
+    }
+
+    private static boolean hasTiering(long seed) {
+        return new SimRandom(seed, 5663).chance(TIERING_PROBABILITY);
+    }
+
+    private static boolean hasSingleReplica(long seed) {
+        return hasTiering(seed)
+                && !hasBalancer(seed)
+                && !hasPartialFailures(seed)
+                && new SimRandom(seed, 5500).chance(0.15);
     }
 
     /// Returns whether a group's offsets expire soon after its last member has left.
@@ -277,6 +316,7 @@ public record Scenario(
     public boolean hasCompaction() {
         return !hasPartialFailures()
                 && !hasNearlyFullDisks()
+                && !hasTiering()
                 && new SimRandom(seed, 4910).chance(COMPACTION_PROBABILITY);
     }
 
@@ -324,7 +364,7 @@ public record Scenario(
     @Override
     public String toString() {
         return ("seed %s: %s nodes, %s partitions of %s replicas, min.insync.replicas %s, %s, %s"
-                        + " producers, %s standalone consumers, %s groups, %s, lag time %s ms, %s ms of"
+                        + " producers, %s standalone consumers, %s groups, %s%s, lag time %s ms, %s ms of"
                         + " %s")
                 .formatted(
                         seed,
@@ -337,6 +377,7 @@ public record Scenario(
                         standaloneConsumers,
                         groups,
                         scrubs ? "scrubs" : "no scrubs",
+                        hasTiering() ? ", tiered" : "",
                         settings.lagTimeMaxMs(),
                         faultPhaseMs,
                         faultIntervalsMs);

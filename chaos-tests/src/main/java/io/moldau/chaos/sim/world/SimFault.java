@@ -99,7 +99,19 @@ public enum SimFault {
     RACK_LOSS,
     /// A running node's log directory is unmounted, or replaced with a copy. The node is killed
     /// later, and restarts with the original.
-    SWAPPED_DISK;
+    SWAPPED_DISK,
+    /// The object store responds slowly.
+    STORE_DELAY,
+    /// The object store is unreachable. Writes time out, and some take effect later.
+    STORE_OUTAGE,
+    /// Single requests to the object store time out, and some writes take effect later.
+    STORE_FAILURE,
+    /// A read from the object store returns wrong bytes.
+    STORE_CORRUPTION,
+    /// The local retention of the tiered topic changes, or its uploads are paused or resumed.
+    LOCAL_RETENTION,
+    /// Tiered storage is disabled, which deletes the remote records, and is enabled again.
+    TIERING_DISABLED;
 
     /// Returns the name in earlier releases. `--without` still accepts it, and the JSON field
     /// `faults` still contains it.

@@ -1,0 +1,137 @@
+package io.moldau.chaos.sim;
+
+import static io.moldau.chaos.sim.world.InvariantViolation.require;
+import static io.moldau.chaos.sim.world.TieringScenario.COPY_DISABLE;
+import static io.moldau.chaos.sim.world.TieringScenario.ENABLE;
+import static io.moldau.chaos.sim.world.TieringScenario.LOCAL_BYTES;
+import static io.moldau.chaos.sim.world.TieringScenario.LOCAL_MS;
+
+import io.moldau.chaos.sim.client.SimReplayConsumer;
+import io.moldau.chaos.sim.cluster.SimCluster;
+import io.moldau.chaos.sim.world.Scenario;
+import io.moldau.chaos.sim.world.SimRandom;
+import io.moldau.log.LogTiering;
+import io.moldau.metadata.MetadataCommand.AlterConfigs;
+import io.moldau.metadata.MetadataCommand.ConfigChange;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Supplier;
+import org.apache.kafka.common.config.ConfigResource;
+import org.jspecify.annotations.Nullable;
+
+/// The workload of a scenario whose data topic is tiered: consumers of old records, changes of the
+/// topic's settings, and the checks after the faults.
+final class SimTiering {
+    private static final long STEP_MS = 50;
+
+    /// Covers the longest backoff of the background work several times.
+    private static final long TIMEOUT_MS = 150_000;
+
+    private final SimCluster cluster;
+    private final Scenario scenario;
+    private final List<SimReplayConsumer> consumers = new ArrayList<>();
+
+    SimTiering(SimCluster cluster) {
+        this.cluster = cluster;
+        scenario = cluster.scenario();
+        for (int i = 0; scenario.hasTiering() && i < scenario.partitions(); i++) {
+            consumers.add(new SimReplayConsumer(i, cluster));
+        }
+    }
+
+    /// Changes the local retention, or pauses or resumes the uploads.
+    void changeSettings(SimRandom random) {
+        switch (random.below(4)) {
+            case 0 -> set(COPY_DISABLE, random.chance(0.5));
+            case 1 -> set(LOCAL_MS, random.chance(0.5) ? -2 : random.between(1, 300));
+            default -> set(LOCAL_BYTES, random.chance(0.2) ? -2 : random.between(0, 3_000));
+        }
+    }
+
+    /// Disables tiered storage, which deletes the remote records, and enables it again.
+    void disableTemporarily(SimRandom random) {
+        set(ENABLE, false);
+        cluster.schedule(random.chance(0.3) ? 0 : random.between(1, 500), () -> set(ENABLE, true));
+    }
+
+    private void set(String name, Object value) {
+        var resource = new ConfigResource(ConfigResource.Type.TOPIC, Scenario.TOPIC);
+        var change = ConfigChange.set(name, value.toString());
+        cluster.metadata().commit(new AlterConfigs(resource, List.of(change), false));
+    }
+
+    void heal() {
+        if (scenario.hasTiering()) {
+            cluster.store().heal();
+            set(COPY_DISABLE, false);
+            consumers.forEach(SimReplayConsumer::stop);
+        }
+    }
+
+    /// Describes a partition whose background work is not done, or returns null if there is none.
+    /// Every partition must have an active leader.
+    @Nullable String unmetCondition() {
+        for (int partition = 0; partition < consumers.size(); partition++) {
+            var leader = cluster.leaderOf(partition);
+            var tier = cluster.latestImage().tieredLogs().log(leader.topicId(), partition);
+            if (tier == null) {
+                return "tiered storage is disabled";
+            }
+            var log = leader.log();
+            if (new LogTiering(log).backlog(tier.getEndOffset()).segments() > 0) {
+                return "partition %s is uploaded only up to offset %s"
+                        .formatted(partition, tier.getEndOffset());
+            }
+            long limit = log.config().localRetention().retentionBytes();
+            if (scenario.maintainsLogsOften()
+                    && limit >= 0
+                    && log.sizeBytes() > limit + 2L * log.config().segmentBytes()) {
+                return "partition %s keeps %s local bytes, but the limit is %s"
+                        .formatted(partition, log.sizeBytes(), limit);
+            }
+        }
+        return null;
+    }
+
+    /// Reads all partitions from the start, and returns their consumers; none without tiering. Must
+    /// be called after the cluster has recovered.
+    List<SimReplayConsumer> replay() {
+        consumers.forEach(SimReplayConsumer::replay);
+        for (var consumer : consumers) {
+            await("a consumer is stuck", () -> consumer.isDone() ? null : consumer);
+        }
+        return consumers;
+    }
+
+    /// Waits for the sweep, removes the tiered topic, and waits until the store is empty. Groups
+    /// need their topic, so with groups its tiered storage is disabled instead.
+    void checkDeletion() {
+        if (!scenario.hasTiering()) {
+            return;
+        }
+        var objects = cluster.objectChecker();
+        await("an object that is not needed was not deleted", objects::unneededObject);
+        if (scenario.groups() > 0) {
+            set(ENABLE, false);
+        } else {
+            cluster.replaceWithLocalTopic();
+        }
+        await(
+                "the deletion of a prefix did not end",
+                () ->
+                        cluster.latestImage().tieredLogs().state().getDroppedPrefixesList().stream()
+                                .findFirst()
+                                .orElse(null));
+        var remaining = objects.remainingObject();
+        require(remaining == null, "%s remains after all tiered topics were deleted", remaining);
+    }
+
+    private void await(String failure, Supplier<@Nullable Object> obstacle) {
+        var scheduler = cluster.scheduler();
+        long deadlineMs = scheduler.nowMs() + TIMEOUT_MS;
+        for (var found = obstacle.get(); found != null; found = obstacle.get()) {
+            require(scheduler.nowMs() < deadlineMs, "%s: %s", failure, found);
+            scheduler.runUntil(scheduler.nowMs() + STEP_MS);
+        }
+    }
+}

@@ -1,0 +1,76 @@
+package io.moldau.chaos.sim.cluster;
+
+import io.moldau.broker.partition.ReplicaManager;
+import io.moldau.broker.tiering.TieredStorage;
+import io.moldau.broker.tiering.TieringWorkers;
+import io.moldau.chaos.sim.world.SimRandom;
+import io.moldau.chaos.sim.world.TieringScenario;
+import io.moldau.metadata.MetadataCommand;
+import io.moldau.metadata.Outcome;
+import java.util.function.Consumer;
+
+/// Runs the production tiered storage in one incarnation of a broker. Events replace its threads.
+final class SimTieredStorage {
+    private final BrokerHost node;
+    private final NodeEnvironment environment;
+    private final long incarnation;
+    private final Runnable drive;
+
+    private SimTieredStorage(BrokerHost node, NodeEnvironment environment, Runnable drive) {
+        this.node = node;
+        this.environment = environment;
+        this.incarnation = node.incarnation();
+        this.drive = drive;
+    }
+
+    /// @param drive runs the due tasks of the broker's shards
+    static TieredStorage open(
+            BrokerHost node, NodeEnvironment environment, ReplicaManager replicas, Runnable drive) {
+        return new SimTieredStorage(node, environment, drive).open(replicas);
+    }
+
+    private TieredStorage open(ReplicaManager replicas) {
+        var hooks = environment.context().hooks();
+        long seed = environment.context().scenario().seed();
+        var nonces = new SimRandom(seed, 5_600_000 + node.id() * 10_000L + incarnation);
+        return new TieredStorage(
+                replicas,
+                new SimMetadataStore(
+                        node::image, node::offsets, node::catchUp, this::submit, drive),
+                hooks.objectStore(environment.store(), node::image),
+                hooks.tieringOptions(TieringScenario.options(seed)),
+                new TieringWorkers(
+                        this::runWithDisk,
+                        this::runWithDisk,
+                        this::afterStoreDelay,
+                        ShardDriver.clockOf(node),
+                        node.disk().visibleDisk(),
+                        nonces::next));
+    }
+
+    /// The delay is that of the store's response to the request that precedes the command.
+    private void submit(MetadataCommand command, Consumer<Outcome> reply) {
+        var metadata = environment.metadata();
+        var hooks = environment.context().hooks();
+        afterStoreDelay(() ->
+                metadata.submit(
+                        node, hooks.tieringCommand(command, metadata.latestImage()), reply));
+    }
+
+    private void runWithDisk(Runnable task) {
+        schedule(() -> node.deliver(incarnation, () -> run(task)));
+    }
+
+    private void afterStoreDelay(Runnable task) {
+        schedule(() -> node.deliverOffShard(incarnation, () -> run(task)));
+    }
+
+    private void schedule(Runnable event) {
+        environment.context().scheduler().schedule(environment.store().delayMs(), event);
+    }
+
+    private void run(Runnable task) {
+        task.run();
+        drive.run();
+    }
+}
