@@ -8,8 +8,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.moldau.broker.config.CommonSettings;
 import io.moldau.cli.CommandResult;
+import io.moldau.metadata.FeatureLevel;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.clients.admin.AlterConfigOp;
@@ -126,6 +128,30 @@ class TieredSettingsTest {
             assertThat(CommonSettings.brokersWithoutStore(plain.image()))
                     .containsExactly(plain.nodeId());
             assertThat(CommonSettings.brokersWithoutStore(node.image())).isEmpty();
+        }
+    }
+
+    @Test
+    void rejectsTieredTopicsWhileAnotherBrokerHasNoStore() throws IOException {
+        var store = TieredClients.settings(directory.resolve("store"));
+        try (var cluster = new InProcessNodes()) {
+            cluster.startAll(
+                    2,
+                    number -> {
+                        var settings = new HashMap<>(cluster.joinSettings(number, 2));
+                        settings.put("node.id", Integer.toString(number));
+                        settings.putAll(number == 1 ? store : Map.of());
+                        return DataFixture.settings(settings, directory.resolve("mixed-" + number));
+                    });
+            var first = cluster.node(1);
+            until(() ->
+                    first.image().supports(FeatureLevel.TIERED_STORAGE)
+                            && !CommonSettings.brokersWithoutStore(first.image()).isEmpty());
+
+            try (var other = TieredClients.of(first)) {
+                assertThatThrownBy(() -> other.create("a", List.of(1)))
+                        .hasMessageContaining("remote.storage.url is not set on node 2.");
+            }
         }
     }
 
