@@ -261,7 +261,12 @@ public final class LogExplanation {
                                 timeSetting,
                                 UnitFormat.duration(retention.retentionMs()),
                                 UnitFormat.duration(expiryMs - nowMs));
-        return new Verdict(NextAction.DELETED, expiryMs, reason);
+        // The local size limit of a tiered topic is usually reached long before its time limit.
+        boolean namesSize = config.tiered().enabled() && retention.retentionBytes() >= 0;
+        return new Verdict(
+                NextAction.DELETED,
+                expiryMs,
+                namesSize ? reason + "; or " + describeSizeLimit(index) : reason);
     }
 
     /// Describes how much more must be written before size-based retention deletes this segment.

@@ -39,6 +39,7 @@ class TieredExplanationTest {
             value = {
                 "local.retention.ms=1000 | 40 | 40 | 0 | DELETED | local.retention.ms is 1",
                 "local.retention.bytes=1 | 40 | 40 | 0 | DELETED | local.retention.bytes is 1 B",
+                "local.retention.bytes=4096 | 40 | 40 | 0 | DELETED | after another 1 KB is written",
                 "local.retention.ms=1000 | 40 | 40 | 1 | UPLOADED | the upload is due",
                 "local.retention.ms=1000 | 40 | 40 | 2 | UPLOADED | an older segment is uploaded first",
                 "local.retention.ms=1000 | 40 | 40 | 3 | CLOSED | rolls at the next check",
