@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.chaos.sim.world.MutationHooks;
 import io.moldau.chaos.sim.world.Scenario;
+import java.util.List;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
@@ -14,25 +16,38 @@ class TieringSimulationTest {
 
     @Test
     void losesNoRecordsAndEmptiesTheStore() {
-        var results =
-                LongStream.iterate(1, seed -> seed + 1)
-                        .mapToObj(seed -> Scenario.of(seed, Set.of()))
-                        .filter(Scenario::hasTiering)
-                        .limit(SEEDS)
-                        .map(scenario -> Simulation.run(scenario, MutationHooks.PRODUCTION, false))
-                        .toList();
+        var results = run(Scenario::hasTiering);
 
-        assertThat(
-                        results.stream()
-                                .filter(SeedResult::failed)
-                                .map(result ->
-                                        "seed %s: %s"
-                                                .formatted(
-                                                        result.scenario().seed(),
-                                                        result.failure())))
-                .isEmpty();
+        assertThat(failuresOf(results)).isEmpty();
         assertThat(results)
                 .as("a partition whose index has more than one level")
                 .anyMatch(result -> result.uploads() > 16 * result.scenario().partitions());
+    }
+
+    @Test
+    void anOnlyReplicaThatLosesDataContinuesTheRecordsInTheStore() {
+        var results =
+                run(scenario ->
+                        scenario.replicas() == 1
+                                && scenario.allowsUncleanElections()
+                                && scenario.mayLoseData());
+
+        assertThat(failuresOf(results)).isEmpty();
+    }
+
+    private static List<SeedResult> run(Predicate<Scenario> filter) {
+        return LongStream.iterate(1, seed -> seed + 1)
+                .mapToObj(seed -> Scenario.of(seed, Set.of()))
+                .filter(filter)
+                .limit(SEEDS)
+                .map(scenario -> Simulation.run(scenario, MutationHooks.PRODUCTION, false))
+                .toList();
+    }
+
+    private static List<String> failuresOf(List<SeedResult> results) {
+        return results.stream()
+                .filter(SeedResult::failed)
+                .map(result -> "seed %s: %s".formatted(result.scenario().seed(), result.failure()))
+                .toList();
     }
 }

@@ -130,12 +130,13 @@ public record Scenario(
                 new SimRandom(seed, 12).chance(0.5),
                 random.between(1500, 5000),
                 settings,
-                faults(seed, random, minIsr, flushesBeforeAck, groups, excludedFaults));
+                faults(seed, random, replicas, minIsr, flushesBeforeAck, groups, excludedFaults));
     }
 
     private static Map<SimFault, Long> faults(
             long seed,
             SimRandom random,
+            int replicas,
             int minIsr,
             boolean flushesBeforeAck,
             int groups,
@@ -168,6 +169,9 @@ public record Scenario(
                 faultIntervalsMs.put(fault, interval);
             }
         }
+        if (replicas == 1) {
+            addLossOfOnlyReplica(seed, faultIntervalsMs, excludedFaults);
+        }
         if (flushesBeforeAck && faultIntervalsMs.containsKey(SimFault.POWER_LOSS)) {
             // All machines may lose power at once, which leaves no tolerance for further data loss.
             faultIntervalsMs.keySet().removeAll(DATA_LOSS_FAULTS);
@@ -178,6 +182,21 @@ public record Scenario(
             faultIntervalsMs.remove(SimFault.BIT_ROT);
         }
         return faultIntervalsMs;
+    }
+
+    /// Lets the only replica lose data in half of the seeds. It must then continue the records in
+    /// the object store.
+    private static void addLossOfOnlyReplica(
+            long seed, Map<SimFault, Long> faultIntervalsMs, Set<SimFault> excludedFaults) {
+        var random = new SimRandom(seed, 5504);
+        var losses = List.of(SimFault.POWER_LOSS, SimFault.TRUNCATION, SimFault.DISK_LOSS);
+        var loss = losses.get(random.below(losses.size()));
+        if (random.chance(0.5)
+                && !excludedFaults.contains(loss)
+                && !excludedFaults.contains(SimFault.UNCLEAN_ELECTION)) {
+            faultIntervalsMs.put(loss, random.between(300, 1200));
+            faultIntervalsMs.put(SimFault.UNCLEAN_ELECTION, random.between(100, 300));
+        }
     }
 
     /// Returns whether producer state may be lost together with records. A late retry is then
