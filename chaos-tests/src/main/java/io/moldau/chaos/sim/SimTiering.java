@@ -9,11 +9,17 @@ import static io.moldau.chaos.sim.world.TieringScenario.LOCAL_MS;
 import io.moldau.chaos.sim.client.SimReplayConsumer;
 import io.moldau.chaos.sim.cluster.SimCluster;
 import io.moldau.chaos.sim.world.Scenario;
+import io.moldau.chaos.sim.world.SimFault;
 import io.moldau.chaos.sim.world.SimRandom;
 import io.moldau.log.LogTiering;
 import io.moldau.metadata.MetadataCommand.AlterConfigs;
+import io.moldau.metadata.MetadataCommand.AlterReassignments;
 import io.moldau.metadata.MetadataCommand.ConfigChange;
+import io.moldau.metadata.MetadataCommand.ElectLeaders;
+import io.moldau.metadata.MetadataCommand.ElectionType;
+import io.moldau.metadata.MetadataCommand.Reassignment;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.function.Supplier;
 import org.apache.kafka.common.config.ConfigResource;
@@ -91,6 +97,44 @@ final class SimTiering {
             }
         }
         return null;
+    }
+
+    /// Returns whether the scenario ends with [#electReplicaWithoutRecords].
+    static boolean replacesLeader(Scenario scenario) {
+        return scenario.hasTiering()
+                && scenario.has(SimFault.DISK_LOSS)
+                && scenario.replicas() > 1
+                && scenario.maintainsLogsOften()
+                && !scenario.mayLoseProducerState()
+                && !scenario.hasBalancer()
+                && !scenario.hasPartialFailures();
+    }
+
+    /// Gives the first partition a leader that has never had any of its records, so that it knows
+    /// the producers only from the previous leader. The cluster must have recovered.
+    void electReplicaWithoutRecords(Runnable awaitRecovery) {
+        set(LOCAL_MS, 1);
+        await(
+                "the local log did not expire",
+                () -> {
+                    var leader = cluster.leaderOf(0);
+                    return leader.logStartOffset() < leader.logEndOffset()
+                            ? leader.logStartOffset()
+                            : null;
+                });
+        awaitRecovery.run();
+        var replicas = new ArrayList<>(cluster.partition(0).replicas());
+        Collections.rotate(replicas, -1 - replicas.indexOf(cluster.partition(0).leader()));
+        var follower = cluster.node(replicas.getFirst());
+        follower.loseDisk();
+        follower.start();
+        awaitRecovery.run();
+        cluster.metadata()
+                .commit(
+                        new AlterReassignments(
+                                List.of(new Reassignment(Scenario.TOPIC, 0, replicas)), false));
+        cluster.metadata().commit(new ElectLeaders(ElectionType.PREFERRED, null));
+        awaitRecovery.run();
     }
 
     /// Reads all partitions from the start, and returns their consumers; none without tiering. Must

@@ -185,6 +185,11 @@ public final class Simulation {
         }
         awaitRecovery(loadEndMs - faultPhaseMs);
         cluster.scenario().lastingFault().ifPresent(this::runLastingFault);
+        if (SimTiering.replacesLeader(cluster.scenario())) {
+            tiering.electReplicaWithoutRecords(() -> awaitRecovery(0));
+            producers.forEach(SimProducer::retryLastBatch);
+            awaitRecovery(0);
+        }
         for (int logIndex = 0; logIndex < cluster.scenario().logCount(); logIndex++) {
             cluster.replicationChecker().checkExactlyOnce(logIndex);
             for (int id : cluster.partition(logIndex).replicas()) {

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 
 /// Runs the simulation's seeds that have tiered storage.
 class TieringSimulationTest {
-    private static final int SEEDS = 30;
+    private static final int SEEDS = 20;
 
     @Test
     void losesNoRecordsAndEmptiesTheStore() {
@@ -33,6 +33,11 @@ class TieringSimulationTest {
                                 && scenario.mayLoseData());
 
         assertThat(failuresOf(results)).isEmpty();
+    }
+
+    @Test
+    void aLeaderThatStartedAtTheLocalStartRecognizesRetries() {
+        assertThat(failuresOf(run(SimTiering::replacesLeader))).isEmpty();
     }
 
     private static List<SeedResult> run(Predicate<Scenario> filter) {

@@ -58,6 +58,15 @@ public final class SimProducer {
         stopped = true;
     }
 
+    /// Sends the last batch again, as if its acknowledgement had been lost. The producer must be
+    /// done.
+    public void retryLastBatch() {
+        if (acksAll) {
+            inFlight = true;
+            send();
+        }
+    }
+
     /// Returns when the last batch was acknowledged, or 0 if none was.
     public long acknowledgedAtMs() {
         return acknowledgedAtMs;

@@ -63,7 +63,8 @@ public final class SimObjectStore implements ObjectStore {
         unreachableUntilMs = Math.max(unreachableUntilMs, scheduler.nowMs() + ms);
     }
 
-    /// Ends the faults. Writes that have already failed may still take effect.
+    /// Ends the faults, except the wrong bytes, which the last replay must survive too. Writes that
+    /// have already failed may still take effect.
     public void heal() {
         healed = true;
         slowUntilMs = 0;
@@ -164,7 +165,9 @@ public final class SimObjectStore implements ObjectStore {
     }
 
     private boolean injects(SimFault fault, double probability) {
-        boolean isInjected = !healed && context.scenario().has(fault) && random.chance(probability);
+        boolean isActive = !healed || fault == SimFault.STORE_CORRUPTION;
+        boolean isInjected =
+                isActive && context.scenario().has(fault) && random.chance(probability);
         if (isInjected) {
             context.faultCounts().increment(fault);
         }
