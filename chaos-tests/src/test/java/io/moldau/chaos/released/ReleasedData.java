@@ -35,6 +35,10 @@ import java.util.zip.ZipInputStream;
 /// - `level-8` (commit 1ec00e6d, killed) has directory stamps, and a metadata snapshot with the
 ///   topic `orders` and an impaired directory. After the snapshot, the node was marked as slow and
 ///   the topic `last` was created.
+/// - `level-9` (commit 3f83fe58, killed) has the tiered topic `archive`, whose objects are in
+///   `level-9-store`: 14 transactions of three records, of which the second, the fifth and so on
+///   were aborted. `moldau recover` wrote the snapshot after the twelfth. The metadata log has the
+///   adoption, later uploads and the deletion of the records before offset 9.
 public final class ReleasedData {
     private ReleasedData() {}
 

@@ -233,6 +233,28 @@ class ReleasedDataIT {
         }
     }
 
+    @Test
+    void opensALevel9DirectoryAndItsObjectStoreWithoutLoss() throws Exception {
+        // given
+        var launch = launchOn("level-9");
+        var store = launch.home().resolve("store");
+        ReleasedData.unpack("level-9-store", store);
+        var committed =
+                IntStream.range(7, 42)
+                        .filter(i -> i / 3 % 3 != 1)
+                        .mapToObj(i -> i / 3 + "." + i % 3)
+                        .toList();
+
+        // when
+        try (var broker =
+                BrokerProcess.start(launch.withOverrides("remote.storage.url=" + store.toUri()))) {
+            // then
+            assertThat(read(broker, "read_committed", new TopicPartition("archive", 0)))
+                    .extracting(ConsumerRecord::key)
+                    .isEqualTo(committed);
+        }
+    }
+
     private static List<String> firstShareDeliveries(BrokerProcess broker) {
         Map<String, Object> settings =
                 Map.of("bootstrap.servers", broker.bootstrap(), "group.id", "workers");
@@ -351,7 +373,13 @@ class ReleasedDataIT {
     /// Reads the partitions from the beginning to the end offset.
     private static List<ConsumerRecord<String, String>> read(
             BrokerProcess broker, TopicPartition... partitions) {
-        Map<String, Object> settings = Map.of("bootstrap.servers", broker.bootstrap());
+        return read(broker, "read_uncommitted", partitions);
+    }
+
+    private static List<ConsumerRecord<String, String>> read(
+            BrokerProcess broker, String isolationLevel, TopicPartition... partitions) {
+        Map<String, Object> settings =
+                Map.of("bootstrap.servers", broker.bootstrap(), "isolation.level", isolationLevel);
         var deserializer = new StringDeserializer();
         try (var consumer = new KafkaConsumer<>(settings, deserializer, deserializer)) {
             consumer.assign(List.of(partitions));
