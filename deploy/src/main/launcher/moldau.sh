@@ -162,6 +162,8 @@ fuzz_options() {
 find_cache() {
     sharing=-XX:AOTMode=auto
     unset MOLDAU_AOT_FILE
+    # The JVM does not start if the user's own class sharing is combined with any of these options.
+    case $all_options in *-Xshare:* | *-XX:SharedArchiveFile=* | *-XX:ArchiveClassesAtExit=*) sharing=''; return ;; esac
     [ "$MOLDAU_AOT" = off ] && return
     stamp=$(stat -Lc '%s-%Y' "$self" 2>/dev/null || stat -Lf '%z-%m' "$self")
     cache=${XDG_CACHE_HOME:-$HOME/.cache}/moldau/$(printf '%s' "$java_id-$stamp" | tr -cd 'A-Za-z0-9.+_-')
@@ -174,7 +176,12 @@ find_cache() {
         cache_option=-XX:AOTCache=$base.aot cache_property=-Dmoldau.aot=$base.aot
         return
     done
-    # Until then, a node that ends early leaves an archive of its classes. The JVM rejects AOTMode with an archive.
+    # Until then, a node that ends early leaves an archive of its classes. The JVM rejects AOT options with an archive,
+    # and does not start if it is to write one with a native agent or changed modules.
+    case $all_options in
+        *-XX:AOTMode=* | *-XX:AOTCache* | *-agentlib:* | *-agentpath:* | *-Xrun*) return ;;
+        *--patch-module* | *--limit-modules* | *--upgrade-module-path*) return ;;
+    esac
     if [ -r "$cache.jsa" ]; then
         sharing='' cache_option=-XX:SharedArchiveFile=$cache.jsa
     elif [ "$2" = archive ] && [ -z "$CLASSPATH" ] && [ -r "${java_bin%/bin/java}/lib/server/classes_coh.jsa" ]; then

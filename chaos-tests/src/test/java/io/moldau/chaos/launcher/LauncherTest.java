@@ -387,6 +387,35 @@ class LauncherTest {
         assertThat(third.valueOf("-XX:SharedArchiveFile")).isEmpty();
     }
 
+    /// The JVM does not start if one of these is combined with the options of the archive.
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "-agentlib:jdwp=transport=dt_socket,server=y",
+                "-agentpath:/opt/profiler.so",
+                "-Xrunjdwp:transport=dt_socket,server=y",
+                "--patch-module=java.base=patches",
+                "-Xshare:off",
+                "-XX:AOTMode=off",
+                "-XX:AOTCache=own.aot",
+                "-XX:SharedArchiveFile=own.jsa",
+                "-XX:ArchiveClassesAtExit=own.jsa"
+            })
+    void neitherWritesNorUsesAClassArchiveWithAConflictingOption(String option) throws Exception {
+        var library = Files.createDirectories(fakeJava("jvm/jdk", "25.0.3").resolve("lib/server"));
+        Files.createFile(library.resolve("classes_coh.jsa"));
+        var archive = Path.of(run("start").valueOf("-Dmoldau.archive"));
+        environment.put("KAFKA_OPTS", option);
+
+        var first = run("start");
+        Files.createDirectories(archive.getParent());
+        Files.createFile(archive);
+        var second = run("start");
+
+        assertThat(first.lines()).contains(option).doesNotContain("-XX:+RecordDynamicDumpInfo");
+        assertThat(second.lines()).doesNotContain("-XX:SharedArchiveFile=" + archive);
+    }
+
     @Test
     void aNodeResizesItsHeapUnlessTheUserSizesIt() throws Exception {
         fakeJava("jvm/jdk", "25.0.3");
