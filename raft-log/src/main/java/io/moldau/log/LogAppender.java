@@ -272,7 +272,7 @@ final class LogAppender {
 
     /// Returns the index after the batches that share a write with the valid batch at the buffer's
     /// position. These are valid, continue its offsets in its leader epoch, and need no new
-    /// segment.
+    /// segment. A control batch starts a new write.
     private int endOfWrite(ByteBuffer records, Segment segment, int leaderEpoch, long nowMs) {
         int begin = records.position();
         int limit = records.limit();
@@ -289,6 +289,7 @@ final class LogAppender {
             long timestamp = BatchLayout.maxTimestamp(records, end);
             if (BatchLayout.baseOffset(records, end) != nextOffset
                     || BatchLayout.leaderEpoch(records, end) != epoch
+                    || BatchLayout.isControl(records, end)
                     || needsRoll(segment, batches, end - begin + size, lastOffset, timestamp, nowMs)
                     || ReplicaBatchValidator.validate(records, end, limit, nextOffset, leaderEpoch)
                             != null) {
@@ -329,6 +330,9 @@ final class LogAppender {
     /// Writes the remaining batches of the buffer. Those that reach the segment are published even
     /// if the write fails, and readers never see the offsets of the others.
     private void write(ByteBuffer batches, Segment segment, ProducerStates states, long nowMs) {
+        if (BatchLayout.isControl(batches, batches.position())) {
+            segment.files().transactions().reserve(); // Nothing may fail after the write.
+        }
         int position = segment.sizeBytes();
         try {
             segment.append(batches, config.indexIntervalBytes());

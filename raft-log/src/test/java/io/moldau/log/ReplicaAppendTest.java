@@ -4,7 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.moldau.env.sim.SimDisk;
+import io.moldau.log.batch.BatchLayout;
 import io.moldau.log.batch.TestBatches;
+import io.moldau.log.batch.TxnEndMarker;
+import io.moldau.log.segment.TransactionIndex;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -83,6 +86,39 @@ class ReplicaAppendTest {
             assertThat(endAfterFailure).isEqualTo(4);
             assertThat(fixture.log.logEndOffset()).isEqualTo(4);
         }
+    }
+
+    @Test
+    void anUnwritableTransactionIndexLosesNoAbortAndDuplicatesNoBatch() throws IOException {
+        int transactions = 150; // More than the index keeps in memory.
+        var batches = abortedTransactions(transactions);
+        try (var fixture = LogFixture.on(root)) {
+            append(fixture, batches.subList(0, 1));
+            var index = fixture.partitionDirectory().resolve("00000000000000000000.txnindex");
+            Files.createSymbolicLink(index, root.resolve("missing/file"));
+            assertThatThrownBy(() -> append(fixture, batches.subList(1, batches.size())))
+                    .isInstanceOf(UncheckedIOException.class);
+
+            Files.delete(index);
+            append(fixture, batches.subList((int) fixture.log.logEndOffset(), batches.size()));
+
+            assertThat(index.resolveSibling("00000000000000000000.log"))
+                    .hasSize(batches.stream().mapToInt(ByteBuffer::remaining).sum());
+            assertThat(TransactionIndex.decode(ByteBuffer.wrap(Files.readAllBytes(index))))
+                    .hasValueSatisfying(aborted -> assertThat(aborted).hasSize(transactions));
+        }
+    }
+
+    private static List<ByteBuffer> abortedTransactions(int count) {
+        var batches = new ArrayList<ByteBuffer>();
+        for (int producer = 0; producer < count; producer++) {
+            var records = TestBatches.batch().producer(producer, 0, 0).transactional();
+            batches.add(records.at(batches.size(), 0).timestamps(START_MS).record("value").build());
+            var marker = new TxnEndMarker(producer, (short) 0, 0, false).toBatch(START_MS);
+            BatchLayout.putOffsetAndEpoch(marker, marker.position(), batches.size(), 0);
+            batches.add(marker);
+        }
+        return batches;
     }
 
     private static AppendResult append(LogFixture fixture, List<ByteBuffer> batches) {

@@ -82,6 +82,13 @@ public final class TransactionIndex {
         entries.store();
     }
 
+    /// Ensures that the next [#tryAdd] does not throw.
+    ///
+    /// @throws UncheckedIOException if too many entries are waiting for a failed write
+    public void reserve() {
+        entries.reserve(1);
+    }
+
     /// Adds an entry, which readers see even if the write fails.
     ///
     /// @return false if the write failed; call [#store] before relying on the file
