@@ -15,7 +15,8 @@ public interface MetadataStore {
     CompletableFuture<?> barrier();
 
     /// Submits a command. The future completes once the command is durable and its effect is
-    /// visible to local reads. The commands of one caller are applied in submission order.
+    /// visible to local reads. The commands of one caller are applied in submission order, except
+    /// that elections and changes of a node's state may overtake other commands.
     CompletableFuture<Outcome> submit(MetadataCommand command);
 
     /// Returns true if, as far as this node knows, the quorum has a leader.

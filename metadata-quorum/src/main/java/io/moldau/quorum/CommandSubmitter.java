@@ -106,6 +106,13 @@ final class CommandSubmitter {
         return enqueue(new Submission(null, null, new CompletableFuture<>(), deadline()));
     }
 
+    /// Like [#barrier()], but overtakes this node's waiting commands as an urgent command does.
+    CompletableFuture<Outcome> urgentBarrier() {
+        return enqueue(
+                new Submission(
+                        null, null, new CompletableFuture<>(), deadline(), /* isUrgent= */ true));
+    }
+
     CommitTimes commitTimes() {
         return commitTimes;
     }

@@ -225,6 +225,11 @@ public final class MetadataQuorum implements MetadataStore, AutoCloseable {
         return submitter.barrier().thenApply(_ -> appliedIndex());
     }
 
+    /// A [#readBarrier()] for the step before an urgent command. It may overtake other commands.
+    public CompletableFuture<?> urgentBarrier() {
+        return submitter.urgentBarrier();
+    }
+
     /// A [#readBarrier()] that is skipped in a single-node cluster, whose image is always current.
     @Override
     public CompletableFuture<?> barrier() {

@@ -17,14 +17,24 @@ import org.jspecify.annotations.Nullable;
 /// barrier, which completes when this node has applied the log up to it.
 ///
 /// @param deadlineNanos the [System#nanoTime()] at which it times out
+/// @param isUrgent whether it overtakes the waiting submissions that are not urgent
 record Submission(
         @Nullable MetadataCommand command,
         @Nullable Command encoded,
         CompletableFuture<Outcome> future,
-        long deadlineNanos) {
+        long deadlineNanos,
+        boolean isUrgent) {
+
+    Submission(
+            @Nullable MetadataCommand command,
+            @Nullable Command encoded,
+            CompletableFuture<Outcome> future,
+            long deadlineNanos) {
+        this(command, encoded, future, deadlineNanos, isUrgent(command));
+    }
 
     /// Returns true if the command moves leaderships, or must stay in order with one that does.
-    boolean isUrgent() {
+    private static boolean isUrgent(@Nullable MetadataCommand command) {
         return command instanceof FenceNode
                 || command instanceof ElectLeaders
                 || command instanceof BeginControlledShutdown

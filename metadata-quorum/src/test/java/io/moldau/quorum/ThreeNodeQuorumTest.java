@@ -94,6 +94,10 @@ class ThreeNodeQuorumTest {
                     commits.add(node.quorum().submit(commit(group, 0, offset)));
                 }
                 var own = List.copyOf(commits.subList(commits.size() - 2000, commits.size()));
+                committedBefore.add(
+                        node.quorum()
+                                .urgentBarrier()
+                                .thenApply(_ -> own.stream().filter(Future::isDone).count()));
                 for (var command :
                         List.of(
                                 new FenceNode(9, 1),

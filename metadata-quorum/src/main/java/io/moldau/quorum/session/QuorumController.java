@@ -345,7 +345,7 @@ public final class QuorumController implements SessionHost, AutoCloseable {
     /// commits an entry in its own term.
     private CompletableFuture<Outcome> submitIfStillLeader(MetadataCommand command) {
         long term = quorum.term();
-        return quorum.readBarrier()
+        return quorum.urgentBarrier()
                 .thenComposeAsync(
                         _ ->
                                 quorum.isLeader() && quorum.term() == term
