@@ -157,12 +157,13 @@ final class DataLossFaults {
     }
 
     void loseData(SimNode node, SimRandom random, SimFault fault) {
-        boolean mayLoseOnlyReplica =
-                cluster.scenario().replicas() == 1 && cluster.scenario().allowsUncleanElections();
+
         boolean keepsAcknowledgedRecords =
                 cluster.scenario().flushesBeforeAck() && fault == SimFault.POWER_LOSS;
         if (!node.isAlive()
-                || !(keepsAcknowledgedRecords || mayLoseOnlyReplica || canLoseData(node.id()))) {
+                || !(keepsAcknowledgedRecords
+                        || cluster.scenario().mayLoseOnlyReplica()
+                        || canLoseData(node.id()))) {
             return;
         }
         Arrays.fill(mayLackData[node.id()], true);

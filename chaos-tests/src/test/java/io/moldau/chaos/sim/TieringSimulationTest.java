@@ -9,6 +9,8 @@ import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Runs the simulation's seeds that have tiered storage.
 class TieringSimulationTest {
@@ -26,11 +28,7 @@ class TieringSimulationTest {
 
     @Test
     void anOnlyReplicaThatLosesDataContinuesTheRecordsInTheStore() {
-        var results =
-                run(scenario ->
-                        scenario.replicas() == 1
-                                && scenario.allowsUncleanElections()
-                                && scenario.mayLoseData());
+        var results = run(scenario -> scenario.mayLoseOnlyReplica() && scenario.mayLoseData());
 
         assertThat(failuresOf(results)).isEmpty();
     }
@@ -38,6 +36,16 @@ class TieringSimulationTest {
     @Test
     void aLeaderThatStartedAtTheLocalStartRecognizesRetries() {
         assertThat(failuresOf(run(SimTiering::replacesLeader))).isEmpty();
+    }
+
+    /// In these seeds, the only replica restarts with an empty disk before its node is fenced.
+    @ParameterizedTest
+    @ValueSource(longs = {200001, 200227})
+    void passesRegressionSeeds(long seed) {
+        assertThat(
+                        Simulation.run(Scenario.of(seed, Set.of()), MutationHooks.PRODUCTION, false)
+                                .failure())
+                .isNull();
     }
 
     private static List<SeedResult> run(Predicate<Scenario> filter) {

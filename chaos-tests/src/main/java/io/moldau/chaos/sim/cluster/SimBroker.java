@@ -198,7 +198,16 @@ public final class SimBroker implements ClusterAccess, ReplicationTransport {
         driver.drive();
     }
 
+    /// A sole replica has its role before the node has registered, and so before the quorum knows
+    /// of a data loss. A production node accepts no clients until then.
+    boolean isServing() {
+        return replication != null || !context.scenario().mayLoseOnlyReplica();
+    }
+
     private void observeReplicas() {
+        if (!isServing()) {
+            return;
+        }
         for (int logIndex = 0; logIndex < topicPartitions.size(); logIndex++) {
             node.replica(logIndex).observe(hostedPartitions[logIndex]);
         }

@@ -326,7 +326,7 @@ public final class SimNode implements BrokerHost, ControlledNode {
         deliver(
                 incarnation,
                 () -> {
-                    if (broker != null) {
+                    if (broker != null && broker.isServing()) {
                         action.accept(broker);
                     }
                 });

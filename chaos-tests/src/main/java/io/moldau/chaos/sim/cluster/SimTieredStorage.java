@@ -38,7 +38,7 @@ final class SimTieredStorage {
                 new SimMetadataStore(
                         node::image, node::offsets, node::catchUp, this::submit, drive),
                 hooks.objectStore(environment.store(), node::image),
-                hooks.tieringOptions(TieringScenario.options(seed)),
+                hooks.tieringOptions(TieringScenario.options(environment.context().scenario())),
                 new TieringWorkers(
                         this::runWithDisk,
                         this::runWithDisk,

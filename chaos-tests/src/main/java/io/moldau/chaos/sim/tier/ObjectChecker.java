@@ -55,7 +55,7 @@ public final class ObjectChecker {
         deletionDelayMs =
                 context.scenario().has(SimFault.CLOCK)
                         ? 0
-                        : TieringScenario.options(context.scenario().seed()).deletionDelayMs();
+                        : TieringScenario.options(context.scenario()).deletionDelayMs();
         addOtherCluster(image.clusterId() + "-2");
         addOtherCluster(image.clusterId() + "2");
         store.listen(this::onWritten, this::onDeleted);

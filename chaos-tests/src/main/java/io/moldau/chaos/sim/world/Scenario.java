@@ -349,6 +349,11 @@ public record Scenario(
         return partitions + groups + (hasCompaction() ? 1 : 0);
     }
 
+    /// Returns whether the only replica of a partition may lose acknowledged records.
+    public boolean mayLoseOnlyReplica() {
+        return replicas == 1 && allowsUncleanElections();
+    }
+
     /// Returns whether a node may lose data.
     public boolean mayLoseData() {
         return has(SimFault.POWER_LOSS) || DATA_LOSS_FAULTS.stream().anyMatch(this::has);

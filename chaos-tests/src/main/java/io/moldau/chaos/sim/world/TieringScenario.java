@@ -16,10 +16,12 @@ public final class TieringScenario {
     private TieringScenario() {}
 
     /// Returns the options of all nodes.
-    public static TieringOptions options(long seed) {
-        var random = new SimRandom(seed, 5501);
+    public static TieringOptions options(Scenario scenario) {
+        var random = new SimRandom(scenario.seed(), 5501);
         int chunkBytes = (int) random.between(100, 1_500);
-        long cacheBytes = chunkBytes * (random.chance(0.2) ? random.between(3, 8) : 40);
+        // A share group that reads more partitions than the cache has chunks needs minutes.
+        boolean isSmall = random.chance(0.2) && !scenario.hasShareGroup();
+        long cacheBytes = chunkBytes * (isSmall ? random.between(3, 8) : 40);
         return new TieringOptions(
                 Path.of("/logs/remote-cache"),
                 () -> cacheBytes,
