@@ -48,7 +48,10 @@ class TieredStorageIT {
 
     @Test
     void committedRecordsAreReadOnceFromTheStoreAfterALeaderKill() throws Exception {
-        run("tiered-quick", S3Servers.s3Proxy("tiered-quick-store"), QUICK_MB, 1);
+        var server =
+                S3Servers.s3Proxy("tiered-quick-store")
+                        .withVariable("JAVA_TOOL_OPTIONS", "-XX:TieredStopAtLevel=1");
+        run("tiered-quick", server, QUICK_MB, 1);
     }
 
     @Test
