@@ -62,7 +62,7 @@ final class TieredLatencyWorkload {
                 var load =
                         new FixedRateLoad(
                                 clients, partitions, RATE, secondsMax, RECORD_BYTES, Map.of())) {
-            replay.setRate(limit);
+            Clients.await("the replay to start", () -> replay.setRate(limit) > 0);
             sleep(options.warmupSeconds);
             for (int round = 0; round < ROUNDS; round++) {
                 measure(ALONE, replay, ReplayProcess.PAUSED, roundSeconds);
