@@ -38,9 +38,9 @@ class TieringSimulationTest {
         assertThat(failuresOf(run(SimTiering::replacesLeader))).isEmpty();
     }
 
-    /// In these seeds, the only replica restarts with an empty disk before its node is fenced.
+    /// Each of these seeds once exposed a bug in a checker.
     @ParameterizedTest
-    @ValueSource(longs = {200001, 200227})
+    @ValueSource(longs = {200001, 200227, 301128})
     void passesRegressionSeeds(long seed) {
         assertThat(
                         Simulation.run(Scenario.of(seed, Set.of()), MutationHooks.PRODUCTION, false)

@@ -199,7 +199,8 @@ public final class SimBroker implements ClusterAccess, ReplicationTransport {
     }
 
     /// A sole replica has its role before the node has registered, and so before the quorum knows
-    /// of a data loss. A production node accepts no clients until then.
+    /// of a data loss. The model cannot tell which records that role has lost, so it starts at the
+    /// registration. A production node accepts clients earlier.
     boolean isServing() {
         return replication != null || !context.scenario().mayLoseOnlyReplica();
     }

@@ -345,6 +345,9 @@ final class CommittedRecordModel {
                 offset,
                 committedEnd);
         long expected = committed[(int) offset];
+        if (expected == 0 && scenario.replicas() == 1 && isDeletedBelow(offset + 1)) {
+            return; // A sole replica committed and deleted the record before it was observed.
+        }
         require(
                 expected == record || expected == LogContentCache.UNREADABLE,
                 "record %x was acknowledged at offset %s, which holds record %x",
