@@ -143,6 +143,13 @@ tool_options() {
     options='-Xms16m -Xmx512m -XX:TieredStopAtLevel=1'
 }
 
+# These commands may move gigabytes. Only C2 uses the processor's instructions for TLS, without which it is hundreds of
+# times slower.
+transfer_options() {
+    options='-Xms16m -Xmx512m'
+    limit_inlining
+}
+
 # The simulation is CPU-bound for hours and retains nothing between seeds.
 simulation_options() {
     options='-Xms256m -Xmn192m -Xmx1g -XX:MaxJavaStackTraceDepth=12'
@@ -306,6 +313,7 @@ collector=-XX:+UseSerialGC
 case "$1 $2" in
     'start '*) broker_options; defer_compilation ;;
     '--train '*) broker_options; collector=-XX:+UseSerialGC ;;
+    'produce '* | 'consume '* | 'remote download') transfer_options ;;
     'chaos sim') simulation_options ;;
     'chaos fuzz') fuzz_options ;;
     *) tool_options ;;

@@ -18,6 +18,10 @@ final class AotCacheBuilder {
     private static final Logger LOGGER = LoggerFactory.getLogger(AotCacheBuilder.class);
     private static final Duration BUILD_DELAY = Duration.ofSeconds(10);
 
+    /// The training runs several JVMs, which count against the memory limit of the node's
+    /// container.
+    private static final long MEMORY_MB_MIN = 3_000;
+
     /// Runs in a separate process, because the broker may be killed. It checks every second that
     /// the broker, $2, is alive, and ignores the Ctrl-C that both receive, so that it can clean up.
     private static final String BUILD_SCRIPT =
@@ -44,7 +48,7 @@ final class AotCacheBuilder {
 
     /// Starts the build after a delay, so that it does not slow the node's first requests.
     static void scheduleBuild() {
-        if (isMissing()) {
+        if (isMissing() && Long.getLong("moldau.memory", MEMORY_MB_MIN) >= MEMORY_MB_MIN) {
             Executor newThread = Thread.ofPlatform().daemon().name("start-up-cache")::start;
             CompletableFuture.delayedExecutor(
                             BUILD_DELAY.toMillis(), TimeUnit.MILLISECONDS, newThread)
