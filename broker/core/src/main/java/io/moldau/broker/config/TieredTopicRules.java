@@ -41,8 +41,14 @@ public record TieredTopicRules(BrokerConfig broker, ClusterImage image) {
             return Optional.of("The internal topic %s cannot use tiered storage.".formatted(topic));
         }
         return (isTiered(overridesOf(topic)) ? Optional.<String>empty() : missingStore())
-                .or(() -> compaction(broker, overrides))
-                .or(() -> limits(broker, overrides));
+                .or(() -> conflict(broker, overrides));
+    }
+
+    /// Returns the reason why a topic's overrides contradict each other, if it is tiered.
+    public static Optional<String> conflict(BrokerConfig broker, Map<String, String> overrides) {
+        return isTiered(overrides)
+                ? compaction(broker, overrides).or(() -> limits(broker, overrides))
+                : Optional.empty();
     }
 
     private Optional<String> missingStore() {

@@ -3,10 +3,12 @@ package io.moldau.broker.link.source;
 import io.moldau.broker.config.BrokerConfig;
 import io.moldau.broker.config.ConfigAlteration;
 import io.moldau.broker.config.ConfigChangeValidator;
+import io.moldau.broker.config.TieredTopicRules;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -59,6 +61,15 @@ public record TopicConfigs(Map<String, String> overrides, SortedSet<String> unsu
     /// Each cluster has its own object store, or none, so a link neither copies nor changes these.
     public static boolean isForTieredStorage(String name) {
         return name.startsWith("remote.") || name.startsWith("local.retention.");
+    }
+
+    /// Returns the reason why a tiered copy with the overrides `current` cannot get the source's.
+    public static Optional<String> tieringConflict(
+            Map<String, String> overrides, Map<String, String> current, BrokerConfig local) {
+        var after = new TreeMap<>(current);
+        after.keySet().removeIf(name -> !isForTieredStorage(name));
+        after.putAll(overrides);
+        return TieredTopicRules.conflict(local, after);
     }
 
     public static TopicConfigs of(Config source, BrokerConfig local) {

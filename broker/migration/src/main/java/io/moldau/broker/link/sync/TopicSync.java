@@ -187,6 +187,14 @@ final class TopicSync {
         var current = new TreeMap<>(link.image().configs(resource));
         current.keySet().removeIf(TopicConfigs::isForTieredStorage);
         if (!overrides.equals(current)) {
+            var conflict =
+                    TopicConfigs.tieringConflict(
+                            overrides, link.image().configs(resource), link.settings().get());
+            if (conflict.isPresent()) {
+                throw new LinkException(
+                        "the source's settings conflict with tiered storage here, so the copy keeps its own; change either topic. "
+                                + conflict.get());
+            }
             var changes = new ArrayList<ConfigChange>();
             overrides.forEach((name, value) -> changes.add(ConfigChange.set(name, value)));
             current.keySet().removeAll(overrides.keySet());

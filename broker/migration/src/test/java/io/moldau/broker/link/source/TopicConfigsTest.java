@@ -35,4 +35,20 @@ class TopicConfigsTest {
 
         assertThat(TopicConfigs.of(source, LOCAL).overrides()).hasToString(expected);
     }
+
+    @ParameterizedTest
+    @CsvSource({
+        "true, cleanup.policy, compact, true",
+        "true, retention.ms, 999, true",
+        "true, retention.ms, 1000, false",
+        "false, cleanup.policy, compact, false"
+    })
+    void findsTheSettingsThatATieredCopyCannotHave(
+            String isTiered, String name, String value, boolean conflicts) {
+        var current = Map.of("remote.storage.enable", isTiered, "local.retention.ms", "1000");
+
+        var conflict = TopicConfigs.tieringConflict(Map.of(name, value), current, LOCAL);
+
+        assertThat(conflict.isPresent()).isEqualTo(conflicts);
+    }
 }
