@@ -147,6 +147,21 @@ class ChunkReaderTest {
         assertThat(fixture.disk.list(CACHE)).hasSize(1);
     }
 
+    @Test
+    void chunkThatWasNotUsedForTenMinutesIsDeletedByAnotherThread() {
+        load(108);
+        nowMs += 1_000;
+        load(114);
+        nowMs += 599_000;
+
+        reader.tick();
+
+        assertThat(fixture.disk.list(CACHE)).hasSize(2);
+        runTasks();
+        assertThat(fixture.disk.list(CACHE)).hasSize(1);
+        assertThat(load(108).endOffset()).isEqualTo(114);
+    }
+
     private static ByteBuffer bytesOf(RemoteChunk chunk) {
         var bytes = ByteBuffer.allocate(chunk.file().sizeBytes());
         chunk.file().readInto(bytes);

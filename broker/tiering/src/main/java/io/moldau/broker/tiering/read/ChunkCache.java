@@ -30,6 +30,9 @@ public final class ChunkCache {
     /// A chunk that was unused for so long may have left the page cache, and is verified again.
     private static final long COLD_MS = 30_000;
 
+    /// A chunk that was unused for so long is deleted, so that deleted records leave the disk.
+    private static final long UNUSED_MS_MAX = 600_000;
+
     /// Small chunks count as larger ones, so that the cache has at most this many.
     private static final int CHUNKS_MAX = 16_384;
 
@@ -296,6 +299,23 @@ public final class ChunkCache {
             remove(entry);
         }
         calls.execute(() -> files.delete(entry.file));
+    }
+
+    /// Evicts the chunks that were not used for a long time. Another thread deletes their files.
+    void evictUnused() {
+        var evicted = new ArrayList<BatchFile>();
+        synchronized (this) {
+            while (!leastRecentlyUsed.isEmpty()
+                    && clock.monotonicMs() - leastRecentlyUsed.getFirst().usedAtMs >= UNUSED_MS_MAX
+                    && isUsable()) {
+                var entry = leastRecentlyUsed.removeFirst();
+                remove(entry);
+                evicted.add(entry.file);
+            }
+        }
+        if (!evicted.isEmpty()) {
+            calls.execute(() -> evicted.forEach(files::delete));
+        }
     }
 
     private void remove(Entry entry) {

@@ -105,9 +105,10 @@ public final class ChunkReader {
                 });
     }
 
-    /// Forgets old failures, and starts the downloads that have waited. Call periodically.
+    /// Forgets old failures and unused chunks, and starts waiting downloads. Call periodically.
     public void tick() {
         attempts.values().removeIf(attempt -> attempt.expiresAtMs <= clock.monotonicMs());
+        cache.evictUnused();
         cache.admitWaiting();
     }
 }
