@@ -1,6 +1,7 @@
 package io.moldau.cli.remote;
 
 import io.moldau.broker.objectstore.ObjectStore;
+import io.moldau.broker.tiering.format.ObjectDamage;
 import io.moldau.broker.tiering.offline.LogDownload;
 import io.moldau.broker.tiering.offline.StoredLog;
 import io.moldau.cli.common.CliException;
@@ -18,6 +19,7 @@ import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -27,7 +29,7 @@ import picocli.CommandLine.Parameters;
         name = "download",
         description = {
             "Download the remote records of a topic as Kafka's segment files, into one directory per partition.",
-            "Every byte is verified. A directory appears only when it is complete, and none is overwritten."
+            "Every byte is verified. A directory appears only when its download has ended, and none is overwritten."
         })
 final class DownloadCommand extends StoreCommand {
     @Parameters(index = "0", paramLabel = "TOPIC", description = "topic name or ID")
@@ -50,6 +52,14 @@ final class DownloadCommand extends StoreCommand {
             paramLabel = "N",
             description = "the generation from moldau remote list, if the topic has several")
     private @Nullable Long generation;
+
+    @Option(
+            names = "--skip-damaged",
+            description =
+                    "save the intact records of a partition with missing or corrupt objects, list the other offsets, and exit with 1 if there are any")
+    private boolean skipDamaged;
+
+    private boolean isIncomplete;
 
     @Override
     protected int run(ObjectStore store) throws IOException {
@@ -82,7 +92,7 @@ final class DownloadCommand extends StoreCommand {
                     "Cannot write to %s (%s). Choose another directory.".formatted(target, e));
         }
         print(table, "");
-        return ExitStatus.OK;
+        return isIncomplete ? ExitStatus.FAILURE : ExitStatus.OK;
     }
 
     private List<StoredLog> select(List<StoredLog> ofTopic) {
@@ -122,40 +132,52 @@ final class DownloadCommand extends StoreCommand {
         var partial = Files.createDirectory(staging.resolve(name));
         var progress = new ProgressLine(session());
         try {
-            var log = stored.discover(store);
-            var total = UnitFormat.size(TieredLogs.sizeBytes(log));
-            long bytes =
-                    LogDownload.run(
-                            store,
-                            stored,
-                            log,
-                            partial,
-                            written -> {
-                                if (!asJson()) {
-                                    progress.show(
-                                            "%s: %s of %s"
-                                                    .formatted(
-                                                            name, UnitFormat.size(written), total));
-                                }
-                            });
+            LogDownload.Result result;
+            if (skipDamaged) {
+                result =
+                        LogDownload.skippingDamage(
+                                store, stored, partial, show(progress, name, ""));
+            } else {
+                var log = stored.discover(store);
+                var total = " of " + UnitFormat.size(TieredLogs.sizeBytes(log));
+                result = LogDownload.run(store, stored, log, partial, show(progress, name, total));
+            }
             var path = Files.move(partial, target.resolve(name));
             table.row(
-                    log.getPartition(),
-                    log.getStartOffset(),
-                    log.getEndOffset(),
-                    asJson() ? (Object) bytes : UnitFormat.size(bytes),
+                    stored.id().getPartition(),
+                    result.startOffset(),
+                    result.endOffset(),
+                    asJson() ? (Object) result.sizeBytes() : UnitFormat.size(result.sizeBytes()),
                     path.toString());
+            progress.clear();
+            for (var range : result.missing()) {
+                isIncomplete = true;
+                session()
+                        .err()
+                        .println(
+                                "moldau: %s lacks the offsets %s, which are missing or corrupt in the store."
+                                        .formatted(name, range));
+            }
         } catch (IOException e) {
             throw CliException.failure(
-                    "The download of %s failed and was discarded: %s.%s"
+                    "The download of %s failed and was discarded: %s.%s%s"
                             .formatted(
                                     name,
                                     e.getMessage(),
-                                    table.isEmpty()
-                                            ? ""
-                                            : " The partitions before it are complete."));
+                                    table.isEmpty() ? "" : " The partitions before it were saved.",
+                                    ObjectDamage.isCauseOf(e) && !skipDamaged
+                                            ? " Add --skip-damaged to save the intact records."
+                                            : ""));
         } finally {
             progress.clear();
         }
+    }
+
+    private LongConsumer show(ProgressLine progress, String name, String total) {
+        return written -> {
+            if (!asJson()) {
+                progress.show("%s: %s%s".formatted(name, UnitFormat.size(written), total));
+            }
+        };
     }
 }

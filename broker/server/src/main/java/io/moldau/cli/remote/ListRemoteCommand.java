@@ -1,7 +1,7 @@
 package io.moldau.cli.remote;
 
 import io.moldau.broker.objectstore.ObjectStore;
-import io.moldau.broker.tiering.format.CorruptObjectException;
+import io.moldau.broker.tiering.format.ObjectDamage;
 import io.moldau.cli.common.ExitStatus;
 import io.moldau.cli.common.ProgressLine;
 import io.moldau.cli.text.Table;
@@ -58,14 +58,27 @@ final class ListRemoteCommand extends StoreCommand {
                         log.getEndOffset(),
                         TieredLogs.segmentCount(log),
                         asJson() ? (Object) bytes : UnitFormat.size(bytes));
-            } catch (CorruptObjectException e) {
+                for (var range : stored.unlisted(store, log)) {
+                    errors.add(
+                            "moldau: %s is damaged: no object has the offsets %s."
+                                    .formatted(stored.directoryName(), range));
+                }
+            } catch (IOException e) {
+                if (!ObjectDamage.isCauseOf(e)) {
+                    throw e;
+                }
                 errors.add(
-                        "moldau: %s is not listed: %s."
+                        "moldau: %s is damaged and not listed: %s."
                                 .formatted(stored.directoryName(), e.getMessage()));
             }
         }
         progress.clear();
-        print(table, "The store has no readable partitions.");
+        print(
+                table,
+                "The store has no readable partitions. The URL must include the prefix of the brokers' remote.storage.url.");
+        if (!errors.isEmpty()) {
+            errors.add("moldau: 'moldau remote download --skip-damaged' saves the intact records.");
+        }
         errors.forEach(session().err()::println);
         return errors.isEmpty() ? ExitStatus.OK : ExitStatus.FAILURE;
     }

@@ -27,6 +27,7 @@ class RemoteCommandTest {
     private static Path store;
     private static String clusterId;
     private static Path damaged;
+    private static List<Path> numbered;
 
     @BeforeAll
     static void fillTheStore() throws Exception {
@@ -59,6 +60,10 @@ class RemoteCommandTest {
                     .get();
             clients.produce("damaged", 11, 21);
             clients.awaitLocalStart("damaged", 20);
+            clients.create("numbered", List.of(node.nodeId()));
+            clients.produce("numbered", 0, 181);
+            clients.awaitLocalStart("numbered", 180);
+            numbered = TieredClients.segments(store, node, "numbered");
             until(() -> TieredClients.segments(store, node, "orders").size() == 2);
             damaged = TieredClients.segments(store, node, "damaged").getLast();
         }
@@ -128,8 +133,44 @@ class RemoteCommandTest {
         var result = run("download damaged " + target);
 
         assertThat(result.status()).isNotZero();
-        assertThat(result.text()).contains("checksum");
+        assertThat(result.text())
+                .contains(
+                        "checksum", "10 to 19 of damaged-0", "before offset 20", "--skip-damaged");
         assertThat(names(target)).isEmpty();
+    }
+
+    /// The index of the 16th object is the way to the earlier ones.
+    @ParameterizedTest
+    @CsvSource({"15, 150 to 159", "4, 40 to 49"})
+    void reachesTheIntactRecordsWhileAnObjectIsMissing(
+            int number, String offsets, @TempDir Path target) throws IOException {
+        var removed = Files.move(numbered.get(number), target.resolve("removed"));
+        var list = run("list");
+        var download = run("download numbered --skip-damaged " + target);
+        Files.move(removed, numbered.get(number));
+
+        assertThat(list.status()).isOne();
+        assertThat(list.text())
+                .contains("numbered-0 is damaged", offsets)
+                .containsPattern(clusterId + " +orders ");
+        assertThat(download.status()).isOne();
+        assertThat(download.text()).contains("numbered-0 lacks the offsets " + offsets);
+        assertThat(names(target.resolve("numbered-0")))
+                .filteredOn(name -> name.endsWith(".log"))
+                .hasSize(17);
+    }
+
+    @Test
+    void pointsToThePrefixIfAStoreHasNoPartitions(@TempDir Path empty) {
+        assertThat(CommandResult.of("remote list --url " + empty.toUri()).text())
+                .contains("must include the prefix");
+    }
+
+    @Test
+    void skippingDamageSucceedsForAnIntactPartition(@TempDir Path target) throws IOException {
+        run("download orders --skip-damaged " + target).assertSuccess();
+
+        assertThat(names(target.resolve("orders-0"))).hasSize(4);
     }
 
     @ParameterizedTest

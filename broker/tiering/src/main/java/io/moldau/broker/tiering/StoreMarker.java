@@ -78,7 +78,7 @@ final class StoreMarker {
             foundKey = "";
             throw new StoreException(
                     StoreException.Kind.MISCONFIGURED,
-                    "The store lacks this cluster's object %s, so this node neither uploads nor deletes. Give all nodes the same remote.storage.url. If only that object was deleted, create it again with any content"
+                    "The store lacks this cluster's marker object %s, so this node neither uploads nor deletes. Give all nodes the same remote.storage.url. If only the marker was deleted, or to continue with a new, empty store without the old remote records, create that object there with any content"
                             .formatted(key));
         }
         foundAtMs = workers.clock().monotonicMs();

@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Stream;
+import org.apache.kafka.common.Uuid;
 
 /// Tiered storage on one node. Thread-safe.
 public final class TieredStorage implements AutoCloseable {
@@ -44,7 +45,11 @@ public final class TieredStorage implements AutoCloseable {
         var clock = workers.clock();
         var buffers = new ChunkBuffers(options.chunkBytes());
         var reader =
-                new SegmentReader(store, metadata.image().clusterId(), options.indexCacheBytes());
+                new SegmentReader(
+                        store,
+                        metadata.image().clusterId(),
+                        options.indexCacheBytes(),
+                        id -> topicName(metadata, id));
         var commands = new LogCommands(metadata, reader);
         this.replicas = replicas;
         this.context =
@@ -72,6 +77,11 @@ public final class TieredStorage implements AutoCloseable {
         this.deleter = new DroppedPrefixDeleter(replicas.nodeId(), context);
         replicas.shards().all().forEach(shard -> leaders.add(new ShardLeaders(shard)));
         replicas.setRemoteLogs(service);
+    }
+
+    private static String topicName(MetadataStore metadata, String topicId) {
+        var topic = metadata.image().topic(Uuid.fromString(topicId));
+        return topic == null ? topicId : topic.name();
     }
 
     public void start() {

@@ -3,18 +3,24 @@ package io.moldau.broker.tiering;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.moldau.broker.objectstore.StoreException;
 import io.moldau.broker.tiering.format.CorruptObjectException;
 import io.moldau.broker.tiering.format.InvalidRecordsException;
 import io.moldau.broker.tiering.format.LogDiscovery;
 import io.moldau.broker.tiering.format.TimestampSearch;
+import io.moldau.broker.tiering.offline.LogDownload;
+import io.moldau.broker.tiering.offline.OffsetRange;
+import io.moldau.broker.tiering.offline.StoredLog;
 import io.moldau.log.TimestampOffset;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -175,6 +181,38 @@ class RemoteLogTest {
                                 bytes -> bytes.put(position, (byte) (bytes.get(position) ^ 2))))
                 .isInstanceOf(InvalidRecordsException.class);
         assertThat(fixture.store.objects).isEmpty();
+    }
+
+    private String keyOf(int number) {
+        return fixture.reader().keyOf(fixture.log(), fixture.committed.get(number));
+    }
+
+    @Test
+    void downloadSkipsExactlyTheDamagedRecords(@TempDir Path target) throws IOException {
+        var records = LongStream.range(0, 12).boxed().toList();
+        for (int i = 0; i < 30; i++) {
+            fixture.upload(records.subList(0, 4), 0, _ -> {});
+            fixture.append(records);
+        }
+        var objects = fixture.store.objects;
+        objects.get(keyOf(3))[0] ^= 1;
+        objects.remove(keyOf(15));
+        objects.put(keyOf(29), new byte[100]);
+        var stored = new StoredLog("east", "orders", fixture.log());
+
+        var result = LogDownload.skippingDamage(fixture.store, stored, target, _ -> {});
+
+        assertThat(result.missing())
+                .containsExactly(
+                        new OffsetRange(36, 42),
+                        new OffsetRange(180, 192),
+                        new OffsetRange(348, 360));
+        assertThat(result.sizeBytes())
+                .isEqualTo(55L * fixture.committed.getFirst().getRecordsBytes() / 2);
+        assertThat(target.resolve("00000000000000000042.log")).exists();
+        fixture.store.isDown = true;
+        assertThatThrownBy(() -> LogDownload.skippingDamage(fixture.store, stored, target, _ -> {}))
+                .isInstanceOf(StoreException.class);
     }
 
     @Test

@@ -6,9 +6,7 @@ import java.io.IOException;
 public final class CorruptObjectException extends IOException {
     private static final long serialVersionUID = 1;
 
-    CorruptObjectException(String key, String reason) {
-        super(
-                "The object %s is corrupt: %s. Restore it from a copy of the bucket, or delete its records with DeleteRecords"
-                        .formatted(key, reason));
+    CorruptObjectException(String message) {
+        super(message);
     }
 }

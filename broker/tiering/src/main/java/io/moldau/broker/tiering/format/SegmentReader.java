@@ -13,6 +13,7 @@ import io.moldau.proto.tiering.TieredLog;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /// Finds and reads the segments of one cluster. Every byte is compared with a checksum that the
@@ -33,8 +34,20 @@ public final class SegmentReader {
     private final ObjectStore store;
     private final String clusterId;
     private final IndexCache indexes;
+    private final ObjectDamage damage;
 
+    /// Creates a reader whose messages name topics by their IDs.
     public SegmentReader(ObjectStore store, String clusterId, long indexCacheBytes) {
+        this(store, clusterId, indexCacheBytes, UnaryOperator.identity());
+    }
+
+    /// @param topicNames returns the name that messages use for a topic ID
+    public SegmentReader(
+            ObjectStore store,
+            String clusterId,
+            long indexCacheBytes,
+            UnaryOperator<String> topicNames) {
+        this.damage = new ObjectDamage(topicNames);
         this.store = store;
         this.clusterId = clusterId;
         this.indexes = new IndexCache(indexCacheBytes);
@@ -69,15 +82,15 @@ public final class SegmentReader {
     /// Returns the segment that a listed object contains.
     public RemoteSegment describe(StoredObject object) throws IOException {
         if (object.sizeBytes() < Trailer.BYTES) {
-            throw new CorruptObjectException(object.key(), "it is too short");
+            throw damage.corrupt(object.key(), "it is too short");
         }
         var bytes = ByteBuffer.allocate(Trailer.BYTES);
         long trailerAt = object.sizeBytes() - Trailer.BYTES;
-        store.read(object.key(), trailerAt, bytes);
-        var trailer = Trailer.read(bytes, object.key(), object.sizeBytes());
+        read(object.key(), trailerAt, bytes);
+        var trailer = Trailer.read(bytes, object.key(), object.sizeBytes(), damage);
         var index = readIndex(object.key(), trailerAt - trailer.indexBytes(), trailer);
         if (!object.key().endsWith("/" + SegmentKey.of(index.getSegment()).name())) {
-            throw new CorruptObjectException(object.key(), "it has the content of another key");
+            throw damage.corrupt(object.key(), "it has the content of another key");
         }
         indexes.put(object.key(), index);
         return trailer.addTo(index.getSegment());
@@ -89,7 +102,7 @@ public final class SegmentReader {
         try {
             return SegmentIndex.parseFrom(bytes);
         } catch (InvalidProtocolBufferException e) {
-            throw new CorruptObjectException(key, "its index is invalid: " + e.getMessage());
+            throw damage.corrupt(key, "its index is invalid: " + e.getMessage());
         }
     }
 
@@ -103,22 +116,27 @@ public final class SegmentReader {
     private void readVerified(String key, long position, ByteBuffer target, int crc)
             throws IOException {
         for (int attempt = 0; attempt < 2; attempt++) {
-            try {
-                store.read(key, position, target.rewind());
-            } catch (StoreException e) {
-                if (e.kind() == StoreException.Kind.OUT_OF_RANGE) {
-                    throw new CorruptObjectException(key, "it is shorter than it was uploaded");
-                }
-                throw e;
-            }
+            read(key, position, target.rewind());
             if (ChunkBuffers.crcOf(target.rewind()) == crc) {
                 return;
             }
         }
-        throw new CorruptObjectException(
+        throw damage.corrupt(
                 key,
                 "the %s bytes at position %s do not match their checksum"
                         .formatted(target.limit(), position));
+    }
+
+    private void read(String key, long position, ByteBuffer target) throws IOException {
+        try {
+            store.read(key, position, target);
+        } catch (StoreException e) {
+            throw switch (e.kind()) {
+                case OUT_OF_RANGE -> damage.corrupt(key, "it is shorter than it was uploaded");
+                case NOT_FOUND -> damage.missing(key, e);
+                case UNAVAILABLE, DENIED, MISCONFIGURED -> e;
+            };
+        }
     }
 
     /// Returns the segment that contains `offset`, which must be within the log.
@@ -135,7 +153,7 @@ public final class SegmentReader {
                             .filter(last -> last.getEndOffset() > offset)
                             .findFirst()
                             .orElseThrow(() ->
-                                    new CorruptObjectException(
+                                    damage.corrupt(
                                             key, "its index does not lead to offset " + offset));
         }
         return segment;

@@ -10,14 +10,13 @@ record Trailer(int indexBytes, int indexCrc) {
     /// "MOLDAUT1" in ASCII. The last character is the version of the format.
     private static final long MAGIC = 0x4d4f4c4441555431L;
 
-    static Trailer read(ByteBuffer bytes, String key, long objectBytes)
+    static Trailer read(ByteBuffer bytes, String key, long objectBytes, ObjectDamage damage)
             throws CorruptObjectException {
         var trailer = new Trailer(bytes.getInt(0), bytes.getInt(Integer.BYTES));
         if (bytes.getLong(2 * Integer.BYTES) != MAGIC
                 || trailer.indexBytes < 0
                 || trailer.indexBytes > objectBytes - BYTES) {
-            throw new CorruptObjectException(
-                    key, "it does not end with a trailer that this version supports");
+            throw damage.corrupt(key, "it does not end with a trailer that this version supports");
         }
         return trailer;
     }

@@ -1,6 +1,7 @@
 package io.moldau.broker.tiering.offline;
 
 import io.moldau.broker.objectstore.ObjectStore;
+import io.moldau.broker.tiering.format.ObjectDamage;
 import io.moldau.broker.tiering.format.SegmentHistory;
 import io.moldau.broker.tiering.format.SegmentReader;
 import io.moldau.env.Disk;
@@ -10,13 +11,17 @@ import io.moldau.log.segment.SegmentNames;
 import io.moldau.log.segment.TransactionIndex;
 import io.moldau.proto.tiering.Chunk;
 import io.moldau.proto.tiering.RemoteSegment;
+import io.moldau.proto.tiering.SegmentIndex;
 import io.moldau.proto.tiering.TieredLog;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.List;
+import java.util.ListIterator;
 import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
 
 /// Writes the remote records of a partition into a directory in Kafka's format: one segment per
 /// object, its aborted transactions and the leader epochs. Kafka and Moldau rebuild the other
@@ -27,65 +32,102 @@ public final class LogDownload {
     private static final int LENGTH_END = 12;
     private static final int LAST_OFFSET_DELTA_AT = 23;
 
+    /// @param sizeBytes the size of the written records
+    /// @param missing the offsets that were skipped
+    public record Result(
+            long startOffset, long endOffset, long sizeBytes, List<OffsetRange> missing) {}
+
     private final SegmentReader reader;
     private final TieredLog log;
     private final Path directory;
     private final LongConsumer progress;
+    private final boolean skipsDamage;
+    private final MissingOffsets missing;
     private ByteBuffer buffer = ByteBuffer.allocate(0);
     private long writtenBytes;
 
     private LogDownload(
-            SegmentReader reader, TieredLog log, Path directory, LongConsumer progress) {
+            SegmentReader reader,
+            TieredLog log,
+            Path directory,
+            LongConsumer progress,
+            boolean skipsDamage) {
         this.reader = reader;
         this.log = log;
         this.directory = directory;
         this.progress = progress;
+        this.skipsDamage = skipsDamage;
+        this.missing = new MissingOffsets(log.getStartOffset());
     }
 
-    /// Verifies every chunk, syncs the files, and returns the size of the records. After a failure,
-    /// the caller must discard the directory.
+    /// Verifies every chunk, and syncs the files. After a failure, the caller must discard the
+    /// directory.
     ///
     /// @param log the result of [StoredLog#discover]
     /// @param directory an empty directory
     /// @param progress receives the bytes written so far
-    public static long run(
+    public static Result run(
             ObjectStore store,
             StoredLog stored,
             TieredLog log,
             Path directory,
             LongConsumer progress)
             throws IOException {
-        var download = new LogDownload(stored.reader(store), log, directory, progress);
+        var download = new LogDownload(stored.reader(store), log, directory, progress, false);
         download.reader.visit(
                 log,
                 _ -> true,
                 segment -> {
-                    download.write(segment);
+                    download.write(segment, segment.getEndOffset() == log.getEndOffset());
                     return false;
                 });
         if (log.hasNewest()) {
-            download.writeEpochs();
+            download.writeEpochs(log.getNewest());
         }
-        return download.writtenBytes;
+        return download.result();
     }
 
-    private void write(RemoteSegment segment) throws IOException {
+    /// Like [#run], but omits corrupt chunks and the objects that are missing or have no intact
+    /// index. Any other failure of the store still ends the download.
+    public static Result skippingDamage(
+            ObjectStore store, StoredLog stored, Path directory, LongConsumer progress)
+            throws IOException {
+        var reader = stored.reader(store);
+        var readable = ReadableSegments.find(reader, stored.id());
+        var download = new LogDownload(reader, readable.log(), directory, progress, true);
+        var segments = readable.segments();
+        for (var segment : segments) {
+            download.write(segment, segment.equals(segments.getLast()));
+        }
+        if (!segments.isEmpty()) {
+            download.writeEpochs(segments.getLast());
+        }
+        return download.result();
+    }
+
+    private Result result() {
+        return new Result(
+                log.getStartOffset(),
+                log.getEndOffset(),
+                writtenBytes,
+                missing.upTo(log.getEndOffset()));
+    }
+
+    private void write(RemoteSegment segment, boolean isLast) throws IOException {
         var index = reader.index(log, segment);
-        var chunks =
-                index.getChunksList().stream()
-                        .filter(chunk -> chunk.getEndOffset() > log.getStartOffset())
-                        .iterator();
-        var batches = read(segment, chunks.next());
+        var chunks = index.getChunksList().listIterator();
+        var batches = readNext(segment, index, chunks);
+        if (batches == null) {
+            return;
+        }
         long baseOffset = batches.getLong(batches.position());
         try (var file = create(SegmentNames.of(baseOffset, SegmentNames.LOG))) {
-            writeRecords(file, batches);
-            while (chunks.hasNext()) {
-                writeRecords(file, read(segment, chunks.next()));
+            for (; batches != null; batches = readNext(segment, index, chunks)) {
+                writeRecords(file, batches);
             }
             file.force(true);
         }
         // An entry belongs to the segment of its marker. The last one gets those of later markers.
-        boolean isLast = segment.getEndOffset() == log.getEndOffset();
         var aborted =
                 index.getAbortedList().stream()
                         .filter(range ->
@@ -104,6 +146,31 @@ public final class LogDownload {
                     SegmentNames.of(baseOffset, SegmentNames.TRANSACTION_INDEX),
                     TransactionIndex.encode(aborted));
         }
+    }
+
+    /// Returns the batches of the next chunk that is to be written, or null at the segment's end.
+    private @Nullable ByteBuffer readNext(
+            RemoteSegment segment, SegmentIndex index, ListIterator<Chunk> chunks)
+            throws IOException {
+        while (chunks.hasNext()) {
+            long startOffset =
+                    chunks.hasPrevious()
+                            ? index.getChunks(chunks.previousIndex()).getEndOffset()
+                            : segment.getStartOffset();
+            var chunk = chunks.next();
+            try {
+                if (chunk.getEndOffset() > log.getStartOffset()) {
+                    var batches = read(segment, chunk);
+                    missing.onFound(startOffset, chunk.getEndOffset());
+                    return batches;
+                }
+            } catch (IOException e) {
+                if (!skipsDamage || !ObjectDamage.isCauseOf(e)) {
+                    throw e;
+                }
+            }
+        }
+        return null;
     }
 
     /// Returns the chunk without the batches below the log's start offset, which were deleted.
@@ -126,10 +193,9 @@ public final class LogDownload {
         progress.accept(writtenBytes);
     }
 
-    private void writeEpochs() throws IOException {
+    private void writeEpochs(RemoteSegment newest) throws IOException {
         var lines =
-                SegmentHistory.epochsFrom(reader.index(log, log.getNewest()), log.getStartOffset())
-                        .stream()
+                SegmentHistory.epochsFrom(reader.index(log, newest), log.getStartOffset()).stream()
                         .map(epoch ->
                                 epoch.getEpoch()
                                         + " "

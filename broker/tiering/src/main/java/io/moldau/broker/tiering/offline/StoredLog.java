@@ -5,6 +5,7 @@ import io.moldau.broker.tiering.format.LogDiscovery;
 import io.moldau.broker.tiering.format.SegmentReader;
 import io.moldau.proto.tiering.TieredLog;
 import java.io.IOException;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// A partition that has objects in a store.
@@ -15,12 +16,28 @@ public record StoredLog(String clusterId, @Nullable String topic, TieredLog id) 
     private static final long INDEX_CACHE_BYTES = 8L << 20;
 
     SegmentReader reader(ObjectStore store) {
-        return new SegmentReader(store, clusterId, INDEX_CACHE_BYTES);
+        return new SegmentReader(
+                store, clusterId, INDEX_CACHE_BYTES, topicId -> topic == null ? topicId : topic);
     }
 
     /// Returns the offsets and segments that the objects show.
     public TieredLog discover(ObjectStore store) throws IOException {
         return LogDiscovery.discover(reader(store), id);
+    }
+
+    /// Returns the offsets of `log` that no key in the store covers. Reads no object.
+    public List<OffsetRange> unlisted(ObjectStore store, TieredLog log) throws IOException {
+        var missing = new MissingOffsets(log.getStartOffset());
+        reader(store)
+                .list(
+                        id,
+                        (key, _) -> {
+                            missing.onFound(
+                                    Math.min(key.startOffset(), log.getEndOffset()),
+                                    key.endOffset());
+                            return false;
+                        });
+        return missing.upTo(log.getEndOffset());
     }
 
     /// Returns the name of the partition's directory in a log directory. The name comes from the

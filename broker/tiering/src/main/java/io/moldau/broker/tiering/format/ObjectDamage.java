@@ -1,0 +1,49 @@
+package io.moldau.broker.tiering.format;
+
+import io.moldau.broker.objectstore.StoreException;
+import java.io.IOException;
+import java.util.List;
+import java.util.function.UnaryOperator;
+
+/// Creates the exceptions for corrupt and missing segments, which name the affected records.
+public final class ObjectDamage {
+    private final UnaryOperator<String> topicNames;
+
+    ObjectDamage(UnaryOperator<String> topicNames) {
+        this.topicNames = topicNames;
+    }
+
+    /// Returns true if the store works, but an object is corrupt or missing.
+    public static boolean isCauseOf(IOException failure) {
+        return failure instanceof CorruptObjectException
+                || (failure instanceof StoreException store
+                        && store.kind() == StoreException.Kind.NOT_FOUND);
+    }
+
+    CorruptObjectException corrupt(String key, String reason) {
+        return new CorruptObjectException(
+                "The object %s is corrupt: %s. %s".formatted(key, reason, remedy(key, "Restore")));
+    }
+
+    StoreException missing(String key, StoreException cause) {
+        return new StoreException(
+                StoreException.Kind.NOT_FOUND,
+                "The object %s does not exist. %s"
+                        .formatted(key, remedy(key, "If remote.storage.url is correct, restore")),
+                cause);
+    }
+
+    /// @param key ends with `TOPIC_ID/GENERATION/PARTITION/NAME`
+    private String remedy(String key, String restore) {
+        var parts = List.of(key.split("/", -1)).reversed();
+        var segment = SegmentKey.parse(parts.getFirst()).orElseThrow();
+        return "It holds the offsets %s to %s of %s-%s. %s it from a copy of the bucket, or delete all records of that partition before offset %s with DeleteRecords (moldau topics trim)"
+                .formatted(
+                        segment.startOffset(),
+                        segment.endOffset() - 1,
+                        topicNames.apply(parts.get(3)),
+                        parts.get(1),
+                        restore,
+                        segment.endOffset());
+    }
+}
