@@ -1,5 +1,6 @@
 package io.moldau.broker.app;
 
+import io.moldau.broker.app.remote.CacheDirectory;
 import io.moldau.broker.app.remote.StartupProbe;
 import io.moldau.broker.app.remote.TieringMetrics;
 import io.moldau.broker.app.remote.TieringStatus;
@@ -26,7 +27,6 @@ import java.util.function.LongSupplier;
 record TieringSubsystem(
         NodeContext node, TieredStorage tiering, ObjectStore store, TieringStatus status)
         implements Subsystem {
-    private static final String CACHE_DIRECTORY = "remote-cache";
     private static final long INDEX_CACHE_BYTES = 32L << 20;
     private static final long LOW_DISK_CACHE_BYTES = 32L << 20;
     private static final long THREAD_IDLE_S = 30;
@@ -47,11 +47,8 @@ record TieringSubsystem(
                         node.clock(),
                         Disk.system(),
                         new SecureRandom()::nextLong);
-        var cacheDirectory =
-                config.find(TieringSettings.CACHE_DIR)
-                        .filter(path -> !path.isBlank())
-                        .map(Path::of)
-                        .orElseGet(() -> config.logDirs().getFirst().resolve(CACHE_DIRECTORY));
+        var cache = CacheDirectory.of(config);
+        var cacheDirectory = cache.path();
         var options =
                 new TieringOptions(
                         cacheDirectory,
@@ -84,6 +81,7 @@ record TieringSubsystem(
                                 new StartupProbe(
                                         store,
                                         storeConfig.toString(),
+                                        cache,
                                         node.quorum().image().clusterId(),
                                         node.nodeId(),
                                         node.clock()));

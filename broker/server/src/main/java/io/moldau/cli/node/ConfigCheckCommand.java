@@ -16,7 +16,7 @@ import picocli.CommandLine.Mixin;
         description = {
             "Show what start would do with the same options, without starting a node or changing its data:",
             "the effect of each setting, the cluster that the node joins, and access to each port.",
-            "With remote.storage.url, also write, read, list and delete one small object."
+            "With remote.storage.url, also write, read, list and delete one small object, and check the cache directory."
         })
 public final class ConfigCheckCommand extends FormattedCommand {
     @Mixin private SettingsOptions settings;

@@ -2,6 +2,7 @@ package io.moldau.cli.node;
 
 import io.moldau.broker.app.NodeRecovery;
 import io.moldau.broker.app.StartupException;
+import io.moldau.broker.app.remote.ObjectStoreSetup;
 import io.moldau.broker.config.BrokerConfig;
 import io.moldau.broker.config.InvalidSettingException;
 import io.moldau.cli.common.CliException;
@@ -88,14 +89,14 @@ public final class RecoverCommand extends FormattedCommand {
             if (rejoin) {
                 rejoin(recovery);
             } else {
-                recover(recovery);
+                recover(recovery, ObjectStoreSetup.isConfigured(config));
             }
         }
     }
 
-    private void recover(NodeRecovery recovery) throws IOException {
+    private void recover(NodeRecovery recovery, boolean hasStore) throws IOException {
         var plan = recovery.plan(kept, System.currentTimeMillis());
-        var report = new RecoveryReport(plan.source(), plan.result(), kept);
+        var report = new RecoveryReport(plan.source(), plan.result(), kept, hasStore);
         var json = report.asJson();
         if (isConfirmed(report.asText())) {
             json.put("previousMetadata", recovery.recover(plan).toString());

@@ -1,12 +1,15 @@
 package io.moldau.cli.node;
 
 import io.moldau.broker.app.NodeRecovery;
+import io.moldau.broker.text.NameLists;
 import io.moldau.cli.text.Table;
+import io.moldau.metadata.TopicImage;
 import io.moldau.metadata.decision.ClusterRecovery;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -18,8 +21,12 @@ import org.jspecify.annotations.Nullable;
 /// Describes what a recovery keeps and what it may lose.
 ///
 /// @param kept the other nodes that will rejoin with their records
+/// @param hasStore whether the node's settings name an object store
 record RecoveryReport(
-        NodeRecovery.Source source, ClusterRecovery.Result result, Set<Integer> kept) {
+        NodeRecovery.Source source,
+        ClusterRecovery.Result result,
+        Set<Integer> kept,
+        boolean hasStore) {
     /// The text lists only the first partitions. JSON has all.
     private static final int RISK_ROWS_MAX = 50;
 
@@ -36,7 +43,32 @@ record RecoveryReport(
         json.put("partitionsAtRisk", risks(Long.MAX_VALUE).asObjects());
         json.put("groups", source.groups());
         json.put("abortedTransactions", result.abortedTransactions());
+        json.put("tieredTopics", tieredTopics());
         return json;
+    }
+
+    private List<String> tieredTopics() {
+        var image = source.image();
+        return image.topics().stream()
+                .filter(topic -> image.tieredLogs().topics().containsKey(topic.id()))
+                .map(TopicImage::name)
+                .sorted()
+                .toList();
+    }
+
+    private String tieringRisks() {
+        var text = new StringBuilder();
+        var topics = tieredTopics();
+        if (!topics.isEmpty()) {
+            text.append(
+                    "- Writes to %s tiered topic(s), which are rejected until each partition is compared with the object store: %s.\n"
+                            .formatted(topics.size(), NameLists.summary(topics)));
+        }
+        if (hasStore || source.image().tieredLogs().state().getLastGeneration() > 0) {
+            text.append(
+                    "- The remote records of topics whose tiering was enabled, or enabled again, after this copy. They stay in the store, where 'moldau remote list' and 'moldau remote download' reach them.\n");
+        }
+        return text.toString();
     }
 
     private String modified() {
@@ -92,6 +124,7 @@ record RecoveryReport(
         if (aborted > 0) {
             text.append("- %s open transaction(s), which are aborted.\n".formatted(aborted));
         }
+        text.append(tieringRisks());
         if (risks > 0) {
             text.append("- Some or all records of these %s partition(s):\n\n".formatted(risks));
             text.append(risks(RISK_ROWS_MAX).asText(UnaryOperator.identity()));

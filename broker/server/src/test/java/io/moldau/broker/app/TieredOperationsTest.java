@@ -81,9 +81,17 @@ class TieredOperationsTest {
     }
 
     @Test
-    void probeReportsAMissingStoreUntilItAppearsAndLeavesNoObject() throws Exception {
+    void probeReportsAnUnusableCacheAndStoreUntilTheyWorkAndLeavesNoObject() throws Exception {
         var store = directory.resolve("store");
-        start(Map.of("remote.storage.url", store.toUri().toString()));
+        var cache = Files.createFile(directory.resolve("cache"));
+        start(
+                Map.of(
+                        "remote.storage.url",
+                        store.toUri().toString(),
+                        "remote.storage.cache.dir",
+                        cache.toString()));
+        awaitHealth(cache + " is not a directory");
+        Files.delete(cache);
         awaitHealth("failed to probe the object store: The directory");
         assertThat(get("/metrics")).containsPattern("moldau_remote_failing_tasks 1");
 
@@ -147,6 +155,15 @@ class TieredOperationsTest {
         awaitHealth("failed to upload a segment");
         assertThat(get("/api/v1/topics/orders/records?from=oldest")).contains("is incomplete");
         awaitHealth("failed to read remote records");
+
+        // The store returns without its oldest object.
+        Files.delete(
+                TieredClients.segments(directory.resolve("unmounted"), node, "orders").getFirst());
+        Files.move(directory.resolve("unmounted"), directory.resolve("store"));
+        until(() -> {
+            get("/api/v1/topics/orders/records?from=oldest");
+            return run("cluster health").text().contains("offsets 0 to 9 of orders-0");
+        });
     }
 
     @Test
@@ -163,7 +180,10 @@ class TieredOperationsTest {
     void reportsAPartitionUntilItIsComparedWithTheStoreAfterARecovery() throws Exception {
         startWithRemoteRecords();
         stop();
-        CommandResult.of("recover --yes --data " + directory.resolve("data")).assertSuccess();
+        var recovery = CommandResult.of("recover --yes --data " + directory.resolve("data"));
+        recovery.assertSuccess();
+        assertThat(recovery.text())
+                .contains("1 tiered topic(s)", "store: orders", "moldau remote list");
         var settings = TieredClients.settings(directory.resolve("store"));
         Files.move(directory.resolve("store"), directory.resolve("unmounted"));
 

@@ -141,6 +141,19 @@ class ConfigCheckCommandTest {
     }
 
     @Test
+    void reportsACacheDirectoryThatCannotBeCreated() throws IOException {
+        var file = Files.createFile(directory.resolve("file"));
+
+        int status =
+                check(
+                        "remote.storage.url=%s\nremote.storage.cache.dir=%s/cache"
+                                .formatted(directory.toUri(), file));
+
+        assertThat(status).isEqualTo(ExitStatus.BAD_SETTING);
+        assertThat(text(err)).contains(file + " is not a directory");
+    }
+
+    @Test
     void reportsAMissingObjectStoreWithoutCreatingIt() throws IOException {
         var store = directory.resolve("store");
 

@@ -39,12 +39,16 @@ public final class ObjectStoreSetup {
 
     /// Runs the [StoreProbe] if a store is configured, and returns the store's URL.
     ///
-    /// @throws InvalidSettingException if the settings are invalid
+    /// @throws InvalidSettingException if the settings are invalid, or the cache cannot be written
     /// @throws IOException if the node could not use the store
     public static Optional<String> probe(BrokerConfig config) throws IOException {
         var storeConfig = storeConfig(config);
         if (storeConfig.isEmpty()) {
             return Optional.empty();
+        }
+        var problem = CacheDirectory.of(config).problem();
+        if (problem.isPresent()) {
+            throw new InvalidSettingException(problem.get() + ".");
         }
         try (var store = ObjectStores.open(storeConfig.get(), new StoreStats())) {
             StoreProbe.run(store, "");

@@ -14,7 +14,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Probes the store after a node's start, in the background, until a probe succeeds. Thread-safe.
+/// Probes the store and the cache directory after a node's start, in the background, until a probe
+/// succeeds. Thread-safe.
 public final class StartupProbe implements AutoCloseable {
     private static final Logger LOGGER = LoggerFactory.getLogger(StartupProbe.class);
     private static final long BACKOFF_MS_MIN = 250;
@@ -27,6 +28,7 @@ public final class StartupProbe implements AutoCloseable {
 
     private final ObjectStore store;
     private final String url;
+    private final CacheDirectory cache;
     private final String prefix;
     private final Clock clock;
     private final long startMs;
@@ -36,9 +38,16 @@ public final class StartupProbe implements AutoCloseable {
     private volatile boolean hasSucceeded;
     private volatile @Nullable String failure;
 
-    public StartupProbe(ObjectStore store, String url, String clusterId, int nodeId, Clock clock) {
+    public StartupProbe(
+            ObjectStore store,
+            String url,
+            CacheDirectory cache,
+            String clusterId,
+            int nodeId,
+            Clock clock) {
         this.store = store;
         this.url = url;
+        this.cache = cache;
         this.prefix = KeyPrefixes.ofCluster(clusterId) + "probes/" + nodeId + "/";
         this.clock = clock;
         this.startMs = clock.monotonicMs();
@@ -61,6 +70,10 @@ public final class StartupProbe implements AutoCloseable {
 
     private boolean probe() {
         try {
+            var problem = cache.problem();
+            if (problem.isPresent()) {
+                throw new IOException(problem.get());
+            }
             StoreProbe.run(store, prefix);
             // A crash or a timeout may have left the objects of earlier probes.
             for (var leftover : store.list(prefix, "", LEFTOVERS_MAX).objects()) {
