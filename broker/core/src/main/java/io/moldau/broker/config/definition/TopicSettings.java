@@ -39,7 +39,8 @@ final class TopicSettings {
                                             604_800_000,
                                             "The age at which the active segment is closed. The log"
                                                     + " rolls on the next append or, if it is idle,"
-                                                    + " within log.retention.check.interval.ms.")
+                                                    + " within log.retention.check.interval.ms."
+                                                    + " In a tiered topic, it also rolls when its first record is older than local.retention.ms.")
                                     .withValidator(Range.atLeast(1)),
                             sameUnit("log.roll.ms"),
                             hours("log.roll.hours")),
