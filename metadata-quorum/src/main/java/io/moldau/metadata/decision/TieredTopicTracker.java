@@ -8,7 +8,6 @@ import io.moldau.metadata.FeatureLevel;
 import io.moldau.metadata.ImageEdit;
 import io.moldau.metadata.MetadataCommand;
 import io.moldau.metadata.TopicImage;
-import io.moldau.metadata.tier.TieredLogs;
 import io.moldau.metadata.tier.TieredTopic;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -17,7 +16,7 @@ import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
-/// Keeps [TieredLogs] in step with the topics and their settings, whichever command changes them: a
+/// Keeps `TieredLogs` in step with the topics and their settings, whichever command changes them: a
 /// topic is tiered while it has `remote.storage.enable=true` or is in the trash with it.
 public final class TieredTopicTracker {
     private TieredTopicTracker() {}
