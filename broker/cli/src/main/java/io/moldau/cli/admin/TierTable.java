@@ -61,7 +61,9 @@ record TierTable(List<PartitionTiers> partitions) {
                         .column("partition", PartitionTiers::partition)
                         .column("start", PartitionTiers::startOffset)
                         .column("localStart", PartitionTiers::localStartOffset)
-                        .column("tieredEnd", PartitionTiers::tieredEndOffset)
+                        .column(
+                                "tieredEnd",
+                                each -> each.remoteSegments() == 0 ? null : each.tieredEndOffset())
                         .column("local", each -> size(each.localBytes()))
                         .column("remote", each -> size(each.remoteBytes()))
                         .column("uploadLag", each -> size(each.uploadLagBytes()))

@@ -122,6 +122,9 @@ class TieredOperationsTest {
                 .containsPattern("remotelogmetadatacount\\{topic=\"orders\"} 3")
                 .containsPattern("remotefetchbytes_total\\{topic=\"orders\"} 300\\d{4}");
         assertThat(run("cluster health").assertSuccess()).doesNotContain("object store");
+
+        clients.create("empty", List.of(node.nodeId()));
+        until(() -> run("topics describe empty").text().matches("(?s).*0 +0 +0 +- +0 B.*"));
     }
 
     @Test
