@@ -16,6 +16,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
@@ -32,10 +33,14 @@ final class KcatProcess implements ClientProcess {
                     "% Group \\S+ rebalanced \\(memberid [^)]*\\): (assigned|revoked): ?(.*)");
     private static final Pattern PARTITION = Pattern.compile("(\\S+) \\[(\\d+)]");
 
+    private static final Pattern END =
+            Pattern.compile("% Reached end of topic (.*) at offset \\d+");
+
     private final String bootstrap;
     private final Path log;
     private final MemberHistory history;
     private final Map<String, Long> positions = new HashMap<>();
+    private final Set<String> readToEnd = ConcurrentHashMap.newKeySet();
     private Process member;
     private Thread outputReader;
 
@@ -145,7 +150,10 @@ final class KcatProcess implements ClientProcess {
             long offset = Long.parseLong(fields[3]);
             history.onReceived(timeMs, partition, offset);
             positions.put(partition, offset + 1);
+        } else if (END.matcher(line).matches()) {
+            readToEnd.addAll(parsePartitions(line));
         } else if (rebalance.matches()) {
+            readToEnd.clear();
             var partitions = parsePartitions(rebalance.group(2));
             if (rebalance.group(1).equals("assigned")) {
                 history.onAssigned(timeMs, partitions);
@@ -171,9 +179,13 @@ final class KcatProcess implements ClientProcess {
     }
 
     /// Waits until kcat is idle before stopping it. On a signal, kcat drops records that it has
-    /// fetched and already counts as consumed.
+    /// fetched and already counts as consumed. It is also idle before its first fetch of a
+    /// partition.
     @Override
     public void leave() {
+        await("kcat has read its partitions")
+                .atMost(Duration.ofSeconds(TIMEOUT_S))
+                .until(() -> readToEnd.containsAll(history.assignment()));
         await("kcat is idle")
                 .atMost(Duration.ofSeconds(TIMEOUT_S))
                 .during(IDLE)
