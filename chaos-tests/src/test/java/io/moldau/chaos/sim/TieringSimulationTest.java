@@ -4,10 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.chaos.sim.world.MutationHooks;
 import io.moldau.chaos.sim.world.Scenario;
+import io.moldau.testing.Tier;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -27,6 +29,7 @@ class TieringSimulationTest {
     }
 
     @Test
+    @Tag(Tier.FULL)
     void anOnlyReplicaThatLosesDataContinuesTheRecordsInTheStore() {
         var results = run(scenario -> scenario.mayLoseOnlyReplica() && scenario.mayLoseData());
 
@@ -34,6 +37,7 @@ class TieringSimulationTest {
     }
 
     @Test
+    @Tag(Tier.FULL)
     void aLeaderThatStartedAtTheLocalStartRecognizesRetries() {
         assertThat(failuresOf(run(SimTiering::replacesLeader))).isEmpty();
     }
