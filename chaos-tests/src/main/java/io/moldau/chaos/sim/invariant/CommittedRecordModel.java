@@ -17,6 +17,10 @@ final class CommittedRecordModel {
     private final Scenario scenario;
     private final Map<Long, Long> acknowledged = new HashMap<>();
     private final Map<ReplicaView, Long> checkedTo = new HashMap<>();
+
+    /// The uncommitted records that leaders had when they took over, by offset.
+    private final Map<Long, Long> inherited = new HashMap<>();
+
     private long[] committed = new long[4096];
     private int[] epochs = new int[4096];
     private int committedEnd;
@@ -63,6 +67,7 @@ final class CommittedRecordModel {
         awaitingUncleanLeader = false;
         acknowledged.clear();
         checkedTo.clear();
+        inherited.clear();
     }
 
     /// Called after an unclean election. The new leader's log becomes authoritative once that
@@ -235,6 +240,15 @@ final class CommittedRecordModel {
         }
     }
 
+    /// Called when a replica begins to lead.
+    void onTakeover(ReplicaView leader) {
+        for (long at = Math.max(committedEnd, leader.logStartOffset());
+                at < leader.logEndOffset();
+                at++) {
+            inherited.put(at, leader.record(at));
+        }
+    }
+
     // ---- tiered storage ----
 
     /// Called when the quorum has changed the remote log.
@@ -306,14 +320,19 @@ final class CommittedRecordModel {
     }
 
     /// Checks that a `read_committed` consumer treats a batch as its transaction's marker requires.
+    ///
+    /// The marker must be committed, unless the leader had it when it took over. As in Kafka, a
+    /// reopened log does not know which of its markers are not replicated yet. The outcome is final
+    /// either way, because the quorum decides it before any marker is written.
     void onTransactionalRead(long offset, long producerId, boolean isAborted) {
-        for (int at = (int) offset; at < committedEnd; at++) {
-            if (committed[at] == LogContentCache.UNREADABLE) {
+        for (long at = offset; at < committedEnd || inherited.containsKey(at); at++) {
+            long record = at < committedEnd ? committed[(int) at] : inherited.get(at);
+            if (record == LogContentCache.UNREADABLE) {
                 return;
             }
-            if (SimRecords.isMarkerOf(committed[at], producerId)) {
+            if (SimRecords.isMarkerOf(record, producerId)) {
                 require(
-                        isAborted != SimRecords.isCommitMarker(committed[at]),
+                        isAborted != SimRecords.isCommitMarker(record),
                         "a consumer treats offset %s of partition %s as %s, contrary to the marker at offset %s",
                         offset,
                         partition,

@@ -134,8 +134,12 @@ public final class ReplicationChecker implements ReplicaView.Listener {
                 // The leader uploads up to the high watermark that it had before.
                 model.commit(replica, replica.currentHighWatermark());
             }
+        } else if (scenario.hasTiering() && scenario.replicas() == 1) {
+            // A sole replica can open its log and commit records in the same step.
+            model.commit(replica, replica.currentHighWatermark());
         }
         model.checkLeaderCompleteness(replica);
+        model.onTakeover(replica);
     }
 
     /// Checks a truncation. It is harmless if the replica follows a deposed leader and is in
