@@ -19,6 +19,7 @@
     <module>admin</module>
     <module>migration</module>
     <module>tiering</module>
+    <module>backup</module>
     <module>monitoring</module>
     <module>cli</module>
     <module>server</module>

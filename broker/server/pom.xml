@@ -13,6 +13,7 @@
     <dependency><groupId>io.moldau</groupId><artifactId>broker-admin</artifactId></dependency>
     <dependency><groupId>io.moldau</groupId><artifactId>broker-migration</artifactId></dependency>
     <dependency><groupId>io.moldau</groupId><artifactId>broker-tiering</artifactId></dependency>
+    <dependency><groupId>io.moldau</groupId><artifactId>broker-backup</artifactId></dependency>
     <dependency><groupId>io.moldau</groupId><artifactId>broker-monitoring</artifactId></dependency>
     <dependency><groupId>io.moldau</groupId><artifactId>broker-cli</artifactId></dependency>
   </dependencies>

@@ -1,5 +1,6 @@
 package io.moldau.metadata;
 
+import io.moldau.metadata.backup.Backups;
 import io.moldau.metadata.link.Links;
 import io.moldau.metadata.share.ShareGroupsImage;
 import io.moldau.metadata.streams.StreamsGroupImage;
@@ -54,6 +55,7 @@ public final class ClusterImage {
             Acls acls,
             Links links,
             TieredLogs tieredLogs,
+            Backups backups,
             BalancerImage balancer,
             PMap<QuotaEntity, PMap<QuotaKey, Double>> quotas,
             ImportImage kafkaImport) {
@@ -79,6 +81,7 @@ public final class ClusterImage {
                         Acls.EMPTY,
                         Links.EMPTY,
                         TieredLogs.EMPTY,
+                        Backups.EMPTY,
                         BalancerImage.EMPTY,
                         HashTreePMap.empty(),
                         ImportImage.NONE);
@@ -229,6 +232,16 @@ public final class ClusterImage {
         return parts.nodes.values().stream().filter(NodeImage::isBroker).toList();
     }
 
+    /// Returns the lowest ID of a broker that is not fenced, or -1. That broker does the cluster's
+    /// work in the object store, which a controller-only node cannot reach.
+    public int firstLiveBroker() {
+        return brokers().stream()
+                .filter(node -> !node.fenced())
+                .mapToInt(NodeImage::id)
+                .min()
+                .orElse(-1);
+    }
+
     public @Nullable NodeImage node(int id) {
         return parts.nodes.get(id);
     }
@@ -351,6 +364,10 @@ public final class ClusterImage {
 
     public TieredLogs tieredLogs() {
         return parts.tieredLogs;
+    }
+
+    public Backups backups() {
+        return parts.backups;
     }
 
     public BalancerImage balancer() {

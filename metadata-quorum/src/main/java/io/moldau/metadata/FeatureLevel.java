@@ -75,10 +75,13 @@ public enum FeatureLevel {
     /// Impairments of nodes and data directories, which move leadership to other replicas.
     IMPAIRMENTS(8),
     /// Tiered storage, and the producer state that a leader sends to an empty follower.
-    TIERED_STORAGE(9);
+    TIERED_STORAGE(9),
+
+    /// Backups and restores.
+    BACKUPS(10);
 
     /// The highest level that this build supports. It also supports all lower levels.
-    public static final int NEWEST = 9;
+    public static final int NEWEST = 10;
 
     /// The name under which ApiVersions reports the level.
     public static final String FEATURE_NAME = "moldau.version";

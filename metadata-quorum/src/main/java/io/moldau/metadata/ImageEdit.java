@@ -2,6 +2,7 @@ package io.moldau.metadata;
 
 import static io.moldau.env.Invariant.check;
 
+import io.moldau.metadata.backup.Backups;
 import io.moldau.metadata.link.Links;
 import io.moldau.metadata.share.ShareGroupsImage;
 import io.moldau.metadata.streams.StreamsGroupImage;
@@ -40,6 +41,7 @@ public final class ImageEdit {
     private ImportImage kafkaImport;
     private Links links;
     private TieredLogs tieredLogs;
+    private Backups backups;
     private BalancerImage balancer;
     private PMap<QuotaEntity, PMap<QuotaKey, Double>> quotas;
 
@@ -68,6 +70,7 @@ public final class ImageEdit {
         kafkaImport = parts.kafkaImport();
         links = parts.links();
         tieredLogs = parts.tieredLogs();
+        backups = parts.backups();
         balancer = parts.balancer();
         quotas = parts.quotas();
     }
@@ -324,6 +327,16 @@ public final class ImageEdit {
         return tieredLogs;
     }
 
+    public ImageEdit backups(Backups changed) {
+        backups = changed;
+        return this;
+    }
+
+    /// Returns the backups including the edits so far.
+    public Backups backups() {
+        return backups;
+    }
+
     public ClusterImage build() {
         var parts =
                 new ClusterImage.Parts(
@@ -347,6 +360,7 @@ public final class ImageEdit {
                         acls,
                         links,
                         tieredLogs,
+                        backups,
                         balancer,
                         quotas,
                         kafkaImport);

@@ -3,18 +3,23 @@ package io.moldau.metadata;
 import io.moldau.metadata.ImportCommand.LoadImportChunk;
 import io.moldau.metadata.TransactionImage.LastOperation;
 import io.moldau.metadata.TransactionImage.OperationType;
+import java.util.List;
 import org.apache.kafka.common.Uuid;
 
-/// Adds the committed offsets of an import to the [OffsetTable].
+/// Adds the committed offsets of an import or a restore to the [OffsetTable].
 final class ImportedOffsets {
     private ImportedOffsets() {}
 
     static void apply(ImportCommand command, ClusterImage image, OffsetTable table) {
         if (command instanceof LoadImportChunk chunk) {
-            for (var entry : chunk.entries()) {
-                if (entry instanceof ImportEntry.Offsets offsets) {
-                    restore(offsets, image, table);
-                }
+            apply(chunk.entries(), image, table);
+        }
+    }
+
+    static void apply(List<ImportEntry> entries, ClusterImage image, OffsetTable table) {
+        for (var entry : entries) {
+            if (entry instanceof ImportEntry.Offsets offsets) {
+                restore(offsets, image, table);
             }
         }
     }

@@ -5,6 +5,7 @@ import io.moldau.metadata.share.ShareGroupChange;
 import io.moldau.metadata.share.SharePartitionUpdate;
 import io.moldau.metadata.share.ShareStartOffset;
 import io.moldau.metadata.streams.StreamsGroupChange;
+import io.moldau.proto.backup.BackupChange;
 import io.moldau.proto.link.LinkChange;
 import io.moldau.proto.tiering.TieringChange;
 import java.util.ArrayList;
@@ -467,6 +468,21 @@ public sealed interface MetadataCommand {
     /// Changes the state of tiered storage; see `tiering.proto`. Requires
     /// [FeatureLevel#TIERED_STORAGE].
     record ChangeTiering(TieringChange change) implements MetadataCommand {}
+
+    /// A step of a backup or a restore; see `backup.proto`.
+    record ChangeBackups(BackupChange change) implements MetadataCommand {
+        /// Restored links contain credentials.
+        @Override
+        public String toString() {
+            return "ChangeBackups[%s]"
+                    .formatted(change.hasPublishTopics() ? change.getKindCase() : change);
+        }
+    }
+
+    /// Adds users, ACLs, offsets and the like to a cluster that is being restored and has its
+    /// topics. Loading them again changes nothing.
+    record LoadRestoredMetadata(long restoreId, List<ImportEntry> entries)
+            implements MetadataCommand {}
 
     /// Changes the balancer's state, or starts its moves. Requires [FeatureLevel#BALANCER].
     record ChangeBalancer(BalancerCommand change) implements MetadataCommand {}

@@ -75,6 +75,6 @@ public final class OffsetCapture implements AutoCloseable {
 
     @Override
     public void close() {
-        table.endCapture();
+        table.endCapture(this);
     }
 }

@@ -1,7 +1,5 @@
 package io.moldau.metadata;
 
-import static io.moldau.env.Invariant.check;
-
 import io.moldau.metadata.MetadataCommand.ChangeConsumerGroup;
 import io.moldau.metadata.MetadataCommand.ChangeStreamsGroup;
 import io.moldau.metadata.MetadataCommand.CommitBlock;
@@ -20,6 +18,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
@@ -38,25 +37,24 @@ public final class OffsetTable implements CommittedOffsets {
     private final Map<Uuid, List<OffsetBlock>> trash = new HashMap<>();
 
     private final OffsetHistory history = new OffsetHistory();
-    private volatile @Nullable OffsetCapture capture;
+    private final List<OffsetCapture> captures = new CopyOnWriteArrayList<>();
 
     /// Captures the current content without copying the offsets. Must be called by the thread that
-    /// applies commands, after the previous capture was closed.
+    /// applies commands.
     public OffsetCapture capture() {
-        check(capture == null, "the offsets are already being captured");
+
         var started = new OffsetCapture(this, trash);
-        capture = started;
+        captures.add(started);
         return started;
     }
 
-    void endCapture() {
-        capture = null;
+    void endCapture(OffsetCapture ended) {
+        captures.remove(ended);
     }
 
     private void beforeChange(String group) {
-        var active = capture;
-        if (active != null) {
-            active.preserve(group);
+        if (!captures.isEmpty()) {
+            captures.forEach(active -> active.preserve(group));
         }
     }
 
@@ -148,6 +146,8 @@ public final class OffsetTable implements CommittedOffsets {
                     recordHistory(change.groupId(), before);
             case MetadataCommand.ImportFromKafka(var step) ->
                     ImportedOffsets.apply(step, before, this);
+            case MetadataCommand.LoadRestoredMetadata(_, var entries) ->
+                    ImportedOffsets.apply(entries, before, this);
             case DeleteTopic(var topicId) -> removeTopic(before.topicName(topicId));
             case MetadataCommand.TrashTopic(var topicId, _, _) -> moveToTrash(topicId, before);
             case MetadataCommand.RestoreTopic(var topicId) -> restoreFromTrash(topicId, before);
@@ -184,6 +184,7 @@ public final class OffsetTable implements CommittedOffsets {
                     MetadataCommand.ShareCommand _,
                     MetadataCommand.ChangeLink _,
                     MetadataCommand.ChangeTiering _,
+                    MetadataCommand.ChangeBackups _,
                     MetadataCommand.ChangeBalancer _,
                     MetadataCommand.SecurityCommand _ -> {}
         }

@@ -4,6 +4,7 @@ import io.moldau.env.DurableFiles;
 import io.moldau.env.HostPort;
 import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.CommittedOffsets;
+import io.moldau.metadata.CutListener;
 import io.moldau.metadata.ImageListener;
 import io.moldau.metadata.MetadataCommand;
 import io.moldau.metadata.MetadataStore;
@@ -263,6 +264,11 @@ public final class MetadataQuorum implements MetadataStore, AutoCloseable {
     /// Registers a listener for later images.
     public void onPublished(ImageListener listener) {
         published.listen(listener);
+    }
+
+    /// Sets the only listener for the beginnings of backups.
+    public void onCut(CutListener listener) {
+        published.listenForCuts(listener);
     }
 
     /// Completes, on the apply thread, when this node has applied the entry at `index`.

@@ -2,6 +2,7 @@ package io.moldau.quorum;
 
 import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.CommittedOffsets;
+import io.moldau.metadata.CutListener;
 import io.moldau.metadata.ImageListener;
 import io.moldau.metadata.machine.MetadataState;
 import java.util.List;
@@ -20,6 +21,7 @@ final class PublishedState {
     private static final Logger LOGGER = LoggerFactory.getLogger(PublishedState.class);
 
     private final List<ImageListener> listeners = new CopyOnWriteArrayList<>();
+    private volatile CutListener cutListener = (_, _) -> {};
     private volatile ClusterImage image = ClusterImage.empty();
     private volatile CommittedOffsets offsets = new MetadataState().offsets();
 
@@ -47,6 +49,17 @@ final class PublishedState {
         if (applied.appliedIndex() >= image.appliedIndex()) {
             offsets = state.offsets();
             replace(applied.withController(image.controllerId()));
+        }
+    }
+
+    void listenForCuts(CutListener listener) {
+        cutListener = listener;
+    }
+
+    /// Called after [#publish] for an entry that has begun a backup.
+    synchronized void onCut(MetadataState state) {
+        if (state.image().appliedIndex() == image.appliedIndex()) {
+            cutListener.onCut(image, state.offsetTable()::capture);
         }
     }
 

@@ -170,6 +170,7 @@ final class QuorumStateMachine extends BaseStateMachine {
         var parts = SubmissionBatch.parts(content);
         var accepted = new BitSet(parts.size());
         var completions = new ArrayList<Completion>();
+        long attemptBefore = state.image().backups().attemptNumber();
         for (int i = 0; i < parts.size(); i++) {
             var part = parts.get(i);
             if (appliedBatches.tryAdvance(part.submitter(), part.sequence())) {
@@ -178,6 +179,9 @@ final class QuorumStateMachine extends BaseStateMachine {
             }
         }
         markApplied(entry);
+        if (state.image().backups().attemptNumber() > attemptBefore) {
+            context.published().onCut(state);
+        }
         for (var completion : completions) {
             completion.submission().future().complete(completion.outcome());
         }

@@ -179,6 +179,18 @@ final class DirectoryCheckpoints {
         return offsets;
     }
 
+    /// Like [#offsetsOf(TopicPartition)], for a log that this directory has not opened.
+    Map<String, Long> offsetsOf(PartitionLog log) {
+        var offsets = new TreeMap<String, Long>();
+        for (var checkpoint : all()) {
+            long offset = checkpoint.offsetOf.applyAsLong(log);
+            if (offset > 0) {
+                offsets.put(checkpoint.name(), offset);
+            }
+        }
+        return offsets;
+    }
+
     /// Sets the offsets of a log that is not open to a result of [#offsetsOf].
     void restore(TopicPartition partition, Map<String, Long> offsets) {
         for (var checkpoint : all()) {

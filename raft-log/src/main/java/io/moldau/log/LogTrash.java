@@ -10,6 +10,7 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Pattern;
 import org.apache.kafka.common.TopicPartition;
@@ -17,7 +18,8 @@ import org.apache.kafka.common.Uuid;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The logs of deleted topics in one log directory that can still be restored. Thread-safe.
+/// The logs in one log directory whose topics may come back: those of deleted topics that can still
+/// be restored, and those that were downloaded from a backup. Thread-safe.
 ///
 /// ```
 /// <topic id>.<partition>.trash/     the renamed partition directory
@@ -30,6 +32,7 @@ public final class LogTrash {
     private static final Logger LOGGER = LoggerFactory.getLogger(LogTrash.class);
     private static final String DIRECTORY = ".trash";
     private static final String OFFSETS = ".offsets";
+    private static final String RESTORE = "restore";
     private static final Pattern NAME =
             Pattern.compile("([A-Za-z0-9_-]{22})\\.([0-9]{1,9})\\.(?:trash|offsets)");
     private static final Pattern OFFSET_LINE = Pattern.compile("([a-z-]+) ([0-9]{1,19})\n");
@@ -87,16 +90,42 @@ public final class LogTrash {
     /// background.
     synchronized void add(TopicPartition partition, Uuid topicId) {
         var entry = new Entry(topicId, partition.partition());
-        var lines = new StringBuilder();
-        checkpoints
-                .offsetsOf(partition)
-                .forEach((file, offset) ->
-                        lines.append(file).append(' ').append(offset).append('\n'));
-        AtomicFile.replace(
-                disk, offsetsOf(entry), StandardCharsets.UTF_8.encode(lines.toString()), false);
+        writeOffsets(entry, checkpoints.offsetsOf(partition), false);
         entries.add(entry);
         directories.rename(partition, directoryOf(entry));
         context.backgroundExecutor().execute(() -> sync(entry));
+    }
+
+    private void writeOffsets(Entry entry, Map<String, Long> offsets, boolean durable) {
+        var lines = new StringBuilder();
+        offsets.forEach(
+                (file, offset) -> lines.append(file).append(' ').append(offset).append('\n'));
+        AtomicFile.replace(
+                disk, offsetsOf(entry), StandardCharsets.UTF_8.encode(lines.toString()), durable);
+    }
+
+    /// Durably adds a closed [StagedLog]. After a crash, its offsets file exists only if its
+    /// directory does.
+    synchronized void addStaged(
+            Entry entry, Path directory, Map<String, Long> offsets, long restoreId) {
+        if (entries.contains(entry)) {
+            purge(entry);
+            disk.syncDirectory(root);
+        }
+        entries.add(entry);
+        disk.rename(directory, directoryOf(entry));
+        disk.syncDirectory(root);
+        var stamped = new TreeMap<>(offsets);
+        stamped.put(RESTORE, restoreId);
+        writeOffsets(entry, stamped, true);
+    }
+
+    /// Returns true if the restore with this ID has added the whole log. Blocks.
+    public synchronized boolean isStaged(Entry entry, long restoreId) {
+        return entries.contains(entry)
+                && disk.exists(directoryOf(entry))
+                && disk.exists(offsetsOf(entry))
+                && readOffsets(entry).getOrDefault(RESTORE, -1L) == restoreId;
     }
 
     /// A clean shutdown flushes only open logs, but promises that all records are durable.

@@ -162,6 +162,9 @@ public final class CommandCodec {
             case DeleteAcl(var acl) -> proto.setDeleteAcl(AclCodec.encode(acl));
             case ChangeLink(var change) -> proto.setChangeLink(change);
             case MetadataCommand.ChangeTiering(var change) -> proto.setChangeTiering(change);
+            case MetadataCommand.ChangeBackups(var change) -> proto.setChangeBackups(change);
+            case MetadataCommand.LoadRestoredMetadata load ->
+                    proto.setLoadRestoredMetadata(ImportCodec.encode(load));
             case MetadataCommand.ChangeBalancer(var change) ->
                     proto.setChangeBalancer(BalancerCodec.encode(change));
             case AlterQuotas alter -> proto.setAlterQuotas(QuotaCodec.encode(alter));
@@ -247,6 +250,8 @@ public final class CommandCodec {
             case CREATE_ACL -> new CreateAcl(AclCodec.decode(proto.getCreateAcl()));
             case DELETE_ACL -> new DeleteAcl(AclCodec.decode(proto.getDeleteAcl()));
             case CHANGE_TIERING -> new MetadataCommand.ChangeTiering(proto.getChangeTiering());
+            case CHANGE_BACKUPS -> new MetadataCommand.ChangeBackups(proto.getChangeBackups());
+            case LOAD_RESTORED_METADATA -> ImportCodec.decode(proto.getLoadRestoredMetadata());
             case CHANGE_LINK -> new ChangeLink(proto.getChangeLink());
             case CHANGE_BALANCER ->
                     new MetadataCommand.ChangeBalancer(

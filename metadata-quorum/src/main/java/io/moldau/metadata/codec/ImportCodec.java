@@ -11,6 +11,7 @@ import io.moldau.metadata.ImportCommand.OfferImport;
 import io.moldau.metadata.ImportEntry;
 import io.moldau.metadata.ImportImage;
 import io.moldau.metadata.ImportOffer;
+import io.moldau.metadata.MetadataCommand;
 import io.moldau.metadata.OffsetAndMetadata;
 import io.moldau.metadata.share.command.ShareGroupCodec;
 import io.moldau.proto.kafkaimport.Chunk;
@@ -19,6 +20,7 @@ import io.moldau.proto.kafkaimport.ImportState;
 import io.moldau.proto.kafkaimport.ImportStep;
 import io.moldau.proto.kafkaimport.Offer;
 import io.moldau.proto.metadata.GroupOffsets;
+import io.moldau.proto.metadata.LoadRestoredMetadata;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -51,6 +53,25 @@ final class ImportCodec {
             };
         } catch (InvalidProtocolBufferException e) {
             throw new IllegalArgumentException("an import command cannot be decoded", e);
+        }
+    }
+
+    static LoadRestoredMetadata encode(MetadataCommand.LoadRestoredMetadata load) {
+        var chunk = Chunk.newBuilder();
+        load.entries().forEach(entry -> chunk.addEntries(encodeEntry(entry)));
+        return LoadRestoredMetadata.newBuilder()
+                .setRestoreId(load.restoreId())
+                .setEntries(chunk.build().toByteString())
+                .build();
+    }
+
+    static MetadataCommand.LoadRestoredMetadata decode(LoadRestoredMetadata proto) {
+        try {
+            return new MetadataCommand.LoadRestoredMetadata(
+                    proto.getRestoreId(),
+                    decodeChunk(Chunk.parseFrom(proto.getEntries())).entries());
+        } catch (InvalidProtocolBufferException e) {
+            throw new IllegalArgumentException("the restored metadata is invalid", e);
         }
     }
 

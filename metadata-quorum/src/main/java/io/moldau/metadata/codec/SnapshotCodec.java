@@ -15,6 +15,7 @@ import io.moldau.metadata.ProducerEpoch;
 import io.moldau.metadata.TopicImage;
 import io.moldau.metadata.TransactionImage;
 import io.moldau.metadata.TransactionsImage;
+import io.moldau.metadata.backup.Backups;
 import io.moldau.metadata.balancer.command.BalancerCodec;
 import io.moldau.metadata.link.Links;
 import io.moldau.metadata.machine.MetadataState;
@@ -43,7 +44,7 @@ import org.apache.kafka.common.config.ConfigResource;
 /// ```
 /// header | nodes | topics | trash | configs | groups | offsets by group and topic | transactions
 ///     | users | delegation tokens | ACLs | quotas | links | consumer groups | share groups
-///     | streams groups | balancer | tiered storage | offset history | end
+///     | streams groups | balancer | tiered storage | backups | offset history | end
 /// ```
 ///
 /// Records are sorted by key, so that equal states are encoded as equal bytes. The offset history
@@ -148,6 +149,7 @@ public final class SnapshotCodec {
             write(SnapshotRecord.newBuilder().setBalancer(BalancerCodec.encode(image.balancer())));
         }
         writeTieredLogs(image.tieredLogs());
+        writeBackups(image.backups());
         for (var group : offsets.history().entrySet()) {
             var history = OffsetHistory.newBuilder().setGroup(group.getKey());
             group.getValue()
@@ -164,6 +166,15 @@ public final class SnapshotCodec {
         }
         for (var topic : new TreeMap<>(logs.topics()).values()) {
             write(SnapshotRecord.newBuilder().setTieredTopic(topic.toSnapshot()));
+        }
+    }
+
+    private void writeBackups(Backups backups) throws IOException {
+        if (!backups.state().equals(Backups.EMPTY.state())) {
+            write(SnapshotRecord.newBuilder().setBackupState(backups.state()));
+        }
+        for (var backup : backups.byNumber().values()) {
+            write(SnapshotRecord.newBuilder().setBackup(backup));
         }
     }
 

@@ -113,6 +113,9 @@ final class SnapshotReader {
             case TIERED_TOPIC ->
                     edit.tieredLogs(
                             edit.tieredLogs().with(TieredTopic.of(record.getTieredTopic())));
+            case BACKUP_STATE ->
+                    edit.backups(edit.backups().with(record.getBackupState().toBuilder()));
+            case BACKUP -> edit.backups(edit.backups().with(record.getBackup()));
             case LINKS -> edit.links(Links.of(record.getLinks()));
             case CONSUMER_GROUP -> edit.put(ConsumerGroupCodec.decode(record.getConsumerGroup()));
             case SHARE_GROUP ->

@@ -8,6 +8,7 @@ import io.moldau.metadata.PartitionImage;
 import io.moldau.metadata.ProducerEpoch;
 import io.moldau.metadata.TopicImage;
 import io.moldau.metadata.TransactionImage;
+import io.moldau.metadata.backup.Backups;
 import io.moldau.metadata.tier.TieredLogs;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -73,6 +74,9 @@ public final class ClusterRecovery {
         recovery.recoverProducers(edit, nowMs);
         if (image.supports(FeatureLevel.TIERED_STORAGE)) {
             edit.tieredLogs(recovery.recoverTieredLogs());
+        }
+        if (image.supports(FeatureLevel.BACKUPS)) {
+            edit.backups(recovery.recoverBackups());
         }
         image.topics().stream()
                 .sorted(Comparator.comparing(TopicImage::name))
@@ -150,6 +154,18 @@ public final class ClusterRecovery {
         }
         long generation = logs.state().getLastGeneration() + EPOCH_INCREMENT;
         return logs.with(logs.state().toBuilder().setLastGeneration(generation).build());
+    }
+
+    /// The lost quorum may have completed and deleted backups, and used later numbers.
+    private Backups recoverBackups() {
+        var state = before.backups().state();
+        return before.backups()
+                .with(
+                        state.toBuilder()
+                                .clearRequest()
+                                .clearAttempt()
+                                .setAdopting(true)
+                                .setLastNumber(state.getLastNumber() + EPOCH_INCREMENT));
     }
 
     private TopicImage recoverTopic(TopicImage topic) {

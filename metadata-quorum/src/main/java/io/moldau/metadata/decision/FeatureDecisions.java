@@ -102,6 +102,11 @@ public final class FeatureDecisions {
                         || TieredTopicTracker.enables(command))) {
             return levelTooLow("Tiered storage requires");
         }
+        if ((command instanceof MetadataCommand.ChangeBackups
+                        || command instanceof MetadataCommand.LoadRestoredMetadata)
+                && !image.supports(FeatureLevel.BACKUPS)) {
+            return levelTooLow("Backups require");
+        }
         if (command instanceof ChangeLink && !image.supports(FeatureLevel.CLUSTER_LINKS)) {
             return levelTooLow("Cluster links require");
         }

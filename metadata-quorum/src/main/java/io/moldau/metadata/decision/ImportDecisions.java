@@ -69,7 +69,8 @@ public final class ImportDecisions {
                 edit.put(chunk.isLast() ? progress.withLoaded(chunk.part()) : progress).build());
     }
 
-    private static void load(ImportEntry entry, ClusterImage image, ImageEdit edit) {
+    /// Adds an entry to `edit`, which is based on `image`.
+    public static void load(ImportEntry entry, ClusterImage image, ImageEdit edit) {
         var progress = image.kafkaImport();
         switch (entry) {
             case ImportEntry.NextProducerId(var id) -> edit.reserveProducerId(id - 1);

@@ -35,7 +35,7 @@ public final class TopicDecisions {
         if (existing != null && existing.id().equals(command.topicId())) {
             return accepted(image, new Outcome.TopicPlaced(existing)); // A retry.
         }
-        var rejection = checkNameAndId(command, image);
+        var rejection = checkNameAndId(command.name(), command.topicId(), image);
         if (rejection == null) {
             rejection = checkPartitionsAndReplicas(command, nodes);
         }
@@ -106,8 +106,8 @@ public final class TopicDecisions {
                 : first.replicas().size();
     }
 
-    private static @Nullable Rejected checkNameAndId(CreateTopic command, ClusterImage image) {
-        var name = command.name();
+    /// Returns null if a topic with this name and ID can be created.
+    public static @Nullable Rejected checkNameAndId(String name, Uuid topicId, ClusterImage image) {
         if (image.topic(name) != null) {
             return new Rejected(
                     Errors.TOPIC_ALREADY_EXISTS, "Topic '%s' already exists.".formatted(name));
@@ -124,10 +124,10 @@ public final class TopicDecisions {
                     Errors.INVALID_TOPIC_EXCEPTION,
                     "Topic '%s' collides with existing topic: %s".formatted(name, collidingName));
         }
-        if (command.topicId().equals(Uuid.ZERO_UUID) || image.topic(command.topicId()) != null) {
+        if (topicId.equals(Uuid.ZERO_UUID) || image.topic(topicId) != null) {
             return new Rejected(
                     Errors.INVALID_REQUEST,
-                    "Topic ID %s is reserved or already in use.".formatted(command.topicId()));
+                    "Topic ID %s is reserved or already in use.".formatted(topicId));
         }
         return null;
     }

@@ -38,6 +38,8 @@ import io.moldau.metadata.MetadataCommand.TxnOffsetCommit;
 import io.moldau.metadata.MetadataCommand.UnfenceNode;
 import io.moldau.metadata.MetadataCommand.UnregisterNode;
 import io.moldau.metadata.OffsetBlock;
+import io.moldau.metadata.backup.command.BackupDecisions;
+import io.moldau.metadata.backup.command.RestoreDecisions;
 import io.moldau.metadata.balancer.command.BalancerDecisions;
 import io.moldau.metadata.decision.ConfigDecisions;
 import io.moldau.metadata.decision.Decision;
@@ -117,6 +119,8 @@ public final class MetadataMachine {
             case MetadataCommand.ShareCommand share -> ShareGroupDecisions.decide(share, image);
             case MetadataCommand.ChangeTiering(var change) ->
                     TieringDecisions.decide(change, image);
+            case MetadataCommand.ChangeBackups(var change) -> BackupDecisions.decide(change, image);
+            case MetadataCommand.LoadRestoredMetadata load -> RestoreDecisions.load(load, image);
             case ChangeLink change -> LinkDecisions.decide(change, image);
             case MetadataCommand.ChangeBalancer change -> BalancerDecisions.decide(change, image);
             case SecurityCommand security -> SecurityDecisions.decide(security, image);

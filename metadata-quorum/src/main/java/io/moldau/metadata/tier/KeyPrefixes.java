@@ -1,14 +1,21 @@
 package io.moldau.metadata.tier;
 
 import io.moldau.proto.tiering.TieredLog;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /// The prefixes of a cluster's keys in the object store.
 ///
 /// ```
 /// <cluster id>/topics/<topic id>/<generation>/<partition>/    the segments of a partition
 /// <cluster id>/markers/<topic id>/<generation>/               the markers of the store
+/// <cluster id>/backups/                                       the objects of backups
 /// ```
 public final class KeyPrefixes {
+    private static final Pattern CLUSTER = Pattern.compile("[\\w=-]+");
+    private static final Pattern ESCAPED = Pattern.compile("=([0-9a-f]{1,4})=");
+
     private KeyPrefixes() {}
 
     public static String ofTopics(String clusterId) {
@@ -26,6 +33,27 @@ public final class KeyPrefixes {
     /// Has a topic ID, because operators may give two clusters the same cluster ID.
     static String ofMarkers(String clusterId, String topicId, long generation) {
         return ofCluster(clusterId) + "markers/" + topicId + "/" + generation + "/";
+    }
+
+    /// @param prefix that of a topic or of markers
+    public static long generationOf(String prefix) {
+        return Long.parseLong(prefix.split("/", -1)[3]);
+    }
+
+    public static boolean isOfMarkers(String prefix) {
+        return prefix.split("/", -1)[1].equals("markers");
+    }
+
+    /// Returns the cluster ID for the first part of a key, or empty if no cluster has that prefix.
+    public static Optional<String> clusterOf(String part) {
+        return Optional.of(part)
+                .filter(CLUSTER.asMatchPredicate())
+                .map(_ ->
+                        ESCAPED.matcher(part)
+                                .replaceAll(code ->
+                                        Matcher.quoteReplacement(
+                                                Character.toString(
+                                                        Integer.parseInt(code.group(1), 16)))));
     }
 
     /// An operator may choose any text as the cluster ID. Characters that Kafka's IDs do not have

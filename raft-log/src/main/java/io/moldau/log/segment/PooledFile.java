@@ -6,7 +6,9 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicIntegerFieldUpdater;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// A segment file that is kept open only while it is in use or was used recently.
@@ -40,6 +42,8 @@ public final class PooledFile implements ByteSource {
 
     /// The descriptor that the pool returned last, until a descriptor is closed.
     volatile @Nullable OpenFile latest;
+
+    private volatile List<FileHold> holds = List.of();
 
     /// @param extension the file extension from [SegmentNames], such as `.log`
     /// @param stateSuffix the suffix after the extension while the file is not yet or no longer in
@@ -119,6 +123,17 @@ public final class PooledFile implements ByteSource {
     /// @throws UncheckedIOException if the file is missing, or on a disk error
     public OpenFile acquire() {
         return pool.acquire(this);
+    }
+
+    /// Keeps the file's content readable, even if it is deleted. Only the owner may call this.
+    public synchronized FileHold hold() {
+        var hold = new FileHold(this);
+        holds = Stream.concat(holds.stream(), Stream.of(hold)).toList();
+        return hold;
+    }
+
+    synchronized void onReleased(FileHold released) {
+        holds = holds.stream().filter(hold -> !hold.equals(released)).toList();
     }
 
     /// Creates the file if it is missing.
@@ -233,6 +248,7 @@ public final class PooledFile implements ByteSource {
 
     /// Marks the file as deleted and, if it exists, adds the `.deleted` suffix.
     void renameForDeletion() {
+        holds.forEach(FileHold::beforeRemoval);
         deleted = true;
         pool.evict(this);
         if (!stateSuffix.endsWith(SegmentNames.DELETED)) {
@@ -251,6 +267,7 @@ public final class PooledFile implements ByteSource {
 
     /// Marks the file as deleted without renaming it, because its whole directory is being deleted.
     public void abandon() {
+        holds.forEach(FileHold::beforeRemoval);
         deleted = true;
         pool.evict(this);
     }
@@ -258,6 +275,7 @@ public final class PooledFile implements ByteSource {
     /// Deletes the file immediately. A later file with the same name is treated as a different
     /// file.
     public void remove() {
+        holds.forEach(FileHold::beforeRemoval);
         onReplaced();
         disk.delete(path());
     }

@@ -53,6 +53,7 @@ public final class Partition implements MovableLog {
     private final AppendsAwaitingLeadership awaitingLeadership;
     private List<Runnable> observers = List.of();
     private @Nullable RemoteTimestamps remoteTimestamps;
+    private final PendingCut pendingCut = new PendingCut();
 
     Partition(
             ReplicaContext context,
@@ -66,11 +67,11 @@ public final class Partition implements MovableLog {
         this.logManager = logManager;
         this.traffic = traffic;
         this.replica = new Replica(context, logManager, config, new DelayedRequestNotifier(), view);
-        this.transactionAppender = new TransactionAppender(context, replica, image);
+        this.transactionAppender = new TransactionAppender(context, replica, image, pendingCut);
         this.linkCheck = new LinkWriteCheck(context.name().topic(), replica, image);
         this.appender = new LeaderAppender(context, replica, transactionAppender, linkCheck);
         this.tier = new PartitionTier(replica, remoteLogs);
-        this.recordDeleter = new RecordDeleter(context, replica, linkCheck, tier);
+        this.recordDeleter = new RecordDeleter(context, replica, linkCheck, tier, pendingCut);
         this.awaitingLeadership = new AppendsAwaitingLeadership(context, replica, this::notLeader);
     }
 
@@ -335,6 +336,13 @@ public final class Partition implements MovableLog {
         if (waiter != null && waiter.wantsMore(item)) {
             delayedFetches.add(waiter, item);
         }
+    }
+
+    /// Runs `cut` on the shard, before any change of the log that depends on later metadata. Must
+    /// be called by the thread that applies metadata.
+    public void cut(Runnable cut) {
+        pendingCut.set(cut);
+        shard().offer(pendingCut::run);
     }
 
     /// Calls `observer` whenever records are committed, the role changes or the log fails. It must

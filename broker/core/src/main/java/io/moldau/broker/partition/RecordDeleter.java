@@ -22,11 +22,17 @@ public final class RecordDeleter {
     private final Replica replica;
     private final PartitionTier tier;
     private final LinkWriteCheck linkCheck;
+    private final PendingCut pendingCut;
     private final DelayedAcks<RecordDeletionResult> delayed;
     private boolean isFollowingSource;
 
     RecordDeleter(
-            ReplicaContext context, Replica replica, LinkWriteCheck linkCheck, PartitionTier tier) {
+            ReplicaContext context,
+            Replica replica,
+            LinkWriteCheck linkCheck,
+            PartitionTier tier,
+            PendingCut pendingCut) {
+        this.pendingCut = pendingCut;
         this.context = context;
         this.tier = tier;
         this.linkCheck = linkCheck;
@@ -42,6 +48,7 @@ public final class RecordDeleter {
     /// `callback` once the low watermark has reached the new log start offset. Must run on the
     /// shard thread.
     public void delete(long offset, int timeoutMs, Consumer<RecordDeletionResult> callback) {
+        pendingCut.run();
         var state = tier.state();
         if (linkCheck.isCopy()) {
             callback.accept(RecordDeletionResult.failed(Errors.POLICY_VIOLATION));

@@ -38,6 +38,7 @@ final class TransactionAppender {
     private final ReplicaContext context;
     private final Replica replica;
     private final Supplier<ClusterImage> image;
+    private final PendingCut pendingCut;
     private final PartitionId partition;
     private final FirstSequences firstSequences = new FirstSequences();
 
@@ -46,7 +47,12 @@ final class TransactionAppender {
 
     /// @param image supplies an image that is at least as new as any response that this node has
     ///   sent
-    TransactionAppender(ReplicaContext context, Replica replica, Supplier<ClusterImage> image) {
+    TransactionAppender(
+            ReplicaContext context,
+            Replica replica,
+            Supplier<ClusterImage> image,
+            PendingCut pendingCut) {
+        this.pendingCut = pendingCut;
         this.context = context;
         this.replica = replica;
         this.image = image;
@@ -103,6 +109,7 @@ final class TransactionAppender {
         long producerId = producer.producerId();
         short epoch = producer.epoch();
         var transactions = image.get().transactions();
+        pendingCut.run();
         if (transactions.includes(producer, partition)) {
             if (openEpoch >= 0) {
                 endPrevious(new ProducerEpoch(producerId, openEpoch), transactions);
@@ -178,6 +185,7 @@ final class TransactionAppender {
             // An image from before this leadership may lack transactions of the previous leader.
             return 0;
         }
+        pendingCut.run();
         var transactions = currentImage.transactions();
         int ended = 0;
         for (var open : replica.logHandle().log().transactions().open()) {
@@ -221,6 +229,7 @@ final class TransactionAppender {
     ///   needs no further marker
     /// @throws KafkaStorageException see [Replica#append]
     AppendResult writeMarker(DecidedTransaction decided) {
+        pendingCut.run();
         var producer = decided.producer();
         var log = replica.logHandle().log();
         if (log.transactions().openEpochOf(producer.producerId()) != producer.epoch()) {

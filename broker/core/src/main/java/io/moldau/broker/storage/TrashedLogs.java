@@ -51,7 +51,7 @@ public final class TrashedLogs {
                 }
             }
         }
-        var replicas = new HashSet<AssignedReplicas.Id>();
+        var replicas = new HashSet<>(locations.keySet());
         for (var trashed : initial.trash().all()) {
             for (int i = 0; i < trashed.topic().partitions().size(); i++) {
                 var id = new AssignedReplicas.Id(trashed.id(), i);
@@ -70,8 +70,12 @@ public final class TrashedLogs {
         return new AssignedReplicas.Id(entry.topicId(), entry.partition());
     }
 
-    /// Returns true if the replica is assigned to this node, in the trash or restored from it.
+    /// Returns true if the replica is assigned to this node: in the trash, in a restore from a
+    /// backup, or after either.
     private boolean isKept(AssignedReplicas.Id id, ClusterImage current) {
+        if (current.backups().restores(id.topicId(), id.partition(), nodeId)) {
+            return true;
+        }
         var trashed = current.trash().get(id.topicId());
         TopicImage topic = trashed == null ? current.topic(id.topicId()) : trashed.topic();
         return topic != null
@@ -85,6 +89,14 @@ public final class TrashedLogs {
 
     void onTrashed(AssignedReplicas.Id id, DataDir directory) {
         locations.put(id, directory);
+    }
+
+    /// Records the directory to which a replica is downloaded from a backup. Must be called before
+    /// its log enters the trash.
+    public void onStaging(Uuid topicId, int partition, DataDir directory) {
+        var id = new AssignedReplicas.Id(topicId, partition);
+        locations.put(id, directory);
+        assigned.add(id);
     }
 
     /// Returns the directory in which a restored replica must be opened, or null for any.

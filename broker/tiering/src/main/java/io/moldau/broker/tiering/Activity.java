@@ -17,7 +17,7 @@ import org.slf4j.event.Level;
 
 /// A kind of background work of which one attempt runs at a time, with an exponential backoff after
 /// failures. Thread-safe.
-final class Activity {
+public final class Activity {
     private static final RateLimitedLogger FAILURES =
             new RateLimitedLogger(LoggerFactory.getLogger(Activity.class), Level.WARN);
     private static final long BACKOFF_MS_MIN = 500;
@@ -33,14 +33,14 @@ final class Activity {
 
     /// @param name completes the sentence "failed to"
     /// @param subject the partition or the store that the work is for
-    Activity(String name, Object subject, Clock clock) {
+    public Activity(String name, Object subject, Clock clock) {
         this.name = name;
         this.subject = subject;
         this.clock = clock;
     }
 
     /// Runs a blocking call on `executor`.
-    static <T> CompletableFuture<T> call(Executor executor, Call<T> call) {
+    public static <T> CompletableFuture<T> call(Executor executor, Call<T> call) {
         try {
             return CompletableFuture.supplyAsync(
                     () -> {
@@ -56,14 +56,14 @@ final class Activity {
         }
     }
 
-    synchronized boolean isReady() {
+    public synchronized boolean isReady() {
         return !isRunning && clock.monotonicMs() >= notBeforeMs;
     }
 
     /// Starts an attempt if [#isReady()].
     ///
     /// @param onSuccess runs on any thread
-    void start(Supplier<CompletableFuture<?>> attempt, Runnable onSuccess) {
+    public void start(Supplier<CompletableFuture<?>> attempt, Runnable onSuccess) {
         synchronized (this) {
             if (!isReady()) {
                 return;
@@ -108,13 +108,13 @@ final class Activity {
     }
 
     /// Forgets the failures, because the work is no longer due.
-    synchronized void clearFailure() {
+    public synchronized void clearFailure() {
         failure = null;
         backoffMs = BACKOFF_MS_MIN;
     }
 
     /// Returns null unless the last attempt has failed.
-    synchronized @Nullable TieringFailure failure() {
+    public synchronized @Nullable TieringFailure failure() {
         return failure;
     }
 }

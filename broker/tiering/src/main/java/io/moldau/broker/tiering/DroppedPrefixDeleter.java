@@ -1,8 +1,6 @@
 package io.moldau.broker.tiering;
 
 import io.moldau.env.Invariant;
-import io.moldau.metadata.ClusterImage;
-import io.moldau.metadata.NodeImage;
 import io.moldau.metadata.tier.KeyPrefixes;
 import io.moldau.proto.tiering.TieringChange;
 import java.io.IOException;
@@ -13,7 +11,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /// Deletes the objects of topics that are deleted or no longer tiered. The live broker with the
-/// lowest ID does that. Thread-safe.
+/// lowest ID does that, once no backup needs them. Thread-safe.
 ///
 /// An upload may have been in flight, so each prefix is emptied again after a delay. Only then is
 /// it removed from the metadata.
@@ -35,7 +33,7 @@ final class DroppedPrefixDeleter {
     void tick() {
         var image = context.commands().metadata().image();
         var state = image.tieredLogs().state();
-        if (state.getDroppedPrefixesCount() == 0 || !isResponsible(image)) {
+        if (state.getDroppedPrefixesCount() == 0 || image.firstLiveBroker() != nodeId) {
             emptiedAtMs.clear();
             deletion.clearFailure();
             return;
@@ -49,6 +47,10 @@ final class DroppedPrefixDeleter {
                     prefix.startsWith(KeyPrefixes.ofCluster(image.clusterId())),
                     "%s is a prefix of another cluster",
                     prefix);
+            if (image.backups().pins(KeyPrefixes.generationOf(prefix))
+                    && !KeyPrefixes.isOfMarkers(prefix)) {
+                continue;
+            }
             var emptiedMs = emptiedAtMs.get(prefix);
             if (emptiedMs == null
                     || context.clock().monotonicMs() - emptiedMs
@@ -57,15 +59,6 @@ final class DroppedPrefixDeleter {
                 return;
             }
         }
-    }
-
-    private boolean isResponsible(ClusterImage image) {
-        return image.brokers().stream()
-                        .filter(node -> !node.fenced())
-                        .mapToInt(NodeImage::id)
-                        .min()
-                        .orElse(-1)
-                == nodeId;
     }
 
     private CompletableFuture<?> delete(String prefix, boolean isLastPass) {

@@ -3,24 +3,28 @@ package io.moldau.broker.tiering;
 import io.moldau.broker.objectstore.StoredObject;
 import io.moldau.broker.tiering.format.SegmentKey;
 import io.moldau.broker.tiering.format.SegmentReader;
+import io.moldau.metadata.backup.Backups;
 import java.io.IOException;
 import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 
 /// One pass over a partition's objects that deletes those which are not committed and never can be,
-/// or whose records are deleted. Each rule stays true however the metadata changes later, so the
-/// state may be of any age. Blocks.
+/// or whose records are deleted and in no backup. Each rule stays true however the metadata changes
+/// later, so the state may be of any age. Blocks.
 final class ObjectSweep {
     private record Listed(SegmentKey key, StoredObject object) {}
 
     private final SegmentReader reader;
     private final Leadership leadership;
+    private final Backups backups;
     private final LongAdder deletions;
 
     /// The last object that was kept.
     private @Nullable Listed previous;
 
-    ObjectSweep(SegmentReader reader, Leadership leadership, LongAdder deletions) {
+    /// @param backups at least as new as `leadership`
+    ObjectSweep(SegmentReader reader, Leadership leadership, Backups backups, LongAdder deletions) {
+        this.backups = backups;
         this.reader = reader;
         this.leadership = leadership;
         this.deletions = deletions;
@@ -33,7 +37,9 @@ final class ObjectSweep {
                 leadership.log(),
                 (key, object) -> {
                     if (key.endOffset() <= startOffset) {
-                        delete(object);
+                        if (!backups.pins(leadership.log(), key.startOffset(), key.endOffset())) {
+                            delete(object);
+                        }
                     } else if (whole) {
                         check(new Listed(key, object));
                     }

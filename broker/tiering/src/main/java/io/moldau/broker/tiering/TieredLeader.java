@@ -109,7 +109,11 @@ final class TieredLeader {
         boolean hasDeleted =
                 log.getDeletedOffset() < log.getStartOffset() && log.getNextNumber() > 0;
         boolean sweeps = nowMs() >= sweepDueMs;
-        if ((!hasDeleted && !sweeps) || !deletion.isReady() || !context.marker().isFound()) {
+        var backups = context.commands().metadata().image().backups();
+        if ((!hasDeleted && !sweeps)
+                || backups.suspendsDeletion()
+                || !deletion.isReady()
+                || !context.marker().isFound()) {
             return;
         }
         long intervalMs = context.options().sweepIntervalMs();
@@ -123,6 +127,7 @@ final class TieredLeader {
                                             new ObjectSweep(
                                                             context.reader(),
                                                             leadership,
+                                                            backups,
                                                             stats.deletions())
                                                     .run(sweeps);
                                             return LogChange.newBuilder()

@@ -8,20 +8,20 @@ import java.util.concurrent.CompletableFuture;
 
 /// Limits a node's concurrent uploads and their rate. Partitions get their turns in order, and hold
 /// no file while they wait. Thread-safe.
-final class UploadSlots {
+public final class UploadSlots {
     private final ReplicationThrottle rate;
     private final Clock clock;
     private final Queue<CompletableFuture<Void>> waiting = new ArrayDeque<>();
     private int free;
 
-    UploadSlots(int count, ReplicationThrottle rate, Clock clock) {
+    public UploadSlots(int count, ReplicationThrottle rate, Clock clock) {
         this.free = count;
         this.rate = rate;
         this.clock = clock;
     }
 
     /// Completes when the caller has a slot, which it must release.
-    CompletableFuture<Void> acquire() {
+    public CompletableFuture<Void> acquire() {
         var slot = new CompletableFuture<Void>();
         synchronized (this) {
             waiting.add(slot);
@@ -30,7 +30,7 @@ final class UploadSlots {
         return slot;
     }
 
-    void release(long uploadedBytes) {
+    public void release(long uploadedBytes) {
         synchronized (this) {
             free++;
             rate.consume(uploadedBytes, clock.monotonicNanos());
@@ -39,7 +39,7 @@ final class UploadSlots {
     }
 
     /// Must also be called periodically, for the rate limit.
-    void grant() {
+    public void grant() {
         while (true) {
             CompletableFuture<Void> slot;
             synchronized (this) {

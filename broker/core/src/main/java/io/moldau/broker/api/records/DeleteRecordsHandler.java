@@ -10,7 +10,9 @@ import io.moldau.broker.partition.ReplicaManager;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.message.DeleteRecordsRequestData;
@@ -28,11 +30,34 @@ import org.apache.kafka.common.protocol.Errors;
 /// responds before the offset is persisted.
 ///
 /// - v2: flexible versions
-public record DeleteRecordsHandler(ReplicaManager replicaManager)
+///
+/// @param catchUp completes when this node has applied all acknowledged metadata
+public record DeleteRecordsHandler(
+        ReplicaManager replicaManager, Supplier<CompletableFuture<?>> catchUp)
         implements RequestHandler<DeleteRecordsRequestData, DeleteRecordsResponseData> {
+    private static final long CATCH_UP_MS_MAX = 5_000;
+
+    /// Kafka Streams deletes records once it has committed their offsets. A backup that began
+    /// before that commit needs them, so this node must learn of the backup first.
     @Override
     public CompletableFuture<DeleteRecordsResponseData> handle(
             RequestContext context, DeleteRecordsRequestData request) {
+        var backups = replicaManager.image().backups().state();
+        if (backups.getLastNumber() == 0 && !backups.hasRequest()) {
+            return delete(request);
+        }
+        return catchUp.get()
+                .thenApply(_ -> true)
+                .orTimeout(CATCH_UP_MS_MAX, TimeUnit.MILLISECONDS)
+                .handle((_, failure) -> failure == null)
+                .thenCompose(isCurrent ->
+                        isCurrent
+                                ? delete(request)
+                                : CompletableFuture.completedFuture(
+                                        errorResponse(request, Errors.REQUEST_TIMED_OUT, "")));
+    }
+
+    private CompletableFuture<DeleteRecordsResponseData> delete(DeleteRecordsRequestData request) {
         var response = new DeleteRecordsResponseData();
         var futures = new ArrayList<CompletableFuture<?>>();
         for (var topic : distinctTopics(request)) {

@@ -36,7 +36,7 @@ public final class RecordHandlers {
                                 config.find(ReplicaSettings.REPLICA_SELECTOR_CLASS).orElse("")),
                         readableTopics),
                 new ListOffsetsHandler(replicaManager),
-                new DeleteRecordsHandler(replicaManager),
+                new DeleteRecordsHandler(replicaManager, node.store()::barrier),
                 new OffsetForLeaderEpochHandler(replicaManager),
                 new DescribeProducersHandler(replicaManager));
     }

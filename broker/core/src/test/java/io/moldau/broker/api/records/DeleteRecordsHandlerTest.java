@@ -8,6 +8,7 @@ import io.moldau.broker.partition.ReplicaManagerFixture;
 import io.moldau.log.LogConfig;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.message.DeleteRecordsRequestData;
 import org.apache.kafka.common.message.DeleteRecordsRequestData.DeleteRecordsPartition;
 import org.apache.kafka.common.message.DeleteRecordsRequestData.DeleteRecordsTopic;
@@ -50,7 +51,11 @@ class DeleteRecordsHandlerTest {
         var request = new DeleteRecordsRequestData().setTimeoutMs(1_000).setTopics(List.of(topic));
 
         // when
-        var response = call(new DeleteRecordsHandler(fixture.replicaManager()), 2, request);
+        var response =
+                call(
+                        new DeleteRecordsHandler(fixture.replicaManager(), CompletableFuture::new),
+                        2,
+                        request);
 
         // then
         var partition = response.topics().iterator().next().partitions().iterator().next();

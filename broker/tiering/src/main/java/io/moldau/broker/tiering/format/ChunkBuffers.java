@@ -15,7 +15,7 @@ public final class ChunkBuffers {
         this.chunkBytes = chunkBytes;
     }
 
-    int chunkBytes() {
+    public int chunkBytes() {
         return chunkBytes;
     }
 

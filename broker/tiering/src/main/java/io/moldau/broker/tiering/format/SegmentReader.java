@@ -112,6 +112,26 @@ public final class SegmentReader {
         readVerified(keyOf(log, segment), chunk.getPosition(), target, chunk.getCrc());
     }
 
+    public static int objectBytes(RemoteSegment segment) {
+        return segment.getRecordsBytes() + segment.getIndexBytes() + Trailer.BYTES;
+    }
+
+    /// Reads a whole object into `target`, whose limit must be its [size][#objectBytes].
+    public void readObject(TieredLog log, RemoteSegment segment, ByteBuffer target)
+            throws IOException {
+        for (var chunk : index(log, segment).getChunksList()) {
+            readChunk(log, segment, chunk, target.slice(chunk.getPosition(), chunk.getSizeBytes()));
+        }
+        int indexAt = segment.getRecordsBytes();
+        readVerified(
+                keyOf(log, segment),
+                indexAt,
+                target.slice(indexAt, segment.getIndexBytes()),
+                segment.getIndexCrc());
+        new Trailer(segment.getIndexBytes(), segment.getIndexCrc())
+                .writeTo(target.slice(indexAt + segment.getIndexBytes(), Trailer.BYTES));
+    }
+
     /// Reads twice before it reports corruption, because the transfer may have been at fault.
     private void readVerified(String key, long position, ByteBuffer target, int crc)
             throws IOException {

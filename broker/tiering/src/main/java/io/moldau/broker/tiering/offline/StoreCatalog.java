@@ -23,7 +23,6 @@ public final class StoreCatalog {
     private static final int PAGE_OBJECTS = 1_000;
     private static final Pattern KEY =
             Pattern.compile("([\\w=-]+)/topics/([\\w-]+)/(\\d{1,18})/(\\d{1,9})/([^/]+)");
-    private static final Pattern ESCAPED = Pattern.compile("=([0-9a-f]{1,4})=");
 
     /// Sorts after the name of every segment.
     private static final String LAST_NAME = "~";
@@ -93,11 +92,7 @@ public final class StoreCatalog {
     }
 
     private static StoredLog logOf(Matcher parts) {
-        var clusterId =
-                ESCAPED.matcher(parts.group(1))
-                        .replaceAll(code ->
-                                Matcher.quoteReplacement(
-                                        Character.toString(Integer.parseInt(code.group(1), 16))));
+        var clusterId = KeyPrefixes.clusterOf(parts.group(1)).orElseThrow();
         return new StoredLog(
                 clusterId,
                 null,

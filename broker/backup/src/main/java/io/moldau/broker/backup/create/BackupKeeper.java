@@ -1,0 +1,216 @@
+package io.moldau.broker.backup.create;
+
+import io.moldau.broker.backup.format.BackupCatalog;
+import io.moldau.broker.backup.format.BackupException;
+import io.moldau.broker.backup.format.BackupKeys;
+import io.moldau.broker.backup.work.BackupContext;
+import io.moldau.broker.tiering.Activity;
+import io.moldau.metadata.ClusterImage;
+import io.moldau.metadata.backup.Backups;
+import io.moldau.proto.backup.Adoption;
+import io.moldau.proto.backup.Backup;
+import io.moldau.proto.backup.BackupChange;
+import java.io.IOException;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Makes the store agree with the list of backups: writes and deletes manifests, applies the
+/// retention and sweeps. The first live broker does that. Thread-safe.
+public final class BackupKeeper {
+    private static final Logger LOGGER = LoggerFactory.getLogger(BackupKeeper.class);
+
+    private final BackupContext context;
+    private final Activity publication;
+    private final Activity deletion;
+    private final Activity sweep;
+
+    /// When this node had deleted the manifest of each backup that is being deleted.
+    private final Map<Long, Long> unlistedAtMs = new ConcurrentHashMap<>();
+
+    private volatile long sweepDueMs = Long.MIN_VALUE;
+
+    public BackupKeeper(BackupContext context) {
+        this.context = context;
+        this.publication =
+                new Activity("list a backup in the object store", "backup", context.clock());
+        this.deletion = new Activity("delete a backup", "backup", context.clock());
+        this.sweep =
+                new Activity("delete the objects of deleted backups", "backup", context.clock());
+    }
+
+    public synchronized void tick(ClusterImage image) {
+        var backups = image.backups();
+        if (context.store() == null || image.firstLiveBroker() != context.nodeId()) {
+            activities().forEach(Activity::clearFailure);
+            sweepDueMs = Long.MIN_VALUE;
+        } else if (backups.state().getAdopting()) {
+            publication.start(
+                    () -> context.call(() -> adopt(backups)).thenCompose(context::submit),
+                    () -> {});
+        } else if (backups.state().getLastNumber() > 0) {
+            unlistedAtMs.keySet().retainAll(backups.byNumber().keySet());
+            publish(backups);
+            delete(backups);
+            if (context.clock().monotonicMs() >= sweepDueMs && sweep.isReady()) {
+                sweepDueMs = context.clock().monotonicMs() + context.options().sweepIntervalMs();
+                sweep.start(
+                        () ->
+                                context.call(() -> BackupSweep.run(context.ownBackups(), backups))
+                                        .whenComplete((_, cause) -> {
+                                            if (cause != null) {
+                                                sweepDueMs = Long.MIN_VALUE;
+                                            }
+                                        }),
+                        () -> {});
+            }
+        }
+    }
+
+    /// A store without any of the known backups is more likely the wrong one.
+    private BackupChange.Builder adopt(Backups known) throws IOException {
+        var store = context.ownBackups();
+        var entries = BackupCatalog.list(store.store(), store.keys().clusterId());
+        if (entries.isEmpty() && !known.complete().isEmpty()) {
+            throw new BackupException(
+                    "The store has none of this cluster's backups. Correct remote.storage.url, or remove them from the list with 'moldau backup delete'.");
+        }
+        var adoption = Adoption.newBuilder();
+        for (var entry : entries) {
+            var before = known.byNumber().get(entry.number());
+            var backup =
+                    entry.backup() == null
+                                    || (before != null
+                                            && before.getState() == Backup.State.DELETING)
+                            ? before
+                            : entry.backup();
+            if (backup != null) {
+                adoption.addBackups(backup);
+            }
+        }
+        return BackupChange.newBuilder().setAdopt(adoption);
+    }
+
+    private void publish(Backups backups) {
+        inState(backups, Backup.State.PUBLISHING)
+                .findFirst()
+                .ifPresentOrElse(
+                        backup ->
+                                publication.start(
+                                        () ->
+                                                context.call(
+                                                                () -> {
+                                                                    context.ownBackups()
+                                                                            .writeManifest(backup);
+                                                                    return BackupChange.newBuilder()
+                                                                            .setPublish(
+                                                                                    backup
+                                                                                            .getNumber());
+                                                                })
+                                                        .thenCompose(context::submit),
+                                        () ->
+                                                LOGGER.atInfo()
+                                                        .addKeyValue("id", BackupKeys.idOf(backup))
+                                                        .addKeyValue(
+                                                                "uploadedBytes",
+                                                                backup.getUploadedBytes())
+                                                        .log("backup complete")),
+                        publication::clearFailure);
+    }
+
+    private static Stream<Backup> inState(Backups backups, Backup.State state) {
+        return backups.byNumber().values().stream().filter(backup -> backup.getState() == state);
+    }
+
+    private void delete(Backups backups) {
+        if (!deletion.isReady()) {
+            return;
+        }
+        var expired = expired(backups);
+        if (expired.isPresent()) {
+            deletion.start(
+                    () ->
+                            context.submit(
+                                    BackupChange.newBuilder().setDelete(expired.get().getNumber())),
+                    () -> {});
+            return;
+        }
+        var deleting = inState(backups, Backup.State.DELETING).toList();
+        var listed =
+                deleting.stream()
+                        .filter(backup -> !unlistedAtMs.containsKey(backup.getNumber()))
+                        .findFirst();
+        if (listed.isPresent()) {
+            deletion.start(
+                    () -> unlist(listed.get()),
+                    () ->
+                            unlistedAtMs.put(
+                                    listed.get().getNumber(), context.clock().monotonicMs()));
+        } else if (!backups.state().hasAttempt()) {
+            deleting.stream()
+                    .filter(this::hasNoWritesInFlight)
+                    .findFirst()
+                    .ifPresent(backup ->
+                            deletion.start(
+                                    () ->
+                                            unlist(backup)
+                                                    .thenCompose(_ ->
+                                                            context.submit(
+                                                                    BackupChange.newBuilder()
+                                                                            .setForget(
+                                                                                    backup
+                                                                                            .getNumber()))),
+                                    () -> onForgotten(backup)));
+        }
+    }
+
+    /// The newest scheduled backup never expires, nor does one that an operator has created.
+    private Optional<Backup> expired(Backups backups) {
+        long retentionMs = context.options().schedule().get().retentionMs();
+        var scheduled =
+                backups.complete().stream()
+                        .filter(backup -> backup.getRequest().getScheduled())
+                        .toList();
+        return scheduled.stream()
+                .limit(retentionMs < 0 ? 0 : Math.max(0, scheduled.size() - 1))
+                .filter(backup ->
+                        context.clock().wallMs() - backup.getBegunMs() > retentionMs
+                                && !backups.isBeingRead(backup))
+                .findFirst();
+    }
+
+    /// Until then, writes that timed out could list the backup again.
+    private boolean hasNoWritesInFlight(Backup backup) {
+        long delayMs = context.options().deletionDelayMs();
+        return context.clock().wallMs() - backup.getCompletedMs() > 2 * delayMs
+                || context.clock().monotonicMs() - unlistedAtMs.get(backup.getNumber()) >= delayMs;
+    }
+
+    private CompletableFuture<Boolean> unlist(Backup backup) {
+        return context.call(() -> {
+            var store = context.ownBackups();
+            store.store().delete(store.keys().manifest(BackupKeys.idOf(backup)));
+            store.store().delete(store.keys().of(backup.getMetadata().getKey()));
+            return true;
+        });
+    }
+
+    /// A sweep reads the lists of all backups, so it does not follow each expiry.
+    private synchronized void onForgotten(Backup backup) {
+        long retentionMs = context.options().schedule().get().retentionMs();
+        if (!backup.getRequest().getScheduled()
+                || retentionMs < 0
+                || context.clock().wallMs() - backup.getBegunMs() <= retentionMs) {
+            sweepDueMs = Long.MIN_VALUE;
+        }
+        LOGGER.atInfo().addKeyValue("id", BackupKeys.idOf(backup)).log("backup deleted");
+    }
+
+    public Stream<Activity> activities() {
+        return Stream.of(publication, deletion, sweep);
+    }
+}

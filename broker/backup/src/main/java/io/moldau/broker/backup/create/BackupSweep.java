@@ -1,0 +1,72 @@
+package io.moldau.broker.backup.create;
+
+import io.moldau.broker.backup.format.BackupKeys;
+import io.moldau.broker.backup.format.BackupStore;
+import io.moldau.broker.objectstore.StoredObject;
+import io.moldau.metadata.backup.Backups;
+import io.moldau.proto.backup.Piece;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/// One pass that deletes the objects to which no backup refers or can ever refer. An attempt shares
+/// only objects of the backups that existed when it began and of unsettled attempts, so the state
+/// may be of any age. Blocks.
+final class BackupSweep {
+    private BackupSweep() {}
+
+    /// Returns the number of objects that were deleted.
+    static int run(BackupStore store, Backups backups) throws IOException {
+        var keys = store.keys();
+        var live = new HashMap<String, Set<Piece>>();
+        for (var backup : backups.byNumber().values()) {
+            for (var log : store.readLogs(backup)) {
+                live.computeIfAbsent(keys.pieces(log), _ -> new HashSet<>())
+                        .addAll(
+                                log.getPiecesList().stream()
+                                        .map(BackupSweep::withoutSize)
+                                        .toList());
+            }
+        }
+        var unused = new ArrayList<String>();
+        for (var prefix :
+                List.of(
+                        BackupKeys.MANIFESTS,
+                        BackupKeys.METADATA,
+                        BackupKeys.LOGS,
+                        BackupKeys.RECORDS)) {
+            store.list(
+                    keys.of(prefix),
+                    object -> {
+                        long number = BackupKeys.numberOf(object).orElse(Long.MAX_VALUE);
+                        if (number <= backups.state().getSettledNumber()
+                                && !backups.byNumber().containsKey(number)
+                                && !isShared(object, live)) {
+                            unused.add(object.key());
+                        }
+                    });
+        }
+        for (var key : unused) {
+            store.store().delete(key);
+        }
+        return unused.size();
+    }
+
+    /// Ignores the size, so that a truncated object is kept for its repair.
+    private static boolean isShared(StoredObject object, Map<String, Set<Piece>> live) {
+        var pieces = live.get(object.key().substring(0, object.key().lastIndexOf('/') + 1));
+        return pieces != null
+                && BackupKeys.parsePiece(object)
+                        .map(BackupSweep::withoutSize)
+                        .filter(pieces::contains)
+                        .isPresent();
+    }
+
+    private static Piece withoutSize(Piece piece) {
+        return piece.toBuilder().clearSizeBytes().build();
+    }
+}

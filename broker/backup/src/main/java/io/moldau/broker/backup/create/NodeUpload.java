@@ -1,0 +1,268 @@
+package io.moldau.broker.backup.create;
+
+import io.moldau.broker.backup.format.BackupException;
+import io.moldau.broker.backup.format.BackupKeys;
+import io.moldau.broker.backup.format.BackupStore;
+import io.moldau.broker.backup.work.BackupContext;
+import io.moldau.broker.backup.work.Lanes;
+import io.moldau.broker.backup.work.NodeProgress;
+import io.moldau.broker.tiering.Activity;
+import io.moldau.broker.tiering.UploadSlots;
+import io.moldau.broker.tiering.format.ChunkBuffers;
+import io.moldau.metadata.ClusterImage;
+import io.moldau.proto.backup.Attempt;
+import io.moldau.proto.backup.Backup;
+import io.moldau.proto.backup.BackupChange;
+import io.moldau.proto.backup.BackupState;
+import io.moldau.proto.backup.LogBackup;
+import io.moldau.proto.backup.LogList;
+import io.moldau.proto.backup.ObjectRef;
+import java.io.IOException;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.stream.Collectors;
+import org.apache.kafka.common.TopicPartition;
+import org.jspecify.annotations.Nullable;
+
+/// One node's part of an attempt: the partitions that it led at the cut. Thread-safe.
+final class NodeUpload {
+    private record Job(PartitionCut cut, LogUpload upload) {}
+
+    private final BackupContext context;
+    private final UploadSlots slots;
+    private final BackupState state;
+    private final List<Backup> bases;
+    private final long nodeEpoch;
+    private final long commitDeadlineMs;
+    private final List<PartitionCut> cuts = new ArrayList<>();
+    private final Queue<LogBackup> uploaded = new ConcurrentLinkedQueue<>();
+    private final NodeProgress progress;
+    private final Activity reporting;
+    private volatile boolean isCommitted;
+    private volatile boolean isCancelled;
+    private volatile @Nullable String failure;
+
+    private NodeUpload(BackupContext context, UploadSlots slots, ClusterImage image) {
+        this.context = context;
+        this.slots = slots;
+        this.state = image.backups().state();
+        this.bases =
+                state.getRequest().getFull() ? List.of() : image.backups().complete().reversed();
+        this.nodeEpoch = context.nodeEpoch(image);
+        this.commitDeadlineMs = context.clock().monotonicMs() + context.options().commitTimeoutMs();
+        this.progress = new NodeProgress(context);
+        this.reporting = new Activity("report the progress of a backup", "backup", context.clock());
+    }
+
+    /// Must be called by the thread that applies metadata. Returns null if the node leads none of
+    /// the partitions.
+    static @Nullable NodeUpload begin(
+            BackupContext context, UploadSlots slots, ClusterImage image) {
+        var upload = new NodeUpload(context, slots, image);
+        for (var topic : Selection.topicsOf(image)) {
+            for (int i = 0; i < topic.partitions().size(); i++) {
+                var partition = context.replicas().partition(new TopicPartition(topic.name(), i));
+                if (partition != null && topic.partitions().get(i).leader() == context.nodeId()) {
+                    upload.cuts.add(new PartitionCut(partition, image, context));
+                }
+            }
+        }
+        if (upload.cuts.isEmpty()) {
+            return null;
+        }
+        upload.run();
+        return upload;
+    }
+
+    private void run() {
+        var committed =
+                CompletableFuture.allOf(
+                        cuts.stream()
+                                .map(PartitionCut::committed)
+                                .toArray(CompletableFuture[]::new));
+        for (var cut : cuts) {
+            var _ =
+                    cut.committed()
+                            .exceptionally(cause -> {
+                                committed.completeExceptionally(cause);
+                                return cut;
+                            });
+        }
+        var _ =
+                committed
+                        .thenCompose(_ -> {
+                            progress.update(report ->
+                                    report.setTotalBytes(
+                                            cuts.stream()
+                                                    .mapToLong(cut -> cut.records().sizeBytes())
+                                                    .sum()));
+                            isCommitted = true;
+                            return context.call(this::plan);
+                        })
+                        .thenCompose(jobs ->
+                                Lanes.run(
+                                        jobs,
+                                        context.options().concurrentUploads(),
+                                        this::stepInTurn))
+                        .thenCompose(_ -> context.call(this::writeList))
+                        .whenComplete((list, cause) -> {
+                            if (cause == null) {
+                                progress.update(report -> report.setComplete(true).setLogs(list));
+                            } else {
+                                failure =
+                                        "Node %s: %s"
+                                                .formatted(
+                                                        context.nodeId(),
+                                                        BackupException.describe(cause));
+                            }
+                            var _ =
+                                    context.call(() -> {
+                                        cuts.forEach(PartitionCut::release);
+                                        return true;
+                                    });
+                        });
+    }
+
+    private Deque<Job> plan() throws IOException {
+        var store = context.ownBackups();
+        var shared =
+                new LogUpload.Shared(
+                        store,
+                        new ChunkBuffers(context.options().pieceBytes()),
+                        number(),
+                        state.getSettledNumber());
+        var earlier = readBases(store);
+        var jobs = new ArrayDeque<Job>();
+        for (var cut : cuts) {
+            var log = cut.description();
+            jobs.add(
+                    new Job(
+                            cut,
+                            new LogUpload(
+                                    shared,
+                                    cut.records(),
+                                    log,
+                                    earlier.get(store.keys().pieces(log)))));
+        }
+        return jobs;
+    }
+
+    /// Returns the latest backup of each partition, by the prefix of its pieces.
+    private Map<String, LogBackup> readBases(BackupStore store) throws IOException {
+        var wanted =
+                cuts.stream()
+                        .map(cut -> store.keys().pieces(cut.description()))
+                        .collect(Collectors.toCollection(HashSet::new));
+        var found = new HashMap<String, LogBackup>();
+        for (var base : bases) {
+            var selected = Set.copyOf(base.getRequest().getTopicsList());
+            if (wanted.isEmpty()
+                    || (!selected.isEmpty()
+                            && cuts.stream()
+                                    .noneMatch(cut ->
+                                            selected.contains(cut.name().topic())
+                                                    && wanted.contains(
+                                                            store.keys()
+                                                                    .pieces(cut.description()))))) {
+                continue;
+            }
+            try {
+                for (var log : store.readLogs(base)) {
+                    if (wanted.remove(store.keys().pieces(log))) {
+                        found.put(store.keys().pieces(log), log);
+                    }
+                }
+            } catch (BackupException _) {
+                break; // The records are uploaded again.
+            }
+            if (selected.isEmpty()) {
+                break;
+            }
+        }
+        return found;
+    }
+
+    private CompletableFuture<Boolean> stepInTurn(Job job) {
+        return slots.acquire()
+                .thenCompose(_ -> Activity.call(context.transfers(), () -> step(job)))
+                .whenComplete((bytes, _) -> slots.release(bytes == null ? 0 : bytes))
+                .thenApply(_ -> job.upload().isDone());
+    }
+
+    private int step(Job job) throws IOException {
+        if (isCancelled) {
+            throw new IOException("the attempt has ended");
+        }
+        var upload = job.upload();
+        try {
+            long before = upload.position();
+            int bytes = upload.step();
+            progress.add(upload.position() - before, bytes);
+            if (upload.isDone()) {
+                uploaded.add(upload.result());
+                job.cut().release();
+            }
+            return bytes;
+        } catch (LogUpload.LocalFailure e) {
+            job.cut().onUnreadable(e.offset);
+            throw new IOException("In %s, %s".formatted(job.cut().name(), e.getMessage()), e);
+        }
+    }
+
+    private ObjectRef writeList() throws IOException {
+        var logs =
+                uploaded.stream()
+                        .sorted(
+                                Comparator.comparing(LogBackup::getTopicId)
+                                        .thenComparingInt(LogBackup::getPartition))
+                        .toList();
+        return context.ownBackups()
+                .write(
+                        BackupKeys.LOGS + number() + "-" + context.nodeId(),
+                        LogList.newBuilder().addAllLogs(logs).build().toByteArray());
+    }
+
+    long number() {
+        return state.getAttempt().getNumber();
+    }
+
+    /// @param attempt the current state of this attempt
+    void tick(Attempt attempt) {
+        if (!isCommitted && context.clock().monotonicMs() > commitDeadlineMs) {
+            cuts.forEach(cut ->
+                    cut.fail(
+                            "has records that its in-sync replicas have not acknowledged in time. See 'moldau cluster health'"));
+        }
+        if (!reporting.isReady()) {
+            return;
+        }
+        var reason = failure;
+        if (reason != null) {
+            reporting.start(
+                    () -> context.submit(AttemptCoordinator.failure(state, reason, false, context)),
+                    () -> {});
+        } else if (isCommitted) {
+            var report = progress.due(number(), nodeEpoch, attempt.getReportsList());
+            if (report != null) {
+                reporting.start(
+                        () -> context.submit(BackupChange.newBuilder().setReport(report)),
+                        () -> {});
+            }
+        }
+    }
+
+    void cancel() {
+        isCancelled = true;
+        cuts.forEach(cut -> cut.fail("is no longer backed up"));
+    }
+}

@@ -1,0 +1,176 @@
+package io.moldau.broker.backup.create;
+
+import com.google.protobuf.ByteString;
+import io.moldau.broker.backup.work.BackupContext;
+import io.moldau.broker.partition.Partition;
+import io.moldau.log.LogCut;
+import io.moldau.log.LogTiering;
+import io.moldau.log.PartitionLog;
+import io.moldau.log.segment.LogCorruption;
+import io.moldau.metadata.ClusterImage;
+import io.moldau.metadata.PartitionId;
+import io.moldau.proto.backup.CommittedTransaction;
+import io.moldau.proto.backup.LogBackup;
+import java.io.IOException;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.common.TopicPartition;
+import org.jspecify.annotations.Nullable;
+
+/// Notes the end of a partition that this node leads at the beginning of a backup, and waits until
+/// the records up to there are committed. From then on they never change, whoever leads.
+final class PartitionCut {
+    private static final int PRODUCERS_MAX = 10_000;
+    private static final int VERIFY_BYTES = 8 << 20;
+
+    private final Partition partition;
+    private final ClusterImage image;
+    private final BackupContext context;
+    private final int leaderEpoch;
+    private final CompletableFuture<PartitionCut> committed = new CompletableFuture<>();
+    private final Runnable observer;
+    private volatile @Nullable LogCut records;
+    private volatile LogBackup description = LogBackup.getDefaultInstance();
+    private boolean isReleased;
+
+    /// Must be called by the thread that applies metadata, before it applies the entry after
+    /// `image`.
+    PartitionCut(Partition partition, ClusterImage image, BackupContext context) {
+        this.partition = partition;
+        this.image = image;
+        this.context = context;
+        this.leaderEpoch = partition.leadership().leaderEpoch();
+        this.observer = () -> partition.shard().offer(this::check);
+        partition.cut(this::note);
+    }
+
+    TopicPartition name() {
+        return partition.name();
+    }
+
+    CompletableFuture<PartitionCut> committed() {
+        return committed;
+    }
+
+    /// Valid once the records are committed.
+    LogCut records() {
+        return Objects.requireNonNull(records);
+    }
+
+    /// Returns everything except the pieces.
+    LogBackup description() {
+        return description;
+    }
+
+    private void note() {
+        if (committed.isDone()) {
+            return;
+        }
+        if (partition.awaitsRecovery()
+                || !partition.replica().isLeader()
+                || !partition.replica().hasLedSince(leaderEpoch)) {
+            fail("is changing its leader");
+        } else if (partition.tier().isAdopting()) {
+            fail("has not been compared with the object store since the recovery");
+        } else if (!partition.query(this::describe, false)) {
+            fail("has a log that cannot be read");
+        } else {
+            partition.addObserver(observer);
+            var _ =
+                    committed.whenComplete((_, _) ->
+                            partition.shard().offer(() -> partition.removeObserver(observer)));
+            partition.shard().offer(this::check);
+        }
+    }
+
+    private boolean describe(PartitionLog log) {
+        var id = new PartitionId(partition.topicId(), name().partition());
+        var described =
+                LogBackup.newBuilder()
+                        .setTopicId(id.topicId().toString())
+                        .setPartition(id.partition())
+                        .setStartOffset(partition.tier().startOffset(log))
+                        .setEndOffset(log.logEndOffset());
+        var tier = partition.tier().state();
+        long from = described.getStartOffset();
+        if (tier != null && tier.hasNewest()) {
+            described.setTier(tier);
+            from = tier.getEndOffset();
+        }
+        if (from < log.logStartOffset() || from > log.logEndOffset()) {
+            return false;
+        }
+        if (from > 0) {
+            described.setProducers(
+                    ByteString.copyFrom(
+                            new LogTiering(log)
+                                    .producerStateBelow(
+                                            from, PRODUCERS_MAX, context.clock().wallMs())));
+        }
+        for (var decided : image.transactions().decided()) {
+            if (decided.isCommit() && decided.pendingMarkers().contains(id)) {
+                described.addCommitted(
+                        CommittedTransaction.newBuilder()
+                                .setProducerId(decided.producer().producerId())
+                                .setProducerEpoch(decided.producer().epoch())
+                                .setMarkerEpoch(decided.markerEpoch()));
+            }
+        }
+        var cut = LogCut.of(log, from);
+        description = described.setExpiredOffset(cut.expiredUpTo()).build();
+        synchronized (this) {
+            records = cut;
+            if (isReleased) {
+                cut.release();
+            }
+        }
+        return true;
+    }
+
+    private void check() {
+        if (committed.isDone()) {
+            return;
+        }
+        if (!partition.replica().hasLedSince(leaderEpoch)) {
+            fail("is changing its leader");
+        } else if (partition.query(_ -> partition.highWatermark(), -1L)
+                >= description.getEndOffset()) {
+            committed.complete(this);
+        }
+    }
+
+    /// Does nothing if the records are committed.
+    void fail(String problem) {
+        committed.completeExceptionally(new IOException("%s %s".formatted(name(), problem)));
+    }
+
+    /// If the log confirms the corruption, another replica leads in the next attempt.
+    void onUnreadable(long offset) {
+        partition
+                .shard()
+                .offer(() -> {
+                    var corruption =
+                            partition.replica().isLeader()
+                                    ? partition.<@Nullable LogCorruption>query(
+                                            log -> log.findCorruptionNear(offset, VERIFY_BYTES),
+                                            null)
+                                    : null;
+                    if (corruption != null) {
+                        partition.onCorruption(corruption);
+                    }
+                });
+    }
+
+    /// May block on the disk.
+    void release() {
+        fail("is no longer backed up");
+        LogCut held;
+        synchronized (this) {
+            held = isReleased ? null : records;
+            isReleased = true;
+        }
+        if (held != null) {
+            held.release();
+        }
+    }
+}

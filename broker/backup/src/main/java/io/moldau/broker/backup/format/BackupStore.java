@@ -1,0 +1,162 @@
+package io.moldau.broker.backup.format;
+
+import io.moldau.broker.objectstore.ObjectContent;
+import io.moldau.broker.objectstore.ObjectStore;
+import io.moldau.broker.objectstore.StoreException;
+import io.moldau.broker.objectstore.StoredObject;
+import io.moldau.broker.tiering.format.ChunkBuffers;
+import io.moldau.broker.tiering.format.SegmentReader;
+import io.moldau.proto.backup.Backup;
+import io.moldau.proto.backup.LogBackup;
+import io.moldau.proto.backup.LogList;
+import io.moldau.proto.backup.ObjectRef;
+import io.moldau.proto.backup.Piece;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/// Reads and writes the objects of one cluster's backups. Every byte that is read is compared with
+/// a checksum that the manifest leads to. Blocks. Thread-safe.
+public record BackupStore(ObjectStore store, BackupKeys keys) {
+    private static final int PAGE_OBJECTS = 1_000;
+    private static final long INDEX_CACHE_BYTES = 4L << 20;
+
+    public interface Visitor {
+        void visit(StoredObject object) throws IOException;
+    }
+
+    public BackupStore(ObjectStore store, String clusterId) {
+        this(store, new BackupKeys(clusterId));
+    }
+
+    /// Returns a reader of the cluster's tiered segments.
+    public SegmentReader segments() {
+        return new SegmentReader(store, keys.clusterId(), INDEX_CACHE_BYTES);
+    }
+
+    public void list(String prefix, Visitor visitor) throws IOException {
+        var after = "";
+        for (boolean more = true; more; ) {
+            var page = store.list(prefix, after, PAGE_OBJECTS);
+            for (var object : page.objects()) {
+                visitor.visit(object);
+                after = object.key();
+            }
+            more = page.more();
+        }
+    }
+
+    /// Returns the sizes of the objects under a prefix, by key.
+    public Map<String, Long> sizes(String prefix) throws IOException {
+        var sizes = new HashMap<String, Long>();
+        list(prefix, object -> sizes.put(object.key(), object.sizeBytes()));
+        return sizes;
+    }
+
+    /// @param relativeKey see [BackupKeys#of]
+    public ObjectRef write(String relativeKey, byte[] bytes) throws IOException {
+        store.put(keys.of(relativeKey), ObjectContent.of(bytes));
+        return ObjectRef.newBuilder()
+                .setKey(relativeKey)
+                .setSizeBytes(bytes.length)
+                .setCrc(ChunkBuffers.crcOf(ByteBuffer.wrap(bytes)))
+                .build();
+    }
+
+    public byte[] read(ObjectRef object) throws IOException {
+        var bytes = ByteBuffer.allocate(Math.toIntExact(object.getSizeBytes()));
+        readVerified(keys.of(object.getKey()), bytes, object.getCrc());
+        return bytes.array();
+    }
+
+    public List<LogBackup> readLogs(ObjectRef list) throws IOException {
+        return LogList.parseFrom(read(list)).getLogsList();
+    }
+
+    public List<LogBackup> readLogs(Backup backup) throws IOException {
+        var logs = new ArrayList<LogBackup>();
+        for (var list : backup.getLogsList()) {
+            logs.addAll(readLogs(list));
+        }
+        return logs;
+    }
+
+    /// Writes the bytes from 0 to the limit.
+    public void write(String key, ByteBuffer bytes) throws IOException {
+        store.put(
+                key,
+                new ObjectContent() {
+                    @Override
+                    public long sizeBytes() {
+                        return bytes.limit();
+                    }
+
+                    @Override
+                    public void read(long position, ByteBuffer target) {
+                        target.put(bytes.slice(Math.toIntExact(position), target.remaining()));
+                    }
+                });
+    }
+
+    /// Reads a piece into `target`, whose limit must be the piece's size. Its position is then 0.
+    public void read(LogBackup log, Piece piece, ByteBuffer target) throws IOException {
+        readVerified(keys.piece(log, piece), target, piece.getCrc());
+    }
+
+    /// Reads twice before it reports corruption, because the transfer may have been at fault.
+    private void readVerified(String key, ByteBuffer target, int crc) throws IOException {
+        for (int attempt = 0; attempt < 2; attempt++) {
+            readWhole(key, target);
+            if (ChunkBuffers.crcOf(target) == crc) {
+                return;
+            }
+        }
+        throw BackupException.damaged(key, "does not match its checksum");
+    }
+
+    private void readWhole(String key, ByteBuffer target) throws IOException {
+        try {
+            if (target.limit() > 0) {
+                store.read(key, 0, target.rewind());
+            }
+            target.rewind();
+        } catch (StoreException e) {
+            throw switch (e.kind()) {
+                case NOT_FOUND -> BackupException.missing(key);
+                case OUT_OF_RANGE ->
+                        BackupException.damaged(key, "is shorter than it was uploaded");
+                case UNAVAILABLE, DENIED, MISCONFIGURED -> e;
+            };
+        }
+    }
+
+    /// A manifest is a [Backup] followed by its CRC-32C.
+    public void writeManifest(Backup backup) throws IOException {
+        byte[] content = backup.toBuilder().clearState().build().toByteArray();
+        var bytes =
+                ByteBuffer.allocate(content.length + Integer.BYTES)
+                        .put(content)
+                        .putInt(ChunkBuffers.crcOf(ByteBuffer.wrap(content)));
+        write(keys.manifest(BackupKeys.idOf(backup)), bytes.flip());
+    }
+
+    Backup readManifest(StoredObject object) throws IOException {
+        int length = Math.clamp(object.sizeBytes() - Integer.BYTES, 0, 1 << 26);
+        var bytes = ByteBuffer.allocate(length + Integer.BYTES);
+        for (int attempt = 0; attempt < 2; attempt++) {
+            readWhole(object.key(), bytes);
+            if (length > 0 && ChunkBuffers.crcOf(bytes.slice(0, length)) == bytes.getInt(length)) {
+                var backup = Backup.parseFrom(bytes.slice(0, length));
+                if (!object.key().equals(keys.manifest(BackupKeys.idOf(backup)))
+                        || !backup.getClusterId().equals(keys.clusterId())) {
+                    throw BackupException.damaged(object.key(), "has the content of another key");
+                }
+                return backup;
+            }
+        }
+        throw BackupException.damaged(object.key(), "does not match its checksum");
+    }
+}

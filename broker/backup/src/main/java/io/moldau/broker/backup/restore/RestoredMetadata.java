@@ -1,0 +1,154 @@
+package io.moldau.broker.backup.restore;
+
+import io.moldau.broker.backup.format.StoredBackup;
+import io.moldau.metadata.ClusterImage;
+import io.moldau.metadata.CommittedOffsets;
+import io.moldau.metadata.ImportEntry;
+import io.moldau.metadata.OffsetAndMetadata;
+import io.moldau.metadata.TopicImage;
+import io.moldau.metadata.share.ShareGroupImage;
+import io.moldau.proto.link.LinksSnapshot;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.Gatherers;
+import org.apache.kafka.common.config.ConfigResource;
+
+/// The metadata that a restored cluster takes over, besides its topics.
+///
+/// It takes no nodes, no members of groups and no transactional IDs. Clients join and initialize
+/// again, and then get producer IDs that the old cluster cannot have assigned.
+final class RestoredMetadata {
+    private static final int CHUNK_BYTES = 512 << 10;
+    private static final int ENTRY_BYTES = 1024;
+    private static final int OFFSET_BYTES = 64;
+    private static final int OFFSETS_PER_ENTRY = 100;
+
+    private final ClusterImage source;
+    private final ClusterImage target;
+    private final List<List<ImportEntry>> chunks = new ArrayList<>();
+    private long chunkBytes = CHUNK_BYTES;
+
+    private RestoredMetadata(ClusterImage source, ClusterImage target) {
+        this.source = source;
+        this.target = target;
+    }
+
+    /// Returns the links, paused, because the old cluster may still run them.
+    static LinksSnapshot links(StoredBackup backup) {
+        var links = backup.metadata().image().links();
+        var restored = backup.topics().stream().map(TopicImage::name).collect(Collectors.toSet());
+        for (var topic : backup.metadata().image().topics()) {
+            links = restored.contains(topic.name()) ? links : links.withoutTopic(topic.name());
+        }
+        for (var link : links.links().values()) {
+            links = links.with(link.toBuilder().setPaused(true).clearCutover().build());
+        }
+        return links.toSnapshot();
+    }
+
+    /// Returns the entries in parts that fit into a command. A user that `target` has is kept.
+    ///
+    /// @param nowMs the commit time of all offsets, so that none expires before its group returns
+    static List<List<ImportEntry>> chunks(StoredBackup backup, ClusterImage target, long nowMs) {
+        var restored = new RestoredMetadata(backup.metadata().image(), target);
+        restored.addSettings();
+        restored.addAccess();
+        restored.addShareGroups();
+        restored.addOffsets(backup.metadata().offsets(), nowMs);
+        return restored.chunks;
+    }
+
+    private void add(ImportEntry entry, long sizeBytes) {
+        if (chunkBytes + sizeBytes > CHUNK_BYTES) {
+            chunks.add(new ArrayList<>());
+            chunkBytes = 0;
+        }
+        chunks.getLast().add(entry);
+        chunkBytes += sizeBytes;
+    }
+
+    private void addSettings() {
+        for (var resource :
+                source.configResources().stream()
+                        .sorted(Comparator.comparing(ConfigResource::toString))
+                        .toList()) {
+            if (resource.type() != ConfigResource.Type.TOPIC
+                    && (resource.type() != ConfigResource.Type.BROKER || resource.isDefault())) {
+                var merged = new TreeMap<>(target.configs(resource));
+                merged.putAll(source.configs(resource));
+                add(
+                        new ImportEntry.Configs(resource, merged),
+                        ENTRY_BYTES + merged.toString().length());
+            }
+        }
+        source.quotas().entrySet().stream()
+                .sorted(Comparator.comparing(each -> each.getKey().toString()))
+                .forEach(each ->
+                        add(new ImportEntry.Quotas(each.getKey(), each.getValue()), ENTRY_BYTES));
+    }
+
+    private void addAccess() {
+        new TreeMap<>(source.users())
+                .values().stream()
+                        .filter(user -> target.user(user.name()) == null)
+                        .forEach(user -> add(new ImportEntry.User(user), ENTRY_BYTES));
+        new TreeMap<>(source.tokens())
+                .values()
+                .forEach(token -> add(new ImportEntry.Token(token), ENTRY_BYTES));
+        source.acls().sorted().forEach(acl -> add(new ImportEntry.Acl(acl), ENTRY_BYTES));
+    }
+
+    private void addShareGroups() {
+        for (var group : new TreeMap<>(source.shareGroups().groups()).values()) {
+            new TreeMap<>(group.topics())
+                    .forEach((topicId, partitions) ->
+                            new TreeMap<>(partitions)
+                                    .forEach((index, state) ->
+                                            add(
+                                                    new ImportEntry.ShareGroup(
+                                                            ShareGroupImage.empty(group.groupId())
+                                                                    .with(topicId, index, state)),
+                                                    (long) OFFSET_BYTES
+                                                            * (state.ranges().size() + 4))));
+        }
+    }
+
+    private void addOffsets(CommittedOffsets offsets, long nowMs) {
+        for (var group : new TreeSet<>(offsets.groups())) {
+            var byTopic = new TreeMap<String, SortedMap<Integer, OffsetAndMetadata>>();
+            offsets.all(group)
+                    .forEach((partition, old) ->
+                            byTopic.computeIfAbsent(partition.topic(), _ -> new TreeMap<>())
+                                    .put(
+                                            partition.partition(),
+                                            new OffsetAndMetadata(
+                                                    old.offset(),
+                                                    old.leaderEpoch(),
+                                                    old.metadata(),
+                                                    nowMs,
+                                                    old.isCopied() ? OffsetAndMetadata.COPIED : -1,
+                                                    old.topicId())));
+            byTopic.forEach((topic, all) ->
+                    all.entrySet().stream()
+                            .gather(Gatherers.windowFixed(OFFSETS_PER_ENTRY))
+                            .forEach(window -> {
+                                var some = new TreeMap<Integer, OffsetAndMetadata>();
+                                window.forEach(each -> some.put(each.getKey(), each.getValue()));
+                                add(
+                                        new ImportEntry.Offsets(group, topic, some, null),
+                                        group.length()
+                                                + topic.length()
+                                                + some.values().stream()
+                                                        .mapToLong(each ->
+                                                                OFFSET_BYTES
+                                                                        + each.metadata().length())
+                                                        .sum());
+                            }));
+        }
+    }
+}

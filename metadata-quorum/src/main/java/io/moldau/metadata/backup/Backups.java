@@ -1,0 +1,108 @@
+package io.moldau.metadata.backup;
+
+import io.moldau.proto.backup.Backup;
+import io.moldau.proto.backup.BackupState;
+import io.moldau.proto.backup.Inheritance;
+import io.moldau.proto.backup.Restore;
+import io.moldau.proto.tiering.TieredLog;
+import java.util.List;
+import java.util.stream.Stream;
+import org.apache.kafka.common.Uuid;
+import org.jspecify.annotations.Nullable;
+import org.pcollections.PSortedMap;
+import org.pcollections.TreePMap;
+
+/// The backups of a cluster, and the backup or restore in progress. Immutable. `backup.proto`
+/// documents the fields of the values.
+public record Backups(PSortedMap<Long, Backup> byNumber, BackupState state) {
+    public static final Backups EMPTY =
+            new Backups(TreePMap.empty(), BackupState.getDefaultInstance());
+
+    /// The most backups that a cluster keeps.
+    public static final int BACKUPS_MAX = 2_000;
+
+    public Backups with(Backup backup) {
+        return new Backups(byNumber.plus(backup.getNumber(), backup), state);
+    }
+
+    public Backups with(BackupState.Builder changed) {
+        return new Backups(byNumber, changed.build());
+    }
+
+    public Backups without(long number) {
+        return new Backups(byNumber.minus(number), state);
+    }
+
+    /// Returns the backups that can be restored, oldest first.
+    public List<Backup> complete() {
+        return byNumber.values().stream()
+                .filter(backup -> backup.getState() == Backup.State.COMPLETE)
+                .toList();
+    }
+
+    /// Returns the number of the attempt in progress, or 0.
+    public long attemptNumber() {
+        return state.getAttempt().getNumber();
+    }
+
+    public @Nullable Restore restore() {
+        return state.hasRestore() ? state.getRestore() : null;
+    }
+
+    /// Returns true while the metadata is only partly restored, so that no client may be served.
+    public boolean isRestoringCluster() {
+        return state.getRestore().getWholeCluster();
+    }
+
+    /// Returns true if the restore in progress has the node download this replica.
+    public boolean restores(Uuid topicId, int partition, int nodeId) {
+        if (!state.hasRestore() || state.getRestore().getPublished()) {
+            return false;
+        }
+        var id = topicId.toString();
+        return state.getRestore().getTopicsList().stream()
+                .anyMatch(topic ->
+                        topic.getTopicId().equals(id)
+                                && partition < topic.getPartitionsCount()
+                                && topic.getPartitions(partition)
+                                        .getReplicasList()
+                                        .contains(nodeId));
+    }
+
+    /// Returns true while a backup may need tiered objects that no pin names yet.
+    public boolean suspendsDeletion() {
+        return state.hasAttempt() || state.getAdopting();
+    }
+
+    /// Returns true if a backup needs objects of the tiered topic with this generation.
+    public boolean pins(long generation) {
+        return suspendsDeletion()
+                || byNumber.values().stream().anyMatch(backup -> backup.containsPins(generation));
+    }
+
+    /// Returns true if a backup needs any of the log's tiered records from `start` up to `end`.
+    public boolean pins(TieredLog log, long start, long end) {
+        int partition = log.getPartition();
+        for (var backup : byNumber.values()) {
+            var pinned = backup.getPinsMap().get(log.getGeneration());
+            if (pinned != null
+                    && partition < pinned.getEndOffsetsCount()
+                    && start < pinned.getEndOffsets(partition)
+                    && end > pinned.getStartOffsets(partition)) {
+                return true;
+            }
+        }
+        return suspendsDeletion();
+    }
+
+    /// Returns true if a restore of this cluster still reads the objects of its own backup.
+    public boolean isBeingRead(Backup backup) {
+        var sources =
+                Stream.concat(
+                        Stream.ofNullable(restore()).map(Restore::getSource),
+                        state.getInheritancesList().stream().map(Inheritance::getSource));
+        return sources.anyMatch(source ->
+                source.getClusterId().equals(backup.getClusterId())
+                        && source.getNumber() == backup.getNumber());
+    }
+}

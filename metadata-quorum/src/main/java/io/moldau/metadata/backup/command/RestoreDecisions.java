@@ -1,0 +1,308 @@
+package io.moldau.metadata.backup.command;
+
+import static io.moldau.metadata.backup.command.BackupDecisions.done;
+import static io.moldau.metadata.backup.command.BackupDecisions.invalid;
+import static io.moldau.metadata.backup.command.BackupDecisions.stale;
+
+import io.moldau.metadata.ClusterImage;
+import io.moldau.metadata.ImageEdit;
+import io.moldau.metadata.MetadataCommand.LoadRestoredMetadata;
+import io.moldau.metadata.PartitionImage;
+import io.moldau.metadata.TopicImage;
+import io.moldau.metadata.decision.Decision;
+import io.moldau.metadata.decision.ImportDecisions;
+import io.moldau.metadata.decision.TopicDecisions;
+import io.moldau.metadata.link.Links;
+import io.moldau.metadata.tier.KeyPrefixes;
+import io.moldau.proto.backup.Backup;
+import io.moldau.proto.backup.BackupState;
+import io.moldau.proto.backup.EndRestore;
+import io.moldau.proto.backup.Inheritance;
+import io.moldau.proto.backup.PublishTopics;
+import io.moldau.proto.backup.Report;
+import io.moldau.proto.backup.Restore;
+import io.moldau.proto.backup.RestoreResult;
+import io.moldau.proto.backup.RestoredPartition;
+import io.moldau.proto.backup.RestoredTopic;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.config.ConfigResource;
+import org.jspecify.annotations.Nullable;
+
+/// Applies the commands of restores; see `backup.proto`.
+public final class RestoreDecisions {
+    private RestoreDecisions() {}
+
+    static Decision begin(Restore restore, ClusterImage image) {
+        var backups = image.backups();
+        var state = backups.state();
+        if (state.getRestore().getId() == restore.getId()
+                || state.getRestored().getId() == restore.getId()) {
+            return Decision.done(image);
+        }
+        if (state.hasRestore()) {
+            return invalid(
+                    "Another restore is in progress. Wait for it; 'moldau backup list' shows its progress.",
+                    image);
+        }
+        if (restore.getWholeCluster() && !isEmpty(image)) {
+            return invalid(
+                    "The cluster is not empty. Restore it into new data directories, or restore single topics with 'moldau backup restore'.",
+                    image);
+        }
+        var source = restore.getSource();
+        var own = backups.byNumber().get(source.getNumber());
+        if (source.getClusterId().equals(image.clusterId())) {
+            if (restore.getWholeCluster()) {
+                return invalid(
+                        "The cluster has the ID of the backup's cluster, and would change that cluster's objects. Use new data directories, and do not set cluster.id.",
+                        image);
+            }
+            if (own == null || own.getState() != Backup.State.COMPLETE) {
+                return invalid(
+                        "The backup %s is being deleted.".formatted(source.getBackupId()), image);
+            }
+        }
+        var obstacle = obstacleTo(restore, image);
+        return obstacle != null
+                ? invalid(obstacle, image)
+                : done(
+                        backups.with(
+                                state.toBuilder()
+                                        .setRestore(
+                                                restore.toBuilder()
+                                                        .clearReports()
+                                                        .clearPublished())),
+                        image);
+    }
+
+    /// Returns true if the cluster may be replaced by the content of a backup.
+    public static boolean isEmpty(ClusterImage image) {
+        return image.topics().stream().allMatch(TopicImage::internal)
+                && image.trash().all().isEmpty()
+                && image.groupCount() == 0
+                && image.transactions().all().isEmpty()
+                && !wasRestored(image);
+    }
+
+    /// Returns true if the last restore was that of the whole cluster, and has completed.
+    public static boolean wasRestored(ClusterImage image) {
+        var result = image.backups().state().getRestored();
+        return result.getWholeCluster() && result.getError().isEmpty();
+    }
+
+    /// Returns why the restore's topics cannot be created, or null if they can.
+    public static @Nullable String obstacleTo(Restore restore, ClusterImage image) {
+        for (var topic : restore.getTopicsList()) {
+            var id = parse(topic.getTopicId());
+            if (id == null
+                    || image.trash().contains(id)
+                    || topic.getPartitionsCount() == 0
+                    || topic.getPartitionsList().stream()
+                            .anyMatch(each -> each.getReplicasCount() == 0)) {
+                return "The description of the topic '%s' is invalid.".formatted(topic.getName());
+            }
+            var rejection = TopicDecisions.checkNameAndId(topic.getName(), id, image);
+            if (rejection != null) {
+                return rejection.message();
+            }
+        }
+        for (int nodeId : nodesOf(restore)) {
+            if (image.node(nodeId) == null) {
+                return "Node %s was removed from the cluster.".formatted(nodeId);
+            }
+        }
+        return null;
+    }
+
+    private static @Nullable Uuid parse(String topicId) {
+        try {
+            return Uuid.fromString(topicId);
+        } catch (RuntimeException _) {
+            return null;
+        }
+    }
+
+    private static SortedSet<Integer> nodesOf(Restore restore) {
+        var nodes = new TreeSet<Integer>();
+        restore.getTopicsList()
+                .forEach(topic ->
+                        topic.getPartitionsList()
+                                .forEach(each -> nodes.addAll(each.getReplicasList())));
+        return nodes;
+    }
+
+    /// Returns the nodes whose running process has not confirmed that it has its replicas.
+    public static SortedSet<Integer> awaitedNodes(Restore restore, ClusterImage image) {
+        var awaited = nodesOf(restore);
+        for (var report : restore.getReportsList()) {
+            var node = image.node(report.getNodeId());
+            if (report.getComplete()
+                    && node != null
+                    && node.eligible()
+                    && node.nodeEpoch() == report.getNodeEpoch()) {
+                awaited.remove(node.id());
+            }
+        }
+        return awaited;
+    }
+
+    static Decision report(Report command, ClusterImage image) {
+        var restore = image.backups().restore();
+        if (restore == null || restore.getId() != command.getSubject()) {
+            return stale(image);
+        }
+        var reports = NodeReports.with(restore.getReportsList(), command.getReport());
+        return done(
+                image.backups()
+                        .with(
+                                image.backups().state().toBuilder()
+                                        .setRestore(
+                                                restore.toBuilder()
+                                                        .clearReports()
+                                                        .addAllReports(reports))),
+                image);
+    }
+
+    public static Decision load(LoadRestoredMetadata command, ClusterImage image) {
+        var restore = image.backups().restore();
+        if (restore == null
+                || restore.getId() != command.restoreId()
+                || !restore.getPublished()
+                || !restore.getWholeCluster()) {
+            return stale(image);
+        }
+        var edit = new ImageEdit(image);
+        command.entries().forEach(entry -> ImportDecisions.load(entry, image, edit));
+        return Decision.done(edit.build());
+    }
+
+    static Decision publish(PublishTopics command, ClusterImage image) {
+        var restore = image.backups().restore();
+        if (restore == null || restore.getId() != command.getRestoreId()) {
+            return stale(image);
+        }
+        if (restore.getPublished()) {
+            return Decision.done(image);
+        }
+        if (!awaitedNodes(restore, image).isEmpty() || obstacleTo(restore, image) != null) {
+            return stale(image);
+        }
+        var edit = new ImageEdit(image);
+        if (restore.getWholeCluster()) {
+            edit.links(Links.of(command.getLinks()));
+        }
+        createTopics(restore, image, edit);
+        return Decision.done(edit.build());
+    }
+
+    private static void createTopics(Restore restore, ClusterImage image, ImageEdit edit) {
+        var state = image.backups().state().toBuilder();
+        for (var topic : restore.getTopicsList()) {
+            var id = Uuid.fromString(topic.getTopicId());
+            var partitions = new ArrayList<PartitionImage>();
+            for (var partition : topic.getPartitionsList()) {
+                var replicas = List.copyOf(partition.getReplicasList());
+                partitions.add(
+                        new PartitionImage(
+                                replicas.getFirst(),
+                                topic.getLeaderEpoch(),
+                                0,
+                                replicas,
+                                replicas,
+                                List.of(),
+                                List.of()));
+            }
+            edit.put(new TopicImage(id, topic.getName(), List.copyOf(partitions)))
+                    .configs(
+                            new ConfigResource(ConfigResource.Type.TOPIC, topic.getName()),
+                            topic.getConfigsMap());
+            if (topic.getPartitionsList().stream().anyMatch(RestoredPartition::hasTier)) {
+                inherit(restore, topic, image.clusterId(), edit, state);
+            }
+        }
+        edit.reserveProducerId(restore.getNextProducerId() - 1)
+                .backups(
+                        image.backups()
+                                .with(state.setRestore(restore.toBuilder().setPublished(true))));
+    }
+
+    /// The segments keep their names under a new prefix, so their indexes stay valid.
+    private static void inherit(
+            Restore restore,
+            RestoredTopic topic,
+            String clusterId,
+            ImageEdit edit,
+            BackupState.Builder state) {
+        var id = Uuid.fromString(topic.getTopicId());
+        var logs = edit.tieredLogs().withEnabled(id, clusterId);
+        var tiered = logs.topics().get(id);
+        var inheritance =
+                Inheritance.newBuilder()
+                        .setTopicId(topic.getTopicId())
+                        .setGeneration(tiered.generation())
+                        .setSource(restore.getSource());
+        for (int i = 0; i < topic.getPartitionsCount(); i++) {
+            if (topic.getPartitions(i).hasTier()) {
+                var log = topic.getPartitions(i).getTier();
+                inheritance.setSourcePrefix(
+                        KeyPrefixes.ofTopic(
+                                restore.getSource().getClusterId(),
+                                log.getTopicId(),
+                                log.getGeneration()));
+                tiered =
+                        tiered.with(
+                                log.toBuilder()
+                                        .setTopicId(topic.getTopicId())
+                                        .setGeneration(tiered.generation())
+                                        .setPartition(i)
+                                        .build());
+            }
+        }
+        edit.tieredLogs(logs.with(tiered));
+        state.addInheritances(inheritance);
+    }
+
+    static Decision end(EndRestore command, ClusterImage image) {
+        var restore = image.backups().restore();
+        if (restore == null || restore.getId() != command.getRestoreId()) {
+            return stale(image);
+        }
+        if (restore.getPublished() != command.getError().isEmpty()) {
+            return invalid(
+                    restore.getPublished()
+                            ? "The restore has already created its topics."
+                            : "The restore has not created its topics yet.",
+                    image);
+        }
+        var result =
+                RestoreResult.newBuilder()
+                        .setId(restore.getId())
+                        .setSource(restore.getSource())
+                        .setWholeCluster(restore.getWholeCluster())
+                        .setEndedMs(command.getTimeMs())
+                        .setError(command.getError());
+        return done(
+                image.backups()
+                        .with(
+                                image.backups().state().toBuilder()
+                                        .clearRestore()
+                                        .setRestored(result)),
+                image);
+    }
+
+    static Decision endInheritance(long generation, ClusterImage image) {
+        var state = image.backups().state();
+        var remaining =
+                state.getInheritancesList().stream()
+                        .filter(each -> each.getGeneration() != generation)
+                        .toList();
+        return done(
+                image.backups()
+                        .with(state.toBuilder().clearInheritances().addAllInheritances(remaining)),
+                image);
+    }
+}

@@ -1,0 +1,5 @@
+/// The decisions of backups and restores.
+@NullMarked
+package io.moldau.metadata.backup.command;
+
+import org.jspecify.annotations.NullMarked;
