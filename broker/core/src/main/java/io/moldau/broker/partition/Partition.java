@@ -237,7 +237,7 @@ public final class Partition implements MovableLog {
     /// Ends the transactions that are open in the log but absent from the metadata; see
     /// [TransactionAppender#endOrphans]. Does not open the log. Must run on the shard thread.
     public void endOrphanedTransactions() {
-        if (replica.isLeader() && replica.logHandle().isOpen() && !linkCheck.isCopy()) {
+        if (replica.logHandle().isOpen() && replica.isLeader() && !linkCheck.isCopy()) {
             var _ = query(_ -> transactionAppender.endOrphans(), 0);
         }
     }

@@ -280,11 +280,14 @@ public final class ReplicaManager {
         if (previous != null) {
             partition.replica().logHandle().setPredecessorDeletion(previous);
         }
-        partitions.put(name, partition);
         boolean isReplicated = view.image().replicas().size() > 1;
         boolean defersRole = isNew && isReplicated && view.image().leaderEpoch() == 0;
+        if (defersRole) {
+            partition.replica().deferRole();
+        }
+        partitions.put(name, partition);
         if (isNew) {
-            shard.execute(() -> partition.replica().createLog(defersRole));
+            shard.execute(partition.replica()::createLog);
         }
         if (isReplicated && !defersRole) {
             partition.applyMetadata(view);

@@ -172,16 +172,17 @@ public final class Replica {
 
     /// Creates the log directory asynchronously, so that a new topic exists on disk before its
     /// first record.
-    ///
-    /// @param takesRole whether to take the assigned role when the log exists, or earlier if a
-    ///   request needs it. A leader that took it at once would create its log on the shard thread.
-    public void createLog(boolean takesRole) {
-        boolean isOpening = logHandle.isOpeningAsync();
-        if (takesRole && isOpening) {
-            roleManager.deferRole();
-        } else if (takesRole) {
-            applyMetadata();
+    public void createLog() {
+        if (!logHandle.isOpeningAsync()) {
+            var _ = roleManager.currentRole();
         }
+    }
+
+    /// Takes the assigned role only when [#createLog()] has finished, or earlier if a request needs
+    /// it. A leader that took it at once would create its log on the shard thread. Must be called
+    /// before the shard can see this replica.
+    public void deferRole() {
+        roleManager.deferRole();
     }
 
     /// Checkpoints a new log start offset and, on the leader, propagates it to the followers.

@@ -73,6 +73,32 @@ class AsyncLogOpenerTest {
     }
 
     @Test
+    void periodicChecksDoNotCreateANewLeadersLog() {
+        cluster.start(1);
+        cluster.start(2);
+        cluster.disk(1).observe(diskOperations::add);
+        var created = new CompletableFuture<Partition>();
+        for (var shard : cluster.node(1).shards().all()) {
+            shard.execute(() -> {
+                var partition = created.join();
+                if (partition.shard().equals(shard)) {
+                    partition.replica().tick();
+                    partition.endOrphanedTransactions();
+                }
+            });
+        }
+
+        cluster.createTopic(1, 2);
+        created.complete(cluster.node(1).partition());
+
+        eventually(() ->
+                assertThat(cluster.node(1).<Long>onShard(Partition::logStartOffset)).isZero());
+        assertThat(operationsOnShardThreads(1))
+                .filteredOn(operation -> operation.method().equals("list"))
+                .isEmpty();
+    }
+
+    @Test
     void aRequestFindsTheLeaderOfANewPartitionBeforeItsLogExists() {
         cluster.start(1);
         cluster.start(2);
