@@ -100,9 +100,9 @@ public final class BrokerProcess implements AutoCloseable {
                     : new String[] {"--data", home.resolve("data").toString()};
         }
 
-        private List<String> commandLine() {
+        private List<String> commandLine(String command) {
             var line = new ArrayList<>(prefix);
-            line.addAll(List.of(executable.toString(), "start"));
+            line.addAll(List.of(executable.toString(), command));
             if (!bare) {
                 line.addAll(List.of(dataArguments()));
                 line.addAll(List.of("--listen", "127.0.0.1:" + port));
@@ -162,7 +162,16 @@ public final class BrokerProcess implements AutoCloseable {
     /// Starts the broker without waiting. The additional environment variables apply to this start
     /// only.
     public void launch(Map<String, String> environment) {
-        launch(launch.commandLine(), environment);
+        launch(launch.commandLine("start"), environment);
+    }
+
+    /// Runs `moldau restore` without waiting. Later starts use `moldau start`.
+    ///
+    /// @param options those that `moldau start` lacks, such as `--from`, `URL`
+    public void launchRestore(List<String> options, Map<String, String> environment) {
+        launch(
+                launch.withArguments(options.toArray(String[]::new)).commandLine("restore"),
+                environment);
     }
 
     /// Starts another command, such as Apache Kafka, in place of `moldau start`.

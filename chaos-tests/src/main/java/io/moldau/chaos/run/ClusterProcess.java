@@ -6,6 +6,7 @@ import java.net.URI;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.function.BiFunction;
 import java.util.function.IntFunction;
 import java.util.function.IntSupplier;
@@ -87,6 +88,12 @@ public final class ClusterProcess implements AutoCloseable {
     /// Starts all nodes in the order of their ids and waits until they serve requests.
     public void start() {
         nodes.forEach(BrokerProcess::launch);
+        nodes.forEach(BrokerProcess::awaitServing);
+    }
+
+    /// Like [#start], but the nodes run `moldau restore` with these options.
+    public void restore(String... options) {
+        nodes.forEach(node -> node.launchRestore(List.of(options), Map.of()));
         nodes.forEach(BrokerProcess::awaitServing);
     }
 
