@@ -21,12 +21,14 @@ public final class BrokerProcess implements AutoCloseable {
     private static final Duration START_TIMEOUT = Duration.ofMinutes(4);
 
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(30);
+    private static final Duration RESTORE_POLL_INTERVAL = Duration.ofMillis(50);
     private static final String JVM_OPTIONS = "MOLDAU_JVM_OPTS";
 
     private Launch launch;
     private int starts;
     private long startNanos;
     private Process process;
+    private boolean isRestoring;
 
     private BrokerProcess(Launch launch) {
         this.launch = launch;
@@ -172,6 +174,7 @@ public final class BrokerProcess implements AutoCloseable {
         launch(
                 launch.withArguments(options.toArray(String[]::new)).commandLine("restore"),
                 environment);
+        isRestoring = true;
     }
 
     /// Starts another command, such as Apache Kafka, in place of `moldau start`.
@@ -182,6 +185,7 @@ public final class BrokerProcess implements AutoCloseable {
         try {
             Files.createDirectories(launch.home());
             starts++;
+            isRestoring = false;
             var builder = new ProcessBuilder(command);
             builder.environment().put("JAVA_HOME", System.getProperty("java.home"));
             builder.environment().putAll(launch.environment());
@@ -196,13 +200,13 @@ public final class BrokerProcess implements AutoCloseable {
         }
     }
 
-    /// Waits until the broker responds on its port.
+    /// Waits until the broker responds on its port, and its restore has ended if it runs one.
     ///
     /// @throws IllegalStateException if it exits or is not ready in time; the message has the end
     ///   of its log
     public void awaitServing() {
         var probe = new ApiVersionsProbe("127.0.0.1", launch.port());
-        while (!probe.responds()) {
+        while (!probe.responds() || isStillRestoring()) {
             if (!process.isAlive()) {
                 throw new IllegalStateException(
                         "broker exited with status %s\n%s"
@@ -214,6 +218,11 @@ public final class BrokerProcess implements AutoCloseable {
                         "timed out waiting for the broker to start\n" + logTail());
             }
         }
+    }
+
+    /// A node responds to the probe during a restore, so this waits briefly and reads its log.
+    private boolean isStillRestoring() {
+        return isRestoring && (await(RESTORE_POLL_INTERVAL) || !logText().contains(" serving"));
     }
 
     /// Sends SIGKILL and waits until the process has exited.
