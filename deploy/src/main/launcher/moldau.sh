@@ -305,15 +305,18 @@ export LANGUAGE=C
 # An AOT cache is shared by all commands, so it is created without the user's options.
 [ "$1" = --train ] && KAFKA_OPTS='' MOLDAU_JVM_OPTS='' KAFKA_HEAP_OPTS=''
 set -f # Options are split at white space but must not be expanded as globs.
+# restore runs a node, like start.
+command=$1
+[ "$1" = restore ] && command=start
 # JMX and agents bind ports, so a command in a node's environment must not start them again. dev passes them to its first node.
-case $1 in start | dev) ;; *) export MOLDAU_JMX=off ;; esac
+case $command in start | dev) ;; *) export MOLDAU_JMX=off ;; esac
 jmx='' kafka_opts=$KAFKA_OPTS
-if [ "$1" = start ] && [ "$MOLDAU_JMX" != off ]; then jmx_options; else remove_agents; fi
+if [ "$command" = start ] && [ "$MOLDAU_JMX" != off ]; then jmx_options; else remove_agents; fi
 collector=-XX:+UseSerialGC
-case "$1 $2" in
+case "$command $2" in
     'start '*) broker_options; defer_compilation ;;
     '--train '*) broker_options; collector=-XX:+UseSerialGC ;;
-    'produce '* | 'consume '* | 'remote download') transfer_options ;;
+    'produce '* | 'consume '* | 'remote download' | 'backup verify') transfer_options ;;
     'chaos sim') simulation_options ;;
     'chaos fuzz') fuzz_options ;;
     *) tool_options ;;
@@ -329,7 +332,7 @@ esac
 # A node gives the heap room under load, unless the user sizes it.
 case "$kafka_opts $MOLDAU_JVM_OPTS $JAVA_TOOL_OPTIONS $JDK_JAVA_OPTIONS $_JAVA_OPTIONS" in
     *HeapFreeRatio=* | *G1PeriodicGC*) ;;
-    *) [ "$1" = start ] && [ -z "$KAFKA_HEAP_OPTS" ] && options="$options -Dmoldau.heap.resize=true" ;;
+    *) [ "$command" = start ] && [ -z "$KAFKA_HEAP_OPTS" ] && options="$options -Dmoldau.heap.resize=true" ;;
 esac
 if [ "$1" = --train ]; then
     [ -w "$(dirname "$2")" ] || {
@@ -347,7 +350,7 @@ case $all_options in *-javaagent:* | *-Dcom.sun.management.*) MOLDAU_AOT=off ;; 
 # Method profiles serve the C2 compiler. Without it, they would only cause more compilation at the start.
 case $all_options in *-XX:TieredStopAtLevel=1*) common="$common -XX:-AOTReplayTraining" ;; esac
 cache_option='' cache_property=''
-case $1 in
+case $command in
     start) find_cache node archive ;;
     --test-node) find_cache node ;;
     --test-host) find_cache tools archive ;;

@@ -11,6 +11,8 @@ import io.moldau.cli.admin.NodesCommand;
 import io.moldau.cli.admin.TopicsCommand;
 import io.moldau.cli.admin.TransactionsCommand;
 import io.moldau.cli.admin.UsersCommand;
+import io.moldau.cli.backup.BackupCommand;
+import io.moldau.cli.backup.RestoreCommand;
 import io.moldau.cli.balance.BalanceCommand;
 import io.moldau.cli.balance.PartitionsCommand;
 import io.moldau.cli.common.CliErrors;
@@ -94,6 +96,8 @@ public final class Main implements Callable<Integer>, CliSessionProvider {
                     "link",
                     "strays",
                     "remote",
+                    "backup",
+                    "restore",
                     "import",
                     "recover",
                     "generate",
@@ -116,7 +120,7 @@ public final class Main implements Callable<Integer>, CliSessionProvider {
             TestNodeMain.run();
         }
         var session = CliSession.ofProcess();
-        if (args.length > 0 && args[0].equals("start")) {
+        if (args.length > 0 && (args[0].equals("start") || args[0].equals("restore"))) {
             Logging.startWriter();
         } else if (args.length > 0 && System.getenv("MOLDAU_LOG_LEVEL") == null) {
             // Commands report their own errors; the logs of Kafka's clients would repeat them.
@@ -157,6 +161,8 @@ public final class Main implements Callable<Integer>, CliSessionProvider {
             case "recover" -> new RecoverCommand();
             case "link" -> new LinkCommand();
             case "remote" -> new RemoteCommand();
+            case "backup" -> new BackupCommand();
+            case "restore" -> new RestoreCommand();
             case "strays" -> new StraysCommand();
             case "generate" -> new GenerateCommand();
             case "profiles" -> new ProfilesCommand();

@@ -29,6 +29,7 @@ class StartFootprintIT {
             List.of(
                     "com.fasterxml.jackson.",
                     "io.micrometer.",
+                    "io.moldau.broker.backup.",
                     "io.moldau.broker.objectstore.",
                     "io.moldau.broker.tiering.",
                     "io.opentelemetry.",

@@ -15,7 +15,8 @@ import java.util.stream.Stream;
 /// may read it.
 ///
 /// @param failure the fatal error that requires the node to stop, or an empty string
-/// @param recovery the progress of log recovery, or an empty string when it is complete
+/// @param recovery the progress of log recovery or of a restore, or an empty string when it is
+///   complete
 /// @param minInsyncReplicas the setting's value by topic name
 /// @param quorumProblem why the metadata quorum has no majority, or an empty string
 /// @param localProblem which disk of this node is stalled, or how it is impaired; or an empty

@@ -1,11 +1,11 @@
 package io.moldau.cli.balance;
 
+import io.moldau.cli.common.ProgressLine;
 import io.moldau.log.explain.UnitFormat;
 import io.moldau.metadata.balancer.BalancerStatus;
 
 /// Formats the progress of moves.
 final class ProgressText {
-    private static final int BAR_WIDTH = 10;
 
     /// A move is reported as stalled after this time, even if no cause is known.
     static final long STALLED_MS = 30_000;
@@ -37,17 +37,14 @@ final class ProgressText {
                         ? ""
                         : ", %s left".formatted(duration(progress.remainingMs()));
         return "%s of %s%s"
-                .formatted(bar(progress.copiedBytes(), total), UnitFormat.size(total), left);
+                .formatted(
+                        ProgressLine.bar(progress.copiedBytes(), total),
+                        UnitFormat.size(total),
+                        left);
     }
 
     private static String nameOf(BalancerStatus.Move move) {
         return move.topic() + "-" + move.partition();
-    }
-
-    static String bar(long done, long total) {
-        int percent = total == 0 ? 0 : Math.clamp((long) (100.0 * done / total), 0, 100);
-        int filled = percent * BAR_WIDTH / 100;
-        return "[%s%s] %s%%".formatted("#".repeat(filled), ".".repeat(BAR_WIDTH - filled), percent);
     }
 
     /// Rounds up to whole seconds, because the times are estimates.

@@ -1,6 +1,7 @@
 package io.moldau.cli.balance;
 
 import io.moldau.cli.common.CliSession;
+import io.moldau.cli.common.ProgressLine;
 import io.moldau.cli.text.Table;
 import io.moldau.cli.text.Words;
 import io.moldau.log.explain.UnitFormat;
@@ -97,7 +98,7 @@ record StatusReport(BalancerStatus status) {
     private Table runningText() {
         var table = new Table("partition", "from", "to", "reason", "size", "progress");
         for (var move : status.running().stream().limit(STATUS_ROWS_MAX).toList()) {
-            var progress = ProgressText.bar(move.copiedBytes(), move.totalBytes());
+            var progress = ProgressLine.bar(move.copiedBytes(), move.totalBytes());
             if (!move.waitingFor().isEmpty()) {
                 progress += ", waiting for " + move.waitingFor();
             } else if (move.stalledMs() > ProgressText.STALLED_MS) {
@@ -131,7 +132,7 @@ record StatusReport(BalancerStatus status) {
                 .column("from", move -> move.source())
                 .column("to", move -> move.target())
                 .column("size", move -> UnitFormat.size(move.totalBytes()))
-                .column("progress", move -> ProgressText.bar(move.copiedBytes(), move.totalBytes()))
+                .column("progress", move -> ProgressLine.bar(move.copiedBytes(), move.totalBytes()))
                 .build();
     }
 

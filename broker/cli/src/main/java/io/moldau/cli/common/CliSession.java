@@ -41,6 +41,11 @@ public record CliSession(
         return new TextOutput(rawOut);
     }
 
+    /// Returns this session for a command whose standard output must have only its result.
+    public CliSession withoutTerminal() {
+        return new CliSession(in, rawOut, err, false, unread);
+    }
+
     /// Returns a session with the standard streams of this process.
     public static CliSession ofProcess() {
         boolean terminal = Boolean.getBoolean("moldau.terminal"); // Set by the launcher script.

@@ -157,7 +157,7 @@ final class ConnectionCheck {
             return "The TLS handshake with %s failed (%s): if the listener requires a client certificate, set ssl.keystore.location to one that it trusts."
                     .formatted(probe, failure.getMessage());
         }
-        return "The server at %s did not respond to a Kafka request: it is not a listener for clients, it has reached a connection limit, or it refuses clients because a disk hangs, which its /readyz names."
+        return "The server at %s did not respond to a Kafka request: it is not a listener for clients, it has reached a connection limit, or it refuses clients because a disk hangs or the cluster is being restored, which its /readyz names."
                 .formatted(probe);
     }
 

@@ -11,12 +11,20 @@ public final class ProgressLine {
     /// A line that wraps cannot be erased.
     private static final int LENGTH_MAX = 79;
 
+    private static final int BAR_WIDTH = 10;
+
     private final CliSession session;
     private String shown = "";
     private long shownAtNanos = System.nanoTime();
 
     public ProgressLine(CliSession session) {
         this.session = session;
+    }
+
+    public static String bar(long done, long total) {
+        int percent = total == 0 ? 0 : Math.clamp((long) (100.0 * done / total), 0, 100);
+        int filled = percent * BAR_WIDTH / 100;
+        return "[%s%s] %s%%".formatted("#".repeat(filled), ".".repeat(BAR_WIDTH - filled), percent);
     }
 
     public void show(String text) {

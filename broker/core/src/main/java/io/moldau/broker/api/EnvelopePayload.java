@@ -7,6 +7,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.MessageLite;
 import com.google.protobuf.Parser;
 import io.moldau.proto.admin.PageRequest;
+import io.moldau.proto.backup.BackupCall;
 import io.moldau.proto.balancer.BalancerRequest;
 import io.moldau.proto.link.LinkRequest;
 import java.nio.ByteBuffer;
@@ -36,6 +37,12 @@ public record EnvelopePayload(@Nullable MessageLite request, @Nullable AclOperat
                         : parse(PageRequest.parser(), bytes);
         if (page != null && !page.getTarget().isEmpty()) {
             return new EnvelopePayload(page, null);
+        }
+        var backup = parse(BackupCall.parser(), bytes);
+        if (backup != null && backup.getKindCase() != BackupCall.KindCase.KIND_NOT_SET) {
+            boolean isRead =
+                    backup.hasListAfter() || backup.hasDescribe() || backup.hasFindManifest();
+            return new EnvelopePayload(backup, isRead ? DESCRIBE : ALTER);
         }
         var balancer = parse(BalancerRequest.parser(), bytes);
         if (balancer == null) {

@@ -77,6 +77,9 @@ public final class CommonSettings {
             Stream.of(
                             "auto.create.topics.enable",
                             "topic.trash.retention.ms",
+                            "backup.interval.ms",
+                            "backup.retention.ms",
+                            "backup.topics",
                             "offsets.topic.num.partitions",
                             "offsets.topic.replication.factor",
                             "offsets.topic.segment.bytes",

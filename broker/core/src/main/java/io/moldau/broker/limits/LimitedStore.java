@@ -138,6 +138,9 @@ public final class LimitedStore implements MetadataStore {
                     newTopic(change.getCreateTopic().getPartitionCount());
             case MetadataCommand.RestoreTopic(var topicId) when image.trash().contains(topicId) ->
                     newTopic(image.trash().get(topicId).topic().partitions().size());
+            case MetadataCommand.ChangeBackups(var change)
+                    when change.getBeginRestore().getTopicsCount() == 1 ->
+                    newTopic(change.getBeginRestore().getTopics(0).getPartitionsCount());
             case CreatePartitions grow -> createdBy(grow, image.topic(grow.topic()));
             case InitProducerId begin
                     when image.transactions().get(begin.transactionalId()) == null ->

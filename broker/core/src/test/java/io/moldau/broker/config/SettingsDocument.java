@@ -1,6 +1,7 @@
 package io.moldau.broker.config;
 
 import io.moldau.broker.config.definition.AccessSettings;
+import io.moldau.broker.config.definition.BackupSettings;
 import io.moldau.broker.config.definition.BalancerSettingDefinitions;
 import io.moldau.broker.config.definition.CleanerSettings;
 import io.moldau.broker.config.definition.ClusterSettings;
@@ -89,6 +90,7 @@ final class SettingsDocument {
         broker(text, "Object store", ObjectStoreSettings.ALL);
         broker(text, "Tiered storage", TieringSettings.ALL);
         broker(text, "Defaults for tiered topics", TieringSettings.TOPIC_DEFAULTS);
+        broker(text, "Backups", BackupSettings.ALL);
         broker(text, "Access control", AccessSettings.ALL);
         broker(text, "Quotas", QuotaSettings.ALL);
         broker(text, "Limits", LimitSettings.ALL);

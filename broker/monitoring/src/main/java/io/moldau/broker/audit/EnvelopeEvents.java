@@ -6,6 +6,9 @@ import io.moldau.broker.api.RequestContext;
 import io.moldau.broker.api.RequestFailure;
 import io.moldau.metadata.ClusterImage;
 import io.moldau.proto.admin.PageRequest;
+import io.moldau.proto.backup.BackupCall;
+import io.moldau.proto.backup.BackupReply;
+import io.moldau.proto.backup.TopicRestore;
 import io.moldau.proto.balancer.BalancerChange;
 import io.moldau.proto.balancer.BalancerRequest;
 import io.moldau.proto.balancer.BalancerResponse;
@@ -24,13 +27,13 @@ import org.apache.kafka.common.message.EnvelopeResponseData;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
-/// Describes the requests for the balancer and for links. No `switch` over their kinds has a
+/// Describes the requests for the balancer, links and backups. No `switch` over their kinds has a
 /// `default`, so a new kind does not compile until it is listed.
 record EnvelopeEvents(Supplier<ClusterImage> image)
         implements RequestDescriber<EnvelopeRequestData, EnvelopeResponseData> {
     /// The types that [#begin] has a case for.
     static final Set<Class<?>> PAYLOAD_TYPES =
-            Set.of(BalancerRequest.class, LinkRequest.class, PageRequest.class);
+            Set.of(BackupCall.class, BalancerRequest.class, LinkRequest.class, PageRequest.class);
 
     private interface ResultReader<T> {
         T read(ByteBuffer response) throws InvalidProtocolBufferException;
@@ -46,6 +49,7 @@ record EnvelopeEvents(Supplier<ClusterImage> image)
                         case DESCRIBE, DESCRIBE_IMPAIRMENTS, KIND_NOT_SET -> null;
                     };
             case LinkRequest request -> describe(request);
+            case BackupCall call -> describe(call);
             case null, default -> null; // A malformed payload, or a read of a page.
         };
     }
@@ -159,6 +163,48 @@ record EnvelopeEvents(Supplier<ClusterImage> image)
             case SAVE_COMPARISON -> link("SaveLinkComparison", name, event -> event);
             case DESCRIBE, VERIFY, COMPARE, KIND_NOT_SET -> null;
         };
+    }
+
+    private static @Nullable Pending<EnvelopeResponseData> describe(BackupCall call) {
+        return switch (call.getKindCase()) {
+            case CREATE ->
+                    backup(
+                            "CreateBackup",
+                            event ->
+                                    event.resource("BACKUP", null)
+                                            .with("topics", call.getCreate().getTopicsList())
+                                            .with("full", call.getCreate().getFull()));
+            case CANCEL ->
+                    backup(
+                            "CancelBackup",
+                            event ->
+                                    event.resource("BACKUP", null)
+                                            .with("kind", call.getCancel().name()));
+            case DELETE ->
+                    backup("DeleteBackup", event -> event.resource("BACKUP", call.getDelete()));
+            case RESTORE ->
+                    backup("RestoreTopicFromBackup", event -> restore(event, call.getRestore()));
+            case LIST_AFTER, DESCRIBE, FIND_MANIFEST, KIND_NOT_SET -> null;
+        };
+    }
+
+    /// A URL that was not accepted may have a password.
+    private static AuditEvent restore(AuditEvent event, TopicRestore restore) {
+        boolean showsUrl = event.result() == AuditResult.SUCCESS && !restore.getUrl().isEmpty();
+        return event.resource(
+                        "TOPIC",
+                        restore.getNewName().isEmpty() ? restore.getTopic() : restore.getNewName())
+                .with("sourceTopic", restore.getTopic())
+                .with("backup", restore.getBackupId().isEmpty() ? null : restore.getBackupId())
+                .with("source", showsUrl ? restore.getUrl() : null)
+                .with("untilMs", restore.getUntilMs() > 0 ? restore.getUntilMs() : null)
+                .validateOnly(restore.getDryRun());
+    }
+
+    private static Pending<EnvelopeResponseData> backup(
+            String request, UnaryOperator<AuditEvent> details) {
+        return pending(
+                request, details, bytes -> result(BackupReply.parseFrom(bytes).getError(), false));
     }
 
     private static Pending<EnvelopeResponseData> deleteLink(String name, boolean deletesTopics) {

@@ -106,6 +106,7 @@ final class AdminApi implements RouteSecurity {
                             monitoring.problems(),
                             node.settings()::current,
                             this::explain,
+                            node::isRestoring,
                             node.clock());
         }
         return dispatcher;

@@ -1,13 +1,18 @@
 package io.moldau.broker.app;
 
+import io.moldau.broker.api.ClientGate;
+import io.moldau.broker.api.CoordinatorTopic;
 import io.moldau.broker.api.HandlerDependencies;
 import io.moldau.broker.api.MetadataAccess;
 import io.moldau.broker.api.RequestRouter;
-import io.moldau.broker.api.StaleMetadataGate;
+import io.moldau.broker.app.backup.BackupSetup;
+import io.moldau.broker.app.backup.ClusterRestore;
+import io.moldau.broker.app.backup.OtherStores;
+import io.moldau.broker.app.backup.RestoreProgress;
+import io.moldau.broker.app.backup.RestoreStage;
 import io.moldau.broker.app.remote.ObjectStoreSetup;
 import io.moldau.broker.config.BrokerConfig;
 import io.moldau.broker.config.ConfigService;
-import io.moldau.broker.config.NodeRole;
 import io.moldau.broker.config.definition.TransactionSettings;
 import io.moldau.broker.kafkaimport.ImportException;
 import io.moldau.broker.kafkaimport.ImportLoader;
@@ -29,9 +34,11 @@ import io.moldau.metadata.UserImage;
 import io.moldau.peer.DnsCache;
 import io.moldau.quorum.MetadataQuorum;
 import io.moldau.quorum.QuorumStartException;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -61,6 +68,9 @@ public final class BrokerNode implements AutoCloseable {
     private AdminEndpoint admin;
     private AccessPlugins accessPlugins;
     private AuditSubsystem audit;
+    private @Nullable BackupSubsystem backups;
+    private @Nullable ClusterRestore restore;
+    private CoordinatorTopic groupsTopic;
     private boolean isFirstStart;
 
     private BrokerNode(BrokerConfig config, Clock clock) {
@@ -115,25 +125,36 @@ public final class BrokerNode implements AutoCloseable {
                 components.add(
                         ClientSecurity.open(config, () -> quorum.image(), hasStartedBefore, clock));
         accessPlugins = components.add(new AccessPlugins(config));
+        BackupSetup.check(config);
         var plan = StartPlan.of(config);
         var directories = components.add(DataDirectories.open(config, plan.data(), clock));
         isFirstStart = directories.identity().isEmpty();
         audit = components.add(new AuditSubsystem(config));
         admin = components.add(AdminEndpoint.open(config, authentication));
 
-        var node = joinCluster(plan, directories);
+        var node = joinCluster(plan, directories, options.restore() != null);
         authentication.subscribe(node.settings());
 
         // The subsystems, in the order in which they are opened, connected and started.
         add(audit.begin(node, authentication.tokens()));
         storage = add(StorageSubsystem.start(node, directories));
         var replicas = storage.replicaManager();
-        var remoteStats = openTiering(node);
+        var remoteStats = openStores(node);
+        if (options.restore() != null) {
+            restore =
+                    new ClusterRestore(
+                            options.restore(),
+                            quorum,
+                            node.settings(),
+                            backups == null ? null : backups.service(),
+                            clock);
+        }
         clusterServices = new ClusterServices(config, node.settings(), quorum, replicas, failure);
         add(components.add(clusterServices));
         var coordinators = add(CoordinatorSubsystem.open(node, replicas));
         var cluster = add(ClusterSubsystem.start(node, storage, admin::quorumProblem));
         var shared = handlerDependencies(node);
+        groupsTopic = shared.groupsTopic();
         var security = add(openSecurity(node, authentication, shared.metadata(), plan));
         var access = security.authorization();
         var telemetry = NetworkSubsystem.openTelemetry(node);
@@ -181,13 +202,26 @@ public final class BrokerNode implements AutoCloseable {
         return subsystem;
     }
 
-    /// Returns null, and loads no class of tiered storage, unless this is a broker with a store.
-    private @Nullable Supplier<RemoteStats> openTiering(NodeContext node) {
-        if (config.role() == NodeRole.CONTROLLER || !ObjectStoreSetup.isConfigured(config)) {
+    /// Opens tiered storage and backups, and loads none of their classes without their settings.
+    /// Returns null unless this is a broker with a store.
+    private @Nullable Supplier<RemoteStats> openStores(NodeContext node) {
+        if (!BackupSetup.isConfigured(config)) {
+            add(new NoBackupSubsystem(node));
             return null;
         }
-        var store = ObjectStoreSetup.storeConfig(config).orElseThrow();
-        return add(TieringSubsystem.open(node, storage, store)).status()::snapshot;
+        var others = components.add(new OtherStores(config, quorum::image));
+        var tiering =
+                ObjectStoreSetup.storeConfig(config)
+                        .map(store -> add(TieringSubsystem.open(node, storage, store, others)))
+                        .orElse(null);
+        backups =
+                add(
+                        BackupSubsystem.open(
+                                node,
+                                storage.replicaManager(),
+                                tiering == null ? null : tiering.store(),
+                                others));
+        return tiering == null ? null : tiering.status()::snapshot;
     }
 
     private NetworkSubsystem bindListeners(
@@ -198,9 +232,10 @@ public final class BrokerNode implements AutoCloseable {
             StartOptions options) {
         var replicas = storage.replicaManager();
         var clientRouter =
-                StaleMetadataGate.wrap(
+                ClientGate.wrap(
                         options.routerDecorator().apply(router, quorum::image),
-                        replicas::hasStaleMetadata);
+                        replicas::hasStaleMetadata,
+                        node::isRestoring);
         options.beforeServing().run();
         var network =
                 NetworkSubsystem.bind(
@@ -217,7 +252,8 @@ public final class BrokerNode implements AutoCloseable {
     }
 
     /// Returns when the node belongs to a cluster and has caught up with its metadata.
-    private NodeContext joinCluster(StartPlan plan, DataDirectories directories) {
+    private NodeContext joinCluster(
+            StartPlan plan, DataDirectories directories, boolean expectsRestore) {
         membership =
                 components.add(
                         ClusterMembership.start(
@@ -229,9 +265,13 @@ public final class BrokerNode implements AutoCloseable {
         plan.data().pendingImport().ifPresent(this::completeImport);
         directories.checkAgainst(quorum.image(), nodeId());
         RoleEnforcement.checkReplicas(nodeId(), config.role(), quorum.image());
+        if (expectsRestore && RestoreStage.of(quorum.image()) == RestoreStage.IN_USE) {
+            throw StartupException.dataDirectory(RestoreStage.rejection(clusterId()));
+        }
         var settings = new ConfigService(config);
         quorum.follow(settings::start, settings);
-        return new NodeContext(config, settings, quorum, clock, components, failure);
+        return new NodeContext(
+                config, settings, quorum, clock, components, failure, expectsRestore);
     }
 
     private void completeImport(PendingImport pending) {
@@ -353,6 +393,26 @@ public final class BrokerNode implements AutoCloseable {
             if (ObjectStoreSetup.isConfigured(config)) {
                 report.completeOnTimeout(null, Subsystem.READ_TIMEOUT_S, TimeUnit.SECONDS).join();
             }
+        }
+    }
+
+    /// Returns when the cluster is restored. The node must have been started with
+    /// [StartOptions#restore].
+    ///
+    /// @param checkedId the backup that the caller has checked; null if it has checked none
+    /// @throws StartupException if the restore fails; the node must then be closed
+    public void restore(@Nullable String checkedId, RestoreProgress progress) {
+        try {
+            Objects.requireNonNull(restore).run(checkedId, progress, failure);
+        } catch (IOException e) {
+            throw new StartupException(ExitReason.FAILURE, e.getMessage(), e);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new StartupException(ExitReason.FAILURE, "The restore was interrupted.", e);
+        }
+        // Groups are listed only by their coordinators, which are the leaders of this topic.
+        if (quorum.image().groupCount() > 0 || !quorum.offsets().groups().isEmpty()) {
+            groupsTopic.ensureExists().join();
         }
     }
 

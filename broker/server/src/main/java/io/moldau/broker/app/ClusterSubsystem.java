@@ -44,7 +44,10 @@ record ClusterSubsystem(
                         node.quorum()::image,
                         node.quorum()::status,
                         () -> node.failure().getNow(""),
-                        () -> storage.logStats().recovery(),
+                        () ->
+                                node.isRestoring()
+                                        ? "The cluster is being restored from a backup."
+                                        : storage.logStats().recovery(),
                         node.settings()::minInsyncReplicas,
                         quorumProblem,
                         health::problem,

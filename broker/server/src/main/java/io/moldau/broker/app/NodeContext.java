@@ -3,8 +3,10 @@ package io.moldau.broker.app;
 import io.moldau.broker.config.BrokerConfig;
 import io.moldau.broker.config.ConfigService;
 import io.moldau.env.Clock;
+import io.moldau.env.DaemonThreads;
 import io.moldau.quorum.MetadataQuorum;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 
 /// The state that all subsystems of a node share. It exists once the node belongs to a cluster.
 ///
@@ -12,14 +14,34 @@ import java.util.concurrent.CompletableFuture;
 /// @param settings the settings including dynamic changes
 /// @param components receives everything that must be closed when the node stops
 /// @param failure completed with a message when a fatal error requires the process to stop
+/// @param expectsRestore whether `moldau restore` has started the node
 record NodeContext(
         BrokerConfig config,
         ConfigService settings,
         MetadataQuorum quorum,
         Clock clock,
         Components components,
-        CompletableFuture<String> failure) {
+        CompletableFuture<String> failure,
+        boolean expectsRestore) {
+    private static final long THREAD_IDLE_S = 30;
+
     int nodeId() {
         return config.nodeId();
+    }
+
+    /// Returns true while clients must be refused, because the cluster is being restored or is
+    /// about to be.
+    boolean isRestoring() {
+        var backups = quorum.image().backups();
+        return backups.isRestoringCluster() || (expectsRestore && !backups.state().hasOrigin());
+    }
+
+    /// Returns an executor for calls to an object store. Its threads are never interrupted, because
+    /// that would close the segment files that they share with the shards. Closing the store ends
+    /// their calls.
+    Executor storePool(String name, int threads) {
+        var pool = DaemonThreads.pool(name, threads, THREAD_IDLE_S);
+        components.<AutoCloseable>add(pool::shutdown);
+        return pool;
     }
 }

@@ -1,9 +1,11 @@
 package io.moldau.broker.app;
 
 import io.moldau.broker.api.RequestRouter;
+import io.moldau.broker.app.backup.RestoreOptions;
 import io.moldau.metadata.ClusterImage;
 import java.util.function.BiFunction;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /// Options of [BrokerNode#start] that only code can set. No setting or request changes them.
 ///
@@ -12,13 +14,26 @@ import java.util.function.Supplier;
 ///   join it
 /// @param routerDecorator returns the router that serves clients, given the node's own router and
 ///   its current metadata
+/// @param restore null unless the cluster is to be restored; see [BrokerNode#restore]
 public record StartOptions(
         Runnable beforeServing,
         boolean acceptsNewNodes,
-        BiFunction<RequestRouter, Supplier<ClusterImage>, RequestRouter> routerDecorator) {
+        BiFunction<RequestRouter, Supplier<ClusterImage>, RequestRouter> routerDecorator,
+        @Nullable RestoreOptions restore) {
+    public StartOptions(
+            Runnable beforeServing,
+            boolean acceptsNewNodes,
+            BiFunction<RequestRouter, Supplier<ClusterImage>, RequestRouter> routerDecorator) {
+        this(beforeServing, acceptsNewNodes, routerDecorator, null);
+    }
+
+    /// Returns the options of `moldau start`, or with `restore` those of `moldau restore`.
+    public static StartOptions of(Runnable beforeServing, @Nullable RestoreOptions restore) {
+        return new StartOptions(beforeServing, true, (router, _) -> router, restore);
+    }
 
     /// Returns the options of a normal start.
     static StartOptions of(Runnable beforeServing) {
-        return new StartOptions(beforeServing, true, (router, _) -> router);
+        return of(beforeServing, null);
     }
 }

@@ -1,9 +1,11 @@
 package io.moldau.broker.app;
 
+import io.moldau.broker.app.backup.OtherStores;
 import io.moldau.broker.app.remote.CacheDirectory;
 import io.moldau.broker.app.remote.StartupProbe;
 import io.moldau.broker.app.remote.TieringMetrics;
 import io.moldau.broker.app.remote.TieringStatus;
+import io.moldau.broker.backup.restore.InheritingStore;
 import io.moldau.broker.config.definition.TieringSettings;
 import io.moldau.broker.disk.DataDir;
 import io.moldau.broker.disk.DiskSpaceLevel;
@@ -15,12 +17,10 @@ import io.moldau.broker.objectstore.StoreStats;
 import io.moldau.broker.tiering.TieredStorage;
 import io.moldau.broker.tiering.TieringOptions;
 import io.moldau.broker.tiering.TieringWorkers;
-import io.moldau.env.DaemonThreads;
 import io.moldau.env.Disk;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.List;
-import java.util.concurrent.Executor;
 import java.util.function.LongSupplier;
 
 /// Tiered storage, on a broker that has `remote.storage.url`.
@@ -29,21 +29,23 @@ record TieringSubsystem(
         implements Subsystem {
     private static final long INDEX_CACHE_BYTES = 32L << 20;
     private static final long LOW_DISK_CACHE_BYTES = 32L << 20;
-    private static final long THREAD_IDLE_S = 30;
 
     static TieringSubsystem open(
-            NodeContext node, StorageSubsystem storage, StoreConfig storeConfig) {
+            NodeContext node,
+            StorageSubsystem storage,
+            StoreConfig storeConfig,
+            OtherStores others) {
         var config = node.config();
         var requests = new StoreStats();
         var store = node.components().add(ObjectStores.open(storeConfig, requests));
         var workers =
                 new TieringWorkers(
-                        pool(node, "remote-upload", config.getInt(TieringSettings.COPIER_THREADS)),
-                        pool(node, "remote-read", config.getInt(TieringSettings.READER_THREADS)),
-                        pool(
-                                node,
-                                "remote-delete",
-                                config.getInt(TieringSettings.EXPIRATION_THREADS)),
+                        node.storePool(
+                                "remote-upload", config.getInt(TieringSettings.COPIER_THREADS)),
+                        node.storePool(
+                                "remote-read", config.getInt(TieringSettings.READER_THREADS)),
+                        node.storePool(
+                                "remote-delete", config.getInt(TieringSettings.EXPIRATION_THREADS)),
                         node.clock(),
                         Disk.system(),
                         new SecureRandom()::nextLong);
@@ -72,7 +74,8 @@ record TieringSubsystem(
                                 new TieredStorage(
                                         storage.replicaManager(),
                                         node.quorum(),
-                                        store,
+                                        new InheritingStore(
+                                                store, node.quorum()::image, others::at),
                                         options,
                                         workers));
         var probe =
@@ -87,14 +90,6 @@ record TieringSubsystem(
                                         node.clock()));
         return new TieringSubsystem(
                 node, tiering, store, new TieringStatus(tiering, requests, probe, node.clock()));
-    }
-
-    /// The threads are never interrupted, because that would close the segment files that they
-    /// share with the shards. Closing the store ends their calls.
-    private static Executor pool(NodeContext node, String name, int threads) {
-        var pool = DaemonThreads.pool(name, threads, THREAD_IDLE_S);
-        node.components().<AutoCloseable>add(pool::shutdown);
-        return pool;
     }
 
     /// The cache leaves the space of a data directory that is nearly full to the producers. It is

@@ -86,7 +86,8 @@ public final class DevCommand extends MoldauCommand {
 
     @Option(
             names = "--tiered",
-            description = "give the nodes an object store for tiered topics, in the data directory")
+            description =
+                    "give the nodes an object store for tiered topics and backups, and a key, in the data directory")
     private boolean tiered;
 
     @Option(

@@ -5,6 +5,7 @@ import io.moldau.broker.app.AuditSubsystem;
 import io.moldau.broker.app.PortAccess;
 import io.moldau.broker.app.StartPlan;
 import io.moldau.broker.app.StartupException;
+import io.moldau.broker.app.backup.BackupSetup;
 import io.moldau.broker.app.remote.ObjectStoreSetup;
 import io.moldau.broker.config.BrokerConfig;
 import io.moldau.broker.config.ClassifiedSetting;
@@ -48,6 +49,7 @@ record ConfigCheckReport(
             ports.addAll(PortAccess.ofListeners(config));
             AccessSettingsValidator.validate(config);
             markUnusableReporters(settings, ReporterPlugin.loadFailures(config));
+            BackupSetup.check(config);
             var plan = StartPlan.of(config);
             cluster.addAll(plan.cluster().describe());
             ports.addAll(PortAccess.ofNode(plan));

@@ -1,9 +1,12 @@
 package io.moldau.cli.node;
 
 import io.moldau.broker.app.BrokerNode;
+import io.moldau.broker.app.StartOptions;
 import io.moldau.broker.app.StartupException;
+import io.moldau.broker.app.backup.RestoreOptions;
 import io.moldau.broker.config.BrokerConfig;
 import io.moldau.broker.config.InvalidSettingException;
+import io.moldau.broker.config.SettingSources;
 import io.moldau.broker.jmx.RemoteJmx;
 import io.moldau.broker.kafkaimport.PendingImport;
 import io.moldau.broker.logging.Logging;
@@ -12,10 +15,10 @@ import io.moldau.cli.common.ExitStatus;
 import io.moldau.cli.common.MoldauCommand;
 import io.moldau.env.Clock;
 import io.moldau.log.batch.Codecs;
-import io.moldau.metadata.UserImage;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import picocli.CommandLine.Command;
@@ -30,7 +33,7 @@ import picocli.CommandLine.Option;
                     + " nodes.",
             "There is no format step."
         })
-public final class StartCommand extends MoldauCommand {
+public class StartCommand extends MoldauCommand {
     private static final Logger LOGGER = LoggerFactory.getLogger(StartCommand.class);
 
     /// Codec loading is delayed so that it does not compete with the first clients for CPU.
@@ -48,14 +51,13 @@ public final class StartCommand extends MoldauCommand {
     private Logging.Format logFormat;
 
     @Override
-    protected int run() {
+    protected final int run() {
         try {
             Logging.install();
             Logging.setFormat(logFormat);
             ClassPreloader.start(List.of());
             new HaltOnInvariantViolation(session().err(), Runtime.getRuntime()::halt).install();
-            var config = BrokerConfig.load(settings.sources(System.getenv()));
-            serve(config, initialUsers.users(System.getenv()));
+            run(settings.sources(System.getenv()));
             return ExitStatus.OK;
         } catch (InvalidSettingException invalid) {
             throw new CliException(ExitStatus.BAD_SETTING, invalid.getMessage());
@@ -65,14 +67,35 @@ public final class StartCommand extends MoldauCommand {
         }
     }
 
-    private void serve(BrokerConfig config, List<UserImage> users) {
+    protected void run(SettingSources sources) {
+        serve(BrokerConfig.load(sources), null);
+    }
+
+    /// Returns when the started node may be announced as ready.
+    protected void awaitReady(BrokerNode node) {}
+
+    /// Runs the node until it fails or the process is stopped.
+    protected final void serve(BrokerConfig config, @Nullable RestoreOptions restore) {
+        var users = initialUsers.users(System.getenv());
         config.warnings().forEach(warning -> LOGGER.atWarn().log(warning));
         PendingImport.outdatedWarning(config.metadataDir()).ifPresent(LOGGER::warn);
         RemoteJmx.warning(System.getProperties()).ifPresent(LOGGER::warn);
         var shutdown = new ShutdownOnSignal();
         shutdown.install();
-        var node = BrokerNode.start(config, users, Clock.system(), shutdown::onAcceptingRequests);
+        var node =
+                BrokerNode.start(
+                        config,
+                        users,
+                        Clock.system(),
+                        StartOptions.of(shutdown::onAcceptingRequests, restore));
         shutdown.onStarted(node);
+        try {
+            awaitReady(node);
+        } catch (StartupException failure) {
+            shutdown.uninstall();
+            node.close();
+            throw failure;
+        }
         var banner = new StartupBanner(config, node);
         if (session().terminal()) {
             session().out().print(banner.text(session()));

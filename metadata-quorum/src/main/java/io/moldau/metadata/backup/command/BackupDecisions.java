@@ -39,6 +39,7 @@ public final class BackupDecisions {
             case END_RESTORE -> RestoreDecisions.end(change.getEndRestore(), image);
             case END_INHERITANCE ->
                     RestoreDecisions.endInheritance(change.getEndInheritance(), image);
+            case REJECT_RESTORE -> RestoreDecisions.reject(change.getRejectRestore(), image);
             case KIND_NOT_SET -> invalid("The command has no change.", image);
         };
     }

@@ -88,10 +88,16 @@ public final class RestoreDecisions {
                 && !wasRestored(image);
     }
 
-    /// Returns true if the last restore was that of the whole cluster, and has completed.
+    /// Returns true if a restore of the whole cluster has completed.
     public static boolean wasRestored(ClusterImage image) {
-        var result = image.backups().state().getRestored();
-        return result.getWholeCluster() && result.getError().isEmpty();
+        return image.backups().state().hasOrigin();
+    }
+
+    static Decision reject(RestoreResult result, ClusterImage image) {
+        var backups = image.backups();
+        return backups.state().hasRestore() || !isEmpty(image) || result.getError().isEmpty()
+                ? stale(image)
+                : done(backups.with(backups.state().toBuilder().setRestored(result)), image);
     }
 
     /// Returns why the restore's topics cannot be created, or null if they can.
@@ -285,13 +291,11 @@ public final class RestoreDecisions {
                         .setWholeCluster(restore.getWholeCluster())
                         .setEndedMs(command.getTimeMs())
                         .setError(command.getError());
-        return done(
-                image.backups()
-                        .with(
-                                image.backups().state().toBuilder()
-                                        .clearRestore()
-                                        .setRestored(result)),
-                image);
+        var state = image.backups().state().toBuilder().clearRestore().setRestored(result);
+        if (restore.getWholeCluster() && restore.getPublished()) {
+            state.setOrigin(restore.getSource());
+        }
+        return done(image.backups().with(state), image);
     }
 
     static Decision endInheritance(long generation, ClusterImage image) {

@@ -40,6 +40,7 @@ import java.io.IOException;
 import java.net.URLEncoder;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.kafka.common.protocol.Errors;
@@ -57,6 +58,7 @@ public final class ApiDispatcher implements HttpApi {
 
     private final Authenticator authenticator;
     private final NodeClient cluster;
+    private final BooleanSupplier isRestoring;
     private final ApiHandlers handlers = new ApiHandlers();
 
     private record Match(ApiRoute<?, ?> route, Map<String, String> parameters) {}
@@ -69,7 +71,9 @@ public final class ApiDispatcher implements HttpApi {
             ProblemFinder problems,
             Supplier<BrokerConfig> settings,
             Function<AuthorizationRequest, AuthorizationResult> explainer,
+            BooleanSupplier isRestoring,
             Clock clock) {
+        this.isRestoring = isRestoring;
         this.authenticator = authenticator;
         this.cluster = cluster;
         var groups = new GroupSummaries(new ReportCache<>(cluster, NodeQueries.GROUPS, clock));
@@ -106,6 +110,11 @@ public final class ApiDispatcher implements HttpApi {
     public Download respond(HttpExchange exchange) throws IOException {
         var peer = HttpPeer.of(exchange);
         authenticator.checkConnection(peer);
+        if (isRestoring.getAsBoolean()) {
+            throw ApiException.of(
+                    Errors.BROKER_NOT_AVAILABLE,
+                    "The cluster is being restored from a backup. 'moldau backup list' shows the progress.");
+        }
         var byMethod = find(exchange);
         var match = byMethod.get(exchange.getRequestMethod());
         if (match == null) {

@@ -42,6 +42,12 @@ public record BackupKeys(String clusterId) {
         return TIME.format(Instant.ofEpochMilli(backup.getBegunMs())) + "-" + backup.getNumber();
     }
 
+    /// Returns the time in a result of [#idOf], to the second.
+    public static long begunMsOf(String backupId) {
+        return Instant.from(TIME.parse(backupId.substring(0, backupId.indexOf('-'))))
+                .toEpochMilli();
+    }
+
     /// Returns the key of an [ObjectRef], or of one of the constants.
     public String of(String relative) {
         return KeyPrefixes.ofCluster(clusterId) + relative;

@@ -20,9 +20,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopic;
+import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopicConfig;
 import org.apache.kafka.common.protocol.Errors;
 
 /// Converts a requested topic into a `CreateTopic` command: fills in defaults and validates the
@@ -95,6 +97,28 @@ public record TopicCreator(
     CompletableFuture<Outcome> ifPermitted(
             TrashedTopic trashed, Supplier<CompletableFuture<Outcome>> restore) {
         return policies.restoreTopic(trashed, metadata.image(), restore);
+    }
+
+    /// Calls `create` with the validated configs, if CreateTopics would accept such a topic.
+    public CompletableFuture<Outcome> ifPermitted(
+            String name,
+            int partitions,
+            short replicationFactor,
+            Map<String, String> configs,
+            Function<Map<String, String>, CompletableFuture<Outcome>> create) {
+        var topic =
+                new CreatableTopic()
+                        .setName(name)
+                        .setNumPartitions(partitions)
+                        .setReplicationFactor(replicationFactor);
+        configs.forEach((key, value) ->
+                topic.configs().add(new CreatableTopicConfig().setName(key).setValue(value)));
+        return switch (validate(topic)) {
+            case Validation.Invalid(var error, var message) ->
+                    CompletableFuture.completedFuture(new Outcome.Rejected(error, message));
+            case Validation.Valid(var command) ->
+                    ifPermitted(topic, command, () -> create.apply(command.configs()));
+        };
     }
 
     private static Map<String, String> configsOf(CreatableTopic topic) {

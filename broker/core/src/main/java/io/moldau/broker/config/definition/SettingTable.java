@@ -26,6 +26,7 @@ public final class SettingTable {
                             ObjectStoreSettings.ALL,
                             TieringSettings.ALL,
                             TieringSettings.TOPIC_DEFAULTS,
+                            BackupSettings.ALL,
                             QuotaSettings.ALL,
                             LimitSettings.ALL,
                             MetricsSettings.ALL,

@@ -27,14 +27,22 @@ public final class ObjectStoreSetup {
         if (!isConfigured(config)) {
             return Optional.empty();
         }
-        // Only the defined settings, because a client can add others dynamically.
-        var settings = new HashMap<>(config.originals());
-        settings.keySet().retainAll(ObjectStoreSettings.ALL.stream().map(Setting::name).toList());
         try {
-            return Optional.of(StoreConfig.of(settings));
+            return Optional.of(storeAt(config.find(ObjectStoreSettings.URL).orElseThrow(), config));
         } catch (IllegalArgumentException invalid) {
             throw new InvalidSettingException(invalid.getMessage());
         }
+    }
+
+    /// Returns the configuration of any store, with the node's `remote.storage.s3.*` settings.
+    ///
+    /// @throws IllegalArgumentException if the URL or a setting is invalid
+    public static StoreConfig storeAt(String url, BrokerConfig config) {
+        // Only the defined settings, because a client can add others dynamically.
+        var settings = new HashMap<>(config.originals());
+        settings.keySet().retainAll(ObjectStoreSettings.ALL.stream().map(Setting::name).toList());
+        settings.put(StoreConfig.URL, url);
+        return StoreConfig.of(settings);
     }
 
     /// Runs the [StoreProbe] if a store is configured, and returns the store's URL.

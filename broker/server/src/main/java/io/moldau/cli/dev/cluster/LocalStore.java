@@ -6,6 +6,9 @@ import io.moldau.cli.common.ExitStatus;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.security.SecureRandom;
+import java.util.Base64;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
@@ -16,14 +19,20 @@ public final class LocalStore {
 
     private static final String URL = "remote.storage.url";
 
+    private static final String KEY_FILE = "backup.key.file";
+    private static final int KEY_BYTES = 32;
+
     private LocalStore() {}
 
     /// Creates the directory of a `file:` store, which a node never does, and returns the settings
-    /// with the store's URL.
+    /// with the store's URL and a key for backups.
     public static Map<String, String> prepare(Map<String, String> settings, Path clusterDirectory) {
         var complete = new LinkedHashMap<>(settings);
         if (Boolean.parseBoolean(settings.get(ENABLE))) {
             complete.putIfAbsent(URL, clusterDirectory.resolve("store").toUri().toString());
+        }
+        if (Boolean.parseBoolean(settings.get(ENABLE))) {
+            complete.computeIfAbsent(KEY_FILE, _ -> backupKey(clusterDirectory).toString());
         }
         var url = complete.getOrDefault(URL, "").strip();
         try {
@@ -39,5 +48,27 @@ public final class LocalStore {
                             .formatted(url, e, URL));
         }
         return complete;
+    }
+
+    private static Path backupKey(Path clusterDirectory) {
+        var file = clusterDirectory.resolve("backup.key");
+        try {
+            if (!Files.exists(file) || Files.size(file) == 0) {
+                byte[] key = new byte[KEY_BYTES];
+                new SecureRandom().nextBytes(key);
+                Files.createDirectories(clusterDirectory);
+                Files.deleteIfExists(file);
+                Files.createFile(
+                        file,
+                        PosixFilePermissions.asFileAttribute(
+                                PosixFilePermissions.fromString("rw-------")));
+                Files.writeString(file, Base64.getEncoder().encodeToString(key) + "\n");
+            }
+            return file;
+        } catch (IOException e) {
+            throw CliException.failure(
+                    "Cannot write %s (%s). Choose another data directory, or set %s."
+                            .formatted(file, e, KEY_FILE));
+        }
     }
 }

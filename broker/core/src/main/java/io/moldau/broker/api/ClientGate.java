@@ -1,0 +1,65 @@
+package io.moldau.broker.api;
+
+import io.moldau.proto.backup.BackupCall;
+import java.util.EnumSet;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
+import org.apache.kafka.common.message.EnvelopeRequestData;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.ApiMessage;
+
+/// Closes the connection instead of handling a request while the node's metadata is not fit to
+/// serve it. Every client retries after a disconnection.
+public final class ClientGate<Q extends ApiMessage, S extends ApiMessage>
+        extends DelegatingHandler<Q, S> {
+    private static final Set<ApiKeys> ALWAYS_SERVED =
+            EnumSet.of(ApiKeys.API_VERSIONS, ApiKeys.SASL_HANDSHAKE, ApiKeys.SASL_AUTHENTICATE);
+
+    /// The requests that the clients of the node's remaining partitions need.
+    private static final Set<ApiKeys> SERVED_WHILE_STALE =
+            EnumSet.of(
+                    ApiKeys.PRODUCE,
+                    ApiKeys.FETCH,
+                    ApiKeys.LIST_OFFSETS,
+                    ApiKeys.OFFSET_FOR_LEADER_EPOCH,
+                    ApiKeys.GET_TELEMETRY_SUBSCRIPTIONS,
+                    ApiKeys.PUSH_TELEMETRY);
+
+    private final BooleanSupplier isStale;
+    private final BooleanSupplier isRestoring;
+
+    private ClientGate(
+            RequestHandler<Q, S> handler, BooleanSupplier isStale, BooleanSupplier isRestoring) {
+        super(handler);
+        this.isStale = SERVED_WHILE_STALE.contains(handler.key()) ? () -> false : isStale;
+        this.isRestoring = isRestoring;
+    }
+
+    /// @param isStale whether the node cannot apply metadata, so that a response would be stale or
+    ///   would never come
+    /// @param isRestoring whether the cluster is being restored, so that topics and ACLs may be
+    ///   missing
+    public static RequestRouter wrap(
+            RequestRouter router, BooleanSupplier isStale, BooleanSupplier isRestoring) {
+        return new RequestRouter(
+                router.handlers().stream()
+                        .<RequestHandler<?, ?>>map(handler ->
+                                ALWAYS_SERVED.contains(handler.key())
+                                        ? handler
+                                        : new ClientGate<>(handler, isStale, isRestoring))
+                        .toList());
+    }
+
+    @Override
+    public CompletableFuture<S> handle(RequestContext context, Q request) {
+        return isStale.getAsBoolean() || (isRestoring.getAsBoolean() && !isBackupCall(request))
+                ? CompletableFuture.completedFuture(null)
+                : handler.handle(context, request);
+    }
+
+    private static boolean isBackupCall(ApiMessage request) {
+        return request instanceof EnvelopeRequestData envelope
+                && EnvelopePayload.of(envelope).request() instanceof BackupCall;
+    }
+}

@@ -1,0 +1,90 @@
+package io.moldau.broker.app;
+
+import io.moldau.broker.api.EnvelopeHandler;
+import io.moldau.broker.api.HandlerDependencies;
+import io.moldau.broker.api.topic.TopicCreator;
+import io.moldau.broker.app.backup.BackupCalls;
+import io.moldau.broker.app.backup.BackupSetup;
+import io.moldau.broker.app.backup.OtherStores;
+import io.moldau.broker.app.backup.ScheduleReader;
+import io.moldau.broker.backup.BackupService;
+import io.moldau.broker.backup.format.KeyRing;
+import io.moldau.broker.backup.work.BackupContext;
+import io.moldau.broker.backup.work.BackupOptions;
+import io.moldau.broker.config.definition.BackupSettings;
+import io.moldau.broker.config.definition.TieringSettings;
+import io.moldau.broker.objectstore.ObjectStore;
+import io.moldau.broker.partition.ReplicaManager;
+import io.moldau.proto.backup.BackupCall;
+import java.security.SecureRandom;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// Backups and restores, on a broker that has `remote.storage.url` or `backup.key.file`.
+///
+/// @param isStartDeferred whether [ClusterRestore] starts the service
+record BackupSubsystem(
+        NodeContext node, BackupService service, BackupContext context, boolean isStartDeferred)
+        implements Subsystem {
+    private static final long TICK_MS = 50;
+    private static final long COMMIT_TIMEOUT_MS = 30_000;
+    private static final int UPLOADS = 2;
+    private static final int DOWNLOADS = 4;
+    private static final int CONTROL_THREADS = 6;
+
+    /// @param store null if the node can only restore
+    static BackupSubsystem open(
+            NodeContext node,
+            ReplicaManager replicas,
+            @Nullable ObjectStore store,
+            OtherStores others) {
+        var config = node.config();
+        var settings = node.settings();
+        var options =
+                new BackupOptions(
+                        BackupOptions.PIECE_BYTES,
+                        TICK_MS,
+                        COMMIT_TIMEOUT_MS,
+                        config.getLong(TieringSettings.SWEEP_INTERVAL_MS),
+                        config.getLong(TieringSettings.DELETION_DELAY_MS),
+                        UPLOADS,
+                        DOWNLOADS,
+                        () -> settings.current().getLong(BackupSettings.UPLOAD_RATE),
+                        new ScheduleReader(settings));
+        var context =
+                new BackupContext(
+                        replicas,
+                        node.quorum(),
+                        store,
+                        others::at,
+                        () -> KeyRing.read(BackupSetup.keyFile(config)),
+                        overrides -> settings.current().topic(overrides),
+                        options,
+                        node.storePool("backup-transfer", UPLOADS + DOWNLOADS),
+                        node.storePool("backup-control", CONTROL_THREADS),
+                        node.clock(),
+                        new SecureRandom()::nextLong);
+        var service = node.components().add(new BackupService(context));
+        node.quorum().onCut(service);
+        return new BackupSubsystem(node, service, context, node.expectsRestore());
+    }
+
+    @Override
+    public void start() {
+        if (!isStartDeferred) {
+            service.start();
+        }
+    }
+
+    @Override
+    public List<EnvelopeHandler.Service<?>> envelopeServices(HandlerDependencies shared) {
+        var calls =
+                new BackupCalls(
+                        service,
+                        context,
+                        new TopicCreator(shared.metadata(), shared.settings(), shared.policies()),
+                        node::isRestoring);
+        return List.of(
+                new EnvelopeHandler.Service<>(BackupCall.class, (_, call) -> calls.handle(call)));
+    }
+}

@@ -1,0 +1,47 @@
+package io.moldau.broker.app;
+
+import io.moldau.broker.app.backup.RestoreStage;
+import io.moldau.broker.config.BrokerConfig;
+import io.moldau.metadata.decision.FeatureLevelException;
+import io.moldau.quorum.QuorumIdentity;
+import io.moldau.quorum.StoredMetadata;
+import java.io.IOException;
+import java.util.Optional;
+
+/// The state of a stopped node's directories, as `moldau restore` needs it.
+///
+/// @param clusterId empty for new directories
+public record RestoreTarget(Optional<String> clusterId, RestoreStage stage) {
+    /// Changes nothing.
+    ///
+    /// @throws StartupException if a start would reject the directories, or their cluster has data
+    ///   of its own
+    public static RestoreTarget inspect(BrokerConfig config) {
+        var data = DataInspection.of(config);
+        var stage = data.pendingImport().isPresent() ? RestoreStage.IN_USE : storedStage(config);
+        if (stage == RestoreStage.IN_USE) {
+            throw StartupException.dataDirectory(
+                    RestoreStage.rejection(
+                            data.identity()
+                                    .map(MetaProperties::clusterId)
+                                    .or(data::clusterId)
+                                    .orElse("")));
+        }
+        return new RestoreTarget(data.clusterId(), stage);
+    }
+
+    private static RestoreStage storedStage(BrokerConfig config) {
+        try {
+            var identity =
+                    QuorumIdentity.find(config.quorumDir())
+                            .filter(found -> found.clusterId() != null);
+            if (identity.isEmpty()) {
+                return RestoreStage.EMPTY;
+            }
+            var stored = StoredMetadata.read(config.quorumDir(), identity.get());
+            return RestoreStage.of(stored.image());
+        } catch (IOException | FeatureLevelException e) {
+            throw StartupException.unreadableMetadata(config.quorumDir(), e);
+        }
+    }
+}

@@ -1,0 +1,275 @@
+package io.moldau.broker.app.backup;
+
+import io.moldau.broker.api.MetadataAccess;
+import io.moldau.broker.api.RequestFailure;
+import io.moldau.broker.api.topic.TopicCreator;
+import io.moldau.broker.backup.BackupService;
+import io.moldau.broker.backup.format.BackupException;
+import io.moldau.broker.backup.format.BackupKeys;
+import io.moldau.broker.backup.format.BackupSelector;
+import io.moldau.broker.backup.format.StoredBackup;
+import io.moldau.broker.backup.restore.RestoreRequest;
+import io.moldau.broker.backup.work.BackupContext;
+import io.moldau.broker.config.BrokerConfig;
+import io.moldau.broker.config.CommonSettings;
+import io.moldau.env.FailureCauses;
+import io.moldau.metadata.FeatureLevel;
+import io.moldau.metadata.MetadataCommand;
+import io.moldau.metadata.Outcome;
+import io.moldau.metadata.machine.MetadataMachine;
+import io.moldau.proto.backup.Backup;
+import io.moldau.proto.backup.BackupCall;
+import io.moldau.proto.backup.BackupChange;
+import io.moldau.proto.backup.BackupReply;
+import io.moldau.proto.backup.Cancellation;
+import io.moldau.proto.backup.CreateBackup;
+import io.moldau.proto.backup.Restore;
+import io.moldau.proto.backup.TopicRestore;
+import java.io.IOException;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
+import org.apache.kafka.common.internals.Topic;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.jspecify.annotations.Nullable;
+
+/// Serves the requests of `moldau backup`. It does not block.
+///
+/// @param isRestoring whether the whole cluster is being restored, or is about to be
+public record BackupCalls(
+        BackupService service,
+        BackupContext context,
+        TopicCreator topics,
+        BooleanSupplier isRestoring) {
+
+    public CompletableFuture<BackupReply> handle(BackupCall call) {
+        var image = metadata().image();
+        if (!call.hasListAfter() && !image.supports(FeatureLevel.BACKUPS)) {
+            return CompletableFuture.completedFuture(
+                    error(
+                                    "Backups need feature level %s. Upgrade every node, and run 'moldau cluster upgrade finalize'."
+                                            .formatted(FeatureLevel.BACKUPS.number()))
+                            .setRetriable(image.isAboutToReach(FeatureLevel.BACKUPS))
+                            .build());
+        }
+        return metadata()
+                .barrier()
+                .handle((_, failure) -> failure == null)
+                .thenCompose(isCurrent ->
+                        isCurrent
+                                ? dispatch(call)
+                                : CompletableFuture.completedFuture(
+                                        error(
+                                                        "The metadata quorum does not respond. See 'moldau cluster health'.")
+                                                .setRetriable(true)))
+                .exceptionally(failure -> error(describe(failure)))
+                .thenApply(BackupReply.Builder::build);
+    }
+
+    private MetadataAccess metadata() {
+        return topics.metadata();
+    }
+
+    private BrokerConfig config() {
+        return topics.settings().get();
+    }
+
+    private CompletableFuture<BackupReply.Builder> dispatch(BackupCall call) {
+        if (isRestoring.getAsBoolean() && !call.hasListAfter() && !call.hasCancel()) {
+            return rejected("The cluster is being restored. Wait until that has ended.");
+        }
+        return switch (call.getKindCase()) {
+            case LIST_AFTER ->
+                    CompletableFuture.completedFuture(
+                            BackupReply.newBuilder()
+                                    .setListing(
+                                            BackupReports.listing(
+                                                    metadata().image(),
+                                                    call.getListAfter(),
+                                                    config(),
+                                                    context.clock().wallMs())));
+            case DESCRIBE -> context.call(() -> describe(call.getDescribe()));
+            case FIND_MANIFEST -> context.call(() -> findManifest(call.getFindManifest()));
+            case CREATE -> create(call.getCreate());
+            case CANCEL -> cancel(call.getCancel());
+            case DELETE -> delete(call.getDelete());
+            case RESTORE -> restore(call.getRestore());
+            case KIND_NOT_SET -> rejected("This node does not know the request. Upgrade it.");
+        };
+    }
+
+    private BackupReply.Builder describe(String id) throws IOException {
+        var complete = metadata().image().backups().complete();
+        var found =
+                complete.reversed().stream()
+                        .filter(backup -> id.isEmpty() || BackupKeys.idOf(backup).equals(id))
+                        .findFirst();
+        if (found.isEmpty()) {
+            return error(
+                    id.isEmpty()
+                            ? "The cluster has no complete backup. Create one with 'moldau backup create'."
+                            : unknown(id));
+        }
+        return BackupReply.newBuilder()
+                .setContents(
+                        BackupReports.contents(
+                                StoredBackup.read(
+                                        context.storeAt(""), found.get(), context.keys().load())));
+    }
+
+    private static String unknown(String id) {
+        return "The cluster has no backup %s. 'moldau backup list' shows its backups."
+                .formatted(id);
+    }
+
+    private Optional<Backup> find(String id) {
+        return metadata().image().backups().byNumber().values().stream()
+                .filter(backup -> BackupKeys.idOf(backup).equals(id))
+                .findFirst();
+    }
+
+    /// The metadata has a backup for longer than the store has its manifest.
+    private BackupReply.Builder findManifest(String id) throws IOException {
+        var backups = context.ownBackups();
+        var key = backups.keys().manifest(id);
+        return BackupReply.newBuilder()
+                .setHasManifest(
+                        find(id).isPresent()
+                                && backups.store().list(key, "", 1).objects().stream()
+                                        .anyMatch(object -> object.key().equals(key)));
+    }
+
+    private CompletableFuture<BackupReply.Builder> create(CreateBackup request) {
+        var withoutStore = CommonSettings.brokersWithoutStore(metadata().image());
+        if (context.store() != null && !withoutStore.isEmpty()) {
+            return rejected(
+                    "Node %s has no object store. Set remote.storage.url on every broker."
+                            .formatted(withoutStore.getFirst()));
+        }
+        return service.create(request.getTopicsList(), request.getFull())
+                .thenApply(id -> BackupReply.newBuilder().setRequestId(id));
+    }
+
+    private CompletableFuture<BackupReply.Builder> cancel(Cancellation kind) {
+        var state = metadata().image().backups().state();
+        boolean isBackup = state.hasRequest() && kind != Cancellation.CANCEL_RESTORE;
+        boolean isRestore = state.hasRestore() && kind != Cancellation.CANCEL_BACKUP;
+        if (isBackup == isRestore) {
+            return rejected(
+                    isBackup
+                            ? "A backup and a restore are in progress. Run 'moldau backup cancel backup' or 'moldau backup cancel restore'."
+                            : "There is nothing to cancel. 'moldau backup list' shows the work in progress.");
+        }
+        CompletableFuture<?> cancelled =
+                isBackup
+                        ? service.cancelBackup(state.getRequest().getId())
+                        : service.cancelRestore(state.getRestore());
+        return cancelled.thenApply(_ ->
+                BackupReply.newBuilder()
+                        .setCancelled(
+                                isBackup
+                                        ? Cancellation.CANCEL_BACKUP
+                                        : Cancellation.CANCEL_RESTORE));
+    }
+
+    private CompletableFuture<BackupReply.Builder> delete(String id) {
+        var backup = find(id).orElse(null);
+        if (backup == null) {
+            return rejected(unknown(id));
+        }
+        long delayMs = context.options().deletionDelayMs();
+        boolean isRecent = context.clock().wallMs() - backup.getCompletedMs() <= 2 * delayMs;
+        return service.delete(backup.getNumber())
+                .thenApply(_ -> BackupReply.newBuilder().setReclaimDelayMs(isRecent ? delayMs : 0));
+    }
+
+    private CompletableFuture<BackupReply.Builder> restore(TopicRestore request) {
+        var name = request.getNewName().isEmpty() ? request.getTopic() : request.getNewName();
+        if (Topic.isInternal(name)) {
+            return rejected("The topic name %s is reserved.".formatted(name));
+        }
+        if (request.getReplicationFactor() < 0
+                || request.getReplicationFactor() > Short.MAX_VALUE) {
+            return rejected(
+                    "The replication factor %s is out of range."
+                            .formatted(request.getReplicationFactor()));
+        }
+        String url;
+        try {
+            url = OtherStores.relative(request.getUrl(), config());
+        } catch (IllegalArgumentException invalid) {
+            return rejected("The URL of --from is invalid: %s.".formatted(invalid.getMessage()));
+        }
+        // Other clusters may share the store. Their backups are used only if they are named.
+        boolean isOwn =
+                request.getUrl().isEmpty()
+                        && request.getSourceClusterId().isEmpty()
+                        && (request.getBackupId().isEmpty()
+                                || find(request.getBackupId()).isPresent());
+        var selector =
+                new BackupSelector(
+                        isOwn
+                                ? metadata().image().clusterId()
+                                : orNull(request.getSourceClusterId()),
+                        orNull(request.getBackupId()),
+                        request.getTopic());
+        return service.plan(
+                        new RestoreRequest(
+                                url,
+                                selector,
+                                name,
+                                request.getUntilMs(),
+                                request.getReplicationFactor(),
+                                request.getConfigsMap()))
+                .thenCompose(planned -> begin(planned, request.getDryRun()));
+    }
+
+    private static @Nullable String orNull(String text) {
+        return text.isEmpty() ? null : text;
+    }
+
+    private CompletableFuture<BackupReply.Builder> begin(Restore planned, boolean isDryRun) {
+        var topic = planned.getTopics(0);
+        var restore = planned.toBuilder();
+        return topics.ifPermitted(
+                        topic.getName(),
+                        topic.getPartitionsCount(),
+                        (short) topic.getPartitions(0).getReplicasCount(),
+                        topic.getConfigsMap(),
+                        configs -> {
+                            restore.getTopicsBuilder(0).clearConfigs().putAllConfigs(configs);
+                            var command =
+                                    new MetadataCommand.ChangeBackups(
+                                            BackupChange.newBuilder()
+                                                    .setBeginRestore(restore)
+                                                    .build());
+                            return isDryRun
+                                    ? CompletableFuture.completedFuture(
+                                            MetadataMachine.decide(command, metadata().image())
+                                                    .outcome())
+                                    : metadata().submit(command);
+                        })
+                .thenApply(outcome ->
+                        outcome instanceof Outcome.Rejected(_, var message)
+                                ? error(message)
+                                : BackupReply.newBuilder()
+                                        .setRestore(restore)
+                                        .addAllWarnings(
+                                                RetentionWarnings.of(restore.build(), config())));
+    }
+
+    static String describe(Throwable failure) {
+        var cause = FailureCauses.unwrap(failure);
+        return cause instanceof IOException
+                ? BackupException.describe(cause)
+                : RequestFailure.of(ApiKeys.ENVELOPE, cause).message();
+    }
+
+    private static BackupReply.Builder error(String message) {
+        return BackupReply.newBuilder().setError(message);
+    }
+
+    private static CompletableFuture<BackupReply.Builder> rejected(String message) {
+        return CompletableFuture.completedFuture(error(message));
+    }
+}

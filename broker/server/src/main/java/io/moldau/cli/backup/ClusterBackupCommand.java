@@ -1,0 +1,50 @@
+package io.moldau.cli.backup;
+
+import io.moldau.cli.backup.client.BackupClient;
+import io.moldau.cli.common.ClientOptions;
+import io.moldau.cli.common.ExitStatus;
+import io.moldau.cli.common.FormattedCommand;
+import io.moldau.cli.common.ProgressLine;
+import java.time.Duration;
+import picocli.CommandLine.Mixin;
+
+/// A command that changes the backups of a running cluster, and may wait for the result.
+abstract class ClusterBackupCommand extends FormattedCommand {
+    static final Duration POLL_INTERVAL = Duration.ofMillis(100);
+
+    @Mixin private ClientOptions connection;
+
+    interface Wait<T> {
+        T run(ProgressLine progress) throws InterruptedException;
+    }
+
+    abstract void run(BackupClient client) throws InterruptedException;
+
+    @Override
+    protected final int run() throws InterruptedException {
+        try (var client = new BackupClient(connection)) {
+            run(client);
+            return ExitStatus.OK;
+        }
+    }
+
+    /// @param onSignal is printed if Ctrl-C ends the wait
+    final <T> T await(String onSignal, Wait<T> wait) throws InterruptedException {
+        var progress = new ProgressLine(asJson() ? session().withoutTerminal() : session());
+        var hook =
+                new Thread(
+                        () -> printNotice((session().terminal() ? "\n" : "") + onSignal),
+                        "notice-on-signal");
+        Runtime.getRuntime().addShutdownHook(hook);
+        try {
+            return wait.run(progress);
+        } finally {
+            progress.clear();
+            try {
+                Runtime.getRuntime().removeShutdownHook(hook);
+            } catch (IllegalStateException _) {
+                // A signal is ending the process.
+            }
+        }
+    }
+}

@@ -1,0 +1,127 @@
+package io.moldau.cli.backup;
+
+import io.moldau.broker.backup.format.BackupKeys;
+import io.moldau.cli.backup.client.BackupClient;
+import io.moldau.cli.common.CliException;
+import io.moldau.cli.common.ProgressLine;
+import io.moldau.log.explain.UnitFormat;
+import io.moldau.proto.backup.Backup;
+import io.moldau.proto.backup.BackupCall;
+import io.moldau.proto.backup.CreateBackup;
+import io.moldau.proto.backup.Failure;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+@Command(
+        name = "create",
+        description =
+                "Create a backup, and wait until it is complete. It has every record that was acknowledged before it began.")
+final class CreateBackupCommand extends ClusterBackupCommand {
+    @Option(
+            names = "--topic",
+            paramLabel = "TOPIC",
+            description = "only the records of this topic; repeatable (default: all topics)")
+    private final List<String> topics = new ArrayList<>();
+
+    @Option(
+            names = "--full",
+            description = "upload all local records, even those that earlier backups have")
+    private boolean full;
+
+    @Option(names = "--no-wait", description = "return as soon as the backup is requested")
+    private boolean noWait;
+
+    @Override
+    void run(BackupClient client) throws InterruptedException {
+        long requestId =
+                client.send(
+                                BackupCall.newBuilder()
+                                        .setCreate(
+                                                CreateBackup.newBuilder()
+                                                        .addAllTopics(topics)
+                                                        .setFull(full)))
+                        .getRequestId();
+        if (noWait) {
+            if (asJson()) {
+                printJson(Map.of("state", "requested"));
+            }
+            printStatus(
+                    "The backup is requested, and is not complete yet. 'moldau backup list' shows its progress.");
+            return;
+        }
+        client.discoverBrokers();
+        var backup =
+                await(
+                        "The backup continues. 'moldau backup list' shows its progress, and 'moldau backup cancel' ends it.",
+                        progress -> awaitBackup(client, requestId, progress));
+        if (asJson()) {
+            printJson(BackupText.fields(backup));
+        }
+        printStatus(
+                "Created the backup %s: %s. Uploaded %s in %s."
+                        .formatted(
+                                BackupKeys.idOf(backup),
+                                BackupText.extent(backup),
+                                UnitFormat.size(backup.getUploadedBytes()),
+                                UnitFormat.duration(
+                                        Math.max(
+                                                0,
+                                                backup.getCompletedMs() - backup.getBegunMs()))));
+    }
+
+    private Backup awaitBackup(BackupClient client, long requestId, ProgressLine progress)
+            throws InterruptedException {
+        long afterNumber = 0;
+        var shown = Failure.getDefaultInstance();
+        while (true) {
+            var listing = client.listAfter(afterNumber);
+            var state = listing.getState();
+            var failure =
+                    state.getFailure().getRequestId() == requestId ? state.getFailure() : shown;
+            var backup =
+                    listing.getBackupsList().stream()
+                            .filter(each -> each.getRequest().getId() == requestId)
+                            .findFirst()
+                            .orElse(null);
+            if (backup != null) {
+                switch (backup.getState()) {
+                    case COMPLETE -> {
+                        return backup;
+                    }
+                    case PUBLISHING ->
+                            progress.show(
+                                    "Writing the manifest; 'moldau cluster health' shows any failure");
+                    case DELETING, UNRECOGNIZED ->
+                            throw CliException.failure(
+                                    "The backup %s is being deleted."
+                                            .formatted(BackupKeys.idOf(backup)));
+                }
+            } else if (!state.hasRequest() || state.getRequest().getId() != requestId) {
+                throw CliException.failure(
+                        "The backup was given up. "
+                                + (failure.getReason().isEmpty()
+                                        ? "The brokers' logs have the reason."
+                                        : failure.getReason()));
+            } else {
+                if (!failure.equals(shown)) {
+                    shown = failure;
+                    progress.clear();
+                    printNotice(
+                            "Attempt %s has failed and is repeated. %s"
+                                    .formatted(
+                                            state.getRequest().getFailures(), failure.getReason()));
+                }
+                afterNumber =
+                        listing.getBackupsList().stream()
+                                .mapToLong(Backup::getNumber)
+                                .max()
+                                .orElse(afterNumber);
+                progress.show(BackupText.backupProgress(state));
+            }
+            Thread.sleep(POLL_INTERVAL);
+        }
+    }
+}

@@ -1,0 +1,149 @@
+package io.moldau.cli.backup;
+
+import io.moldau.broker.app.BrokerNode;
+import io.moldau.broker.app.RestoreTarget;
+import io.moldau.broker.app.backup.BackupReports;
+import io.moldau.broker.app.backup.BackupSetup;
+import io.moldau.broker.app.backup.RestoreOptions;
+import io.moldau.broker.app.backup.RestoreStage;
+import io.moldau.broker.backup.format.BackupSelector;
+import io.moldau.broker.backup.format.StoredBackup;
+import io.moldau.broker.config.BrokerConfig;
+import io.moldau.broker.config.NodeRole;
+import io.moldau.broker.config.SettingSources;
+import io.moldau.broker.config.definition.BackupSettings;
+import io.moldau.broker.config.definition.ClusterSettings;
+import io.moldau.cli.common.CliException;
+import io.moldau.cli.common.ExitStatus;
+import io.moldau.cli.node.StartCommand;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.Objects;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+@Command(
+        name = "restore",
+        description = {
+            "Start a node of a new cluster, and restore that cluster from a backup. Run it on every node, with the options of moldau start.",
+            "Clients are refused until the restore has ended. On a cluster that has been restored, it only starts the node."
+        })
+public final class RestoreCommand extends StartCommand {
+    private static final Logger LOGGER = LoggerFactory.getLogger(RestoreCommand.class);
+
+    @Option(
+            names = "--from",
+            paramLabel = "URL",
+            required = true,
+            description = "the remote.storage.url of the cluster that was backed up")
+    private String url;
+
+    @Option(
+            names = "--key-file",
+            paramLabel = "FILE",
+            description = "the file with the backup's key (backup.key.file)")
+    private @Nullable Path keyFile;
+
+    @Option(
+            names = "--brokers",
+            paramLabel = "COUNT",
+            description = "also wait for this many brokers; for brokers that --join does not list")
+    private @Nullable Integer brokers;
+
+    @Mixin private SourceSelection source;
+
+    private @Nullable String checkedId;
+
+    @Override
+    protected void run(SettingSources sources) {
+        var flags = new LinkedHashMap<>(sources.overrides());
+        if (keyFile != null) {
+            flags.put(BackupSettings.KEY_FILE.name(), keyFile.toAbsolutePath().toString());
+        }
+        var config =
+                BrokerConfig.load(new SettingSources(sources.file(), sources.environment(), flags));
+        var options =
+                new RestoreOptions(
+                        url,
+                        new BackupSelector(source.clusterId, source.backupId, null),
+                        source.replicationFactor(),
+                        source.topicConfigs(),
+                        Objects.requireNonNullElse(brokers, 1));
+        var target = RestoreTarget.inspect(config);
+        if (target.stage() != RestoreStage.RESTORED) {
+            checkOptions(config);
+        }
+        if (source.isDryRun) {
+            var out = session().out();
+            if (target.stage() == RestoreStage.EMPTY) {
+                out.print(
+                        new ContentsReport(BackupReports.contents(check(options, config, target)))
+                                .asText(session()));
+                out.println(
+                        "\nThe key is right, and the store lists all objects. Nothing was changed.");
+            } else {
+                out.println(
+                        target.stage() == RestoreStage.RESTORED
+                                ? "The cluster has been restored, so the node would only start."
+                                : "The node would continue the restore that has begun.");
+            }
+            return;
+        }
+        if (target.stage() == RestoreStage.EMPTY) {
+            checkedId = check(options, config, target).id();
+        }
+        serve(config, options);
+    }
+
+    private void checkOptions(BrokerConfig config) {
+        if (BackupSetup.keyFile(config) == null) {
+            throw CliException.usage(
+                    "The backup is encrypted. Name the file with its key with --key-file or backup.key.file.");
+        }
+        if (brokers != null && brokers < 1) {
+            throw CliException.usage("--brokers must be at least 1.");
+        }
+        if (brokers == null
+                && config.role() == NodeRole.BROKER
+                && !config.cluster().joinSetting().equals(ClusterSettings.JOIN.name())) {
+            throw CliException.usage(
+                    "%s lists only the controllers, so the restore cannot know which brokers to wait for. Give their number with --brokers on every node."
+                            .formatted(config.cluster().joinSetting()));
+        }
+    }
+
+    private StoredBackup check(RestoreOptions options, BrokerConfig config, RestoreTarget target) {
+        StoredBackup backup;
+        try {
+            backup = options.check(config);
+        } catch (IOException e) {
+            throw StoreOptions.failure(url, e);
+        }
+        var oldId = Optional.of(backup.manifest().getClusterId());
+        if (config.clusterId().equals(oldId) || target.clusterId().equals(oldId)) {
+            throw new CliException(
+                    ExitStatus.BAD_SETTING,
+                    "This node has the ID of the backup's cluster, %s, and would change that cluster's objects. Use new data directories, and remove or change cluster.id."
+                            .formatted(oldId.get()));
+        }
+        return backup;
+    }
+
+    @Override
+    protected void awaitReady(BrokerNode node) {
+        try (var printer = new RestorePrinter(session())) {
+            node.restore(checkedId, printer);
+        }
+        var origin = node.image().backups().state().getOrigin();
+        LOGGER.atInfo()
+                .addKeyValue("backup", origin.getBackupId())
+                .addKeyValue("sourceCluster", origin.getClusterId())
+                .log("the cluster was restored from a backup");
+    }
+}

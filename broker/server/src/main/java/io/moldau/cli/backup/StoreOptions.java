@@ -1,0 +1,122 @@
+package io.moldau.cli.backup;
+
+import io.moldau.broker.app.backup.BackupSetup;
+import io.moldau.broker.app.remote.ObjectStoreSetup;
+import io.moldau.broker.backup.format.BackupException;
+import io.moldau.broker.backup.format.BackupSelector;
+import io.moldau.broker.backup.format.KeyRing;
+import io.moldau.broker.backup.format.StoredBackup;
+import io.moldau.broker.config.BrokerConfig;
+import io.moldau.broker.config.SettingSources;
+import io.moldau.broker.config.definition.BackupSettings;
+import io.moldau.broker.objectstore.ObjectStore;
+import io.moldau.broker.objectstore.ObjectStores;
+import io.moldau.broker.objectstore.StoreConfig;
+import io.moldau.broker.objectstore.StoreStats;
+import io.moldau.cli.common.CliException;
+import io.moldau.cli.node.SettingsOptions;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/// The options with which a command reads backups without a cluster.
+final class StoreOptions {
+    @Option(
+            names = "--from",
+            paramLabel = "URL",
+            description = "read this store, without a cluster (remote.storage.url)")
+    private @Nullable String url;
+
+    @Option(
+            names = {"-c", "--config"},
+            paramLabel = "FILE",
+            description = "a node's settings file, for remote.storage.* and backup.key.file")
+    private @Nullable Path configFile;
+
+    @Option(
+            names = "--override",
+            paramLabel = "KEY=VALUE",
+            description = "setting of the store, such as remote.storage.s3.endpoint")
+    private final Map<String, String> overrides = new LinkedHashMap<>();
+
+    @Option(
+            names = "--key-file",
+            paramLabel = "FILE",
+            description = "the file with the backup's key (backup.key.file)")
+    private @Nullable Path keyFile;
+
+    @Option(
+            names = "--source-cluster",
+            paramLabel = "ID",
+            description = "the cluster that was backed up, if the store has several")
+    private @Nullable String clusterId;
+
+    interface Reader<T> {
+        T read(ObjectStore store, KeyRing.Source keys) throws IOException;
+    }
+
+    /// Returns true if the command must not ask a cluster.
+    boolean isGiven() {
+        return url != null
+                || configFile != null
+                || !overrides.isEmpty()
+                || keyFile != null
+                || clusterId != null;
+    }
+
+    @Nullable String clusterId() {
+        return clusterId;
+    }
+
+    <T> T read(Reader<T> reader) {
+        var config = config();
+        var storeConfig =
+                ObjectStoreSetup.storeConfig(config)
+                        .orElseThrow(() ->
+                                CliException.usage(
+                                        "This command reads the store itself, not through a cluster. Name it with --from URL, or with --config and a node's settings file."));
+        KeyRing.Source keys =
+                () -> {
+                    var file = BackupSetup.keyFile(config);
+                    if (file == null) {
+                        throw CliException.usage(
+                                "The backup is encrypted. Name the file with its key with --key-file.");
+                    }
+                    return KeyRing.read(file);
+                };
+        try (var store = ObjectStores.open(storeConfig, new StoreStats())) {
+            return reader.read(store, keys);
+        } catch (IOException e) {
+            throw failure(storeConfig.toString(), e);
+        }
+    }
+
+    static CliException failure(String url, IOException e) {
+        return CliException.failure(
+                (BackupException.isPermanent(e) ? "" : "Cannot read %s: ".formatted(url))
+                        + BackupException.describe(e));
+    }
+
+    /// @param id null for the latest backup
+    StoredBackup open(ObjectStore store, KeyRing.Source keys, @Nullable String id)
+            throws IOException {
+        var manifest =
+                new BackupSelector(clusterId, id, null).candidates(store).getLast().require();
+        return StoredBackup.read(store, manifest, keys.load());
+    }
+
+    private BrokerConfig config() {
+        var flags = new LinkedHashMap<>(overrides);
+        if (url != null) {
+            flags.put(StoreConfig.URL, url);
+        }
+        if (keyFile != null) {
+            flags.put(BackupSettings.KEY_FILE.name(), keyFile.toString());
+        }
+        var sources = SettingsOptions.ofFile(configFile).sources(System.getenv());
+        return BrokerConfig.load(new SettingSources(sources.file(), sources.environment(), flags));
+    }
+}
