@@ -69,7 +69,7 @@ public final class BackupService implements CutListener, AutoCloseable {
             return -1;
         }
         var known = context.metadata().image().backups();
-        var newest = known.byNumber().lastEntry();
+        var newest = known.byNumber().isEmpty() ? null : known.byNumber().lastEntry();
         boolean isBusy =
                 known.state().hasRequest()
                         || known.state().hasRestore()
