@@ -55,7 +55,7 @@ public final class StagedLog {
     ///
     /// @param keepsProducers false to forget the producers, whose IDs may belong to others here
     public void complete(long restoreId, boolean keepsProducers) {
-        if (!keepsProducers && log.sizeBytes() > 0) {
+        if (!keepsProducers && !log.segments.isEmpty()) {
             log.roll();
             log.producers.install(log.logEndOffset(), List.of(), owner.context.clock().wallMs());
         }

@@ -5,7 +5,11 @@ import io.moldau.proto.backup.BackupState;
 import io.moldau.proto.backup.Inheritance;
 import io.moldau.proto.backup.Restore;
 import io.moldau.proto.tiering.TieredLog;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
@@ -54,19 +58,21 @@ public record Backups(PSortedMap<Long, Backup> byNumber, BackupState state) {
         return state.getRestore().getWholeCluster();
     }
 
-    /// Returns true if the restore in progress has the node download this replica.
-    public boolean restores(Uuid topicId, int partition, int nodeId) {
-        if (!state.hasRestore() || state.getRestore().getPublished()) {
-            return false;
+    /// Returns the partitions that the node downloads in the restore in progress, by topic ID.
+    public Map<Uuid, Set<Integer>> stagedReplicas(int nodeId) {
+        var replicas = new HashMap<Uuid, Set<Integer>>();
+        if (!state.getRestore().getPublished()) {
+            for (var topic : state.getRestore().getTopicsList()) {
+                for (int i = 0; i < topic.getPartitionsCount(); i++) {
+                    if (topic.getPartitions(i).getReplicasList().contains(nodeId)) {
+                        replicas.computeIfAbsent(
+                                        Uuid.fromString(topic.getTopicId()), _ -> new HashSet<>())
+                                .add(i);
+                    }
+                }
+            }
         }
-        var id = topicId.toString();
-        return state.getRestore().getTopicsList().stream()
-                .anyMatch(topic ->
-                        topic.getTopicId().equals(id)
-                                && partition < topic.getPartitionsCount()
-                                && topic.getPartitions(partition)
-                                        .getReplicasList()
-                                        .contains(nodeId));
+        return replicas;
     }
 
     /// Returns true while a backup may need tiered objects that no pin names yet.

@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -40,6 +41,9 @@ public final class BackupService implements CutListener, AutoCloseable {
     private final BackupKeeper keeper;
     private final RestoreRunner restores;
     private final InheritanceCopier copier;
+    private final AtomicBoolean isTicking = new AtomicBoolean();
+    private long tickDueMs = Long.MIN_VALUE;
+    private volatile boolean isStarted;
     private volatile boolean isClosed;
 
     /// The caller must register this as the [CutListener]. Nothing else runs until [#start()].
@@ -61,6 +65,7 @@ public final class BackupService implements CutListener, AutoCloseable {
     /// The node must be registered. Every shard runs the work, because any one of them may be
     /// waiting for its disk.
     public void start() {
+        isStarted = true;
         context.replicas().shards().all().forEach(shard -> shard.repeat(this::tickMs, this::tick));
     }
 
@@ -79,19 +84,31 @@ public final class BackupService implements CutListener, AutoCloseable {
         return isBusy ? context.options().tickMs() : context.options().slowTickMs();
     }
 
+    /// No shard waits for another, or repeats its work.
     private void tick() {
-        if (!isClosed) {
-            slots.grant();
-            backups.tick();
-            keeper.tick(context.metadata().image());
-            restores.tick();
-            copier.tick(context.metadata().image());
+        if (isClosed || !isTicking.compareAndSet(false, true)) {
+            return;
+        }
+        try {
+            long nowMs = context.clock().monotonicMs();
+            if (nowMs >= tickDueMs) {
+                tickDueMs = nowMs + context.options().tickMs() / 2;
+                slots.grant();
+                backups.tick();
+                keeper.tick(context.metadata().image());
+                restores.tick();
+                copier.tick(context.metadata().image());
+            }
+        } finally {
+            isTicking.set(false);
         }
     }
 
+    /// Until the node has registered, the leaderships in the image are those of its previous
+    /// process.
     @Override
     public void onCut(ClusterImage image, Supplier<OffsetCapture> offsets) {
-        if (!isClosed) {
+        if (isStarted && !isClosed) {
             backups.onCut(image, offsets);
         }
     }

@@ -53,7 +53,7 @@ public final class PartitionTier {
         return startOffset(state(), log.logStartOffset());
     }
 
-    static long startOffset(@Nullable TieredLog state, long localStartOffset) {
+    public static long startOffset(@Nullable TieredLog state, long localStartOffset) {
         if (state == null) {
             return localStartOffset;
         }

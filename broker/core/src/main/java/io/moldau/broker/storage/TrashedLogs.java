@@ -38,11 +38,12 @@ public final class TrashedLogs {
             int localNodeId, ClusterImage initial, @Nullable DataDir offline) {
         nodeId = localNodeId;
         image = initial;
+        var staged = initial.backups().stagedReplicas(nodeId);
         for (var directory : directories) {
             var logs = directory.logs();
             for (var entry : logs == null ? Set.<LogTrash.Entry>of() : logs.trash().entries()) {
                 var id = idOf(entry);
-                if (isKept(id, initial)) {
+                if (isKept(id, initial, staged)) {
                     locations.merge(id, directory, (a, b) -> a.isOutdated() ? b : a);
                 } else if (assigned.contains(id)) {
                     logs.trash().purge(entry);
@@ -55,7 +56,7 @@ public final class TrashedLogs {
         for (var trashed : initial.trash().all()) {
             for (int i = 0; i < trashed.topic().partitions().size(); i++) {
                 var id = new AssignedReplicas.Id(trashed.id(), i);
-                if (isKept(id, initial)) {
+                if (isKept(id, initial, staged)) {
                     replicas.add(id);
                     if (offline != null) {
                         locations.putIfAbsent(id, offline);
@@ -72,8 +73,9 @@ public final class TrashedLogs {
 
     /// Returns true if the replica is assigned to this node: in the trash, in a restore from a
     /// backup, or after either.
-    private boolean isKept(AssignedReplicas.Id id, ClusterImage current) {
-        if (current.backups().restores(id.topicId(), id.partition(), nodeId)) {
+    private boolean isKept(
+            AssignedReplicas.Id id, ClusterImage current, Map<Uuid, Set<Integer>> staged) {
+        if (staged.getOrDefault(id.topicId(), Set.of()).contains(id.partition())) {
             return true;
         }
         var trashed = current.trash().get(id.topicId());
@@ -123,9 +125,13 @@ public final class TrashedLogs {
         // A log enters the trash after its image was set, so the image must be read last.
         var entries = List.copyOf(logs.trash().entries());
         var current = image;
+        if (current == null) {
+            return;
+        }
+        var staged = current.backups().stagedReplicas(nodeId);
         for (var entry : entries) {
             var id = idOf(entry);
-            if (current != null && !isKept(id, current)) {
+            if (!isKept(id, current, staged)) {
                 logs.trash().purge(entry);
                 locations.remove(id);
                 assigned.remove(id);

@@ -13,6 +13,7 @@ import io.moldau.proto.backup.BackupRequest;
 import io.moldau.proto.backup.BeginAttempt;
 import io.moldau.proto.backup.FailAttempt;
 import io.moldau.proto.backup.Report;
+import java.util.Set;
 import org.apache.kafka.common.protocol.Errors;
 
 /// Applies the commands of backups; see `backup.proto`.
@@ -32,6 +33,7 @@ public final class BackupDecisions {
             case PUBLISH -> publish(change.getPublish(), image);
             case DELETE -> delete(change.getDelete(), image);
             case FORGET -> forget(change.getForget(), image);
+            case SETTLE -> settle(change.getSettle(), image);
             case ADOPT -> adopt(change.getAdopt(), image);
             case BEGIN_RESTORE -> RestoreDecisions.begin(change.getBeginRestore(), image);
             case REPORT_RESTORE -> RestoreDecisions.report(change.getReportRestore(), image);
@@ -200,6 +202,13 @@ public final class BackupDecisions {
                 image);
     }
 
+    private static Decision settle(long number, ClusterImage image) {
+        var state = image.backups().state();
+        return state.hasRequest() || number != state.getLastNumber()
+                ? stale(image)
+                : done(image.backups().with(state.toBuilder().setSettledNumber(number)), image);
+    }
+
     /// A backup that the store no longer lists was deleted by the lost quorum, or never published.
     private static Decision adopt(Adoption command, ClusterImage image) {
         var state = image.backups().state();
@@ -207,12 +216,18 @@ public final class BackupDecisions {
                 || !command.getBackupsList().stream().allMatch(BackupDecisions::hasValidPins)) {
             return stale(image);
         }
-        var adopted = Backups.EMPTY;
-        long last = state.getLastNumber();
+        var adopted = image.backups();
         for (var backup : command.getBackupsList()) {
             adopted = adopted.with(backup);
-            last = Math.max(last, backup.getNumber());
         }
+        if (command.getPartial()) {
+            return done(adopted, image);
+        }
+        var listed = Set.copyOf(command.getNumbersList());
+        for (long number : adopted.byNumber().keySet()) {
+            adopted = listed.contains(number) ? adopted : adopted.without(number);
+        }
+        long last = listed.stream().reduce(state.getLastNumber(), Math::max);
         return done(
                 adopted.with(
                         state.toBuilder()

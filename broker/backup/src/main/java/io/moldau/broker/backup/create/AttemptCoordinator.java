@@ -58,7 +58,7 @@ final class AttemptCoordinator {
                         .thenCompose(snapshot -> context.call(() -> storeMetadata(snapshot)));
     }
 
-    long number() {
+    private long number() {
         return state.getAttempt().getNumber();
     }
 

@@ -4,13 +4,17 @@ import io.moldau.broker.backup.format.BackupCatalog;
 import io.moldau.broker.backup.format.BackupException;
 import io.moldau.broker.backup.format.BackupKeys;
 import io.moldau.broker.backup.work.BackupContext;
+import io.moldau.broker.backup.work.Lanes;
 import io.moldau.broker.tiering.Activity;
 import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.backup.Backups;
 import io.moldau.proto.backup.Adoption;
 import io.moldau.proto.backup.Backup;
 import io.moldau.proto.backup.BackupChange;
+import io.moldau.proto.backup.BackupState;
 import java.io.IOException;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -24,13 +28,18 @@ import org.slf4j.LoggerFactory;
 public final class BackupKeeper {
     private static final Logger LOGGER = LoggerFactory.getLogger(BackupKeeper.class);
 
+    /// An adoption takes several commands if its backups are larger than this.
+    private static final int ADOPTION_BYTES_MAX = 512 << 10;
+
+    /// A backup that is being deleted, and when this node had deleted its manifest.
+    private record Unlisted(Backup backup, long atMs) {}
+
     private final BackupContext context;
     private final Activity publication;
     private final Activity deletion;
     private final Activity sweep;
 
-    /// When this node had deleted the manifest of each backup that is being deleted.
-    private final Map<Long, Long> unlistedAtMs = new ConcurrentHashMap<>();
+    private final Map<Long, Unlisted> unlisted = new ConcurrentHashMap<>();
 
     private volatile long sweepDueMs = Long.MIN_VALUE;
 
@@ -43,17 +52,30 @@ public final class BackupKeeper {
                 new Activity("delete the objects of deleted backups", "backup", context.clock());
     }
 
-    public synchronized void tick(ClusterImage image) {
+    /// One thread at a time may call this.
+    public void tick(ClusterImage image) {
         var backups = image.backups();
         if (context.store() == null || image.firstLiveBroker() != context.nodeId()) {
             activities().forEach(Activity::clearFailure);
             sweepDueMs = Long.MIN_VALUE;
         } else if (backups.state().getAdopting()) {
             publication.start(
-                    () -> context.call(() -> adopt(backups)).thenCompose(context::submit),
+                    () ->
+                            context.call(() -> adopt(backups))
+                                    .thenCompose(changes ->
+                                            Lanes.run(
+                                                    changes,
+                                                    1,
+                                                    change ->
+                                                            context.submit(change)
+                                                                    .thenApply(_ -> true))),
                     () -> {});
         } else if (backups.state().getLastNumber() > 0) {
-            unlistedAtMs.keySet().retainAll(backups.byNumber().keySet());
+            for (var each : unlisted.values()) {
+                if (!backups.byNumber().containsKey(each.backup().getNumber())) {
+                    onForgotten(each.backup());
+                }
+            }
             publish(backups);
             delete(backups);
             if (context.clock().monotonicMs() >= sweepDueMs && sweep.isReady()) {
@@ -72,14 +94,17 @@ public final class BackupKeeper {
     }
 
     /// A store without any of the known backups is more likely the wrong one.
-    private BackupChange.Builder adopt(Backups known) throws IOException {
+    private Deque<BackupChange.Builder> adopt(Backups known) throws IOException {
         var store = context.ownBackups();
         var entries = BackupCatalog.list(store.store(), store.keys().clusterId());
         if (entries.isEmpty() && !known.complete().isEmpty()) {
             throw new BackupException(
                     "The store has none of this cluster's backups. Correct remote.storage.url, or remove them from the list with 'moldau backup delete'.");
         }
-        var adoption = Adoption.newBuilder();
+        var changes = new ArrayDeque<BackupChange.Builder>();
+        var last = Adoption.newBuilder();
+        var part = Adoption.newBuilder().setPartial(true);
+        long partBytes = 0;
         for (var entry : entries) {
             var before = known.byNumber().get(entry.number());
             var backup =
@@ -88,11 +113,22 @@ public final class BackupKeeper {
                                             && before.getState() == Backup.State.DELETING)
                             ? before
                             : entry.backup();
-            if (backup != null) {
-                adoption.addBackups(backup);
+            if (backup == null) {
+                continue;
+            }
+            last.addNumbers(backup.getNumber());
+            if (!backup.equals(before)) {
+                part.addBackups(backup);
+                partBytes += backup.getSerializedSize();
+            }
+            if (partBytes > ADOPTION_BYTES_MAX) {
+                changes.add(BackupChange.newBuilder().setAdopt(part));
+                part.clearBackups();
+                partBytes = 0;
             }
         }
-        return BackupChange.newBuilder().setAdopt(adoption);
+        changes.add(BackupChange.newBuilder().setAdopt(last.addAllBackups(part.getBackupsList())));
+        return changes;
     }
 
     private void publish(Backups backups) {
@@ -139,17 +175,27 @@ public final class BackupKeeper {
                     () -> {});
             return;
         }
+        if (hasAbandonedAttempts(backups.state())) {
+            deletion.start(
+                    () ->
+                            context.submit(
+                                    BackupChange.newBuilder()
+                                            .setSettle(backups.state().getLastNumber())),
+                    () -> sweepDueMs = Long.MIN_VALUE);
+            return;
+        }
         var deleting = inState(backups, Backup.State.DELETING).toList();
         var listed =
                 deleting.stream()
-                        .filter(backup -> !unlistedAtMs.containsKey(backup.getNumber()))
+                        .filter(backup -> !unlisted.containsKey(backup.getNumber()))
                         .findFirst();
         if (listed.isPresent()) {
             deletion.start(
                     () -> unlist(listed.get()),
                     () ->
-                            unlistedAtMs.put(
-                                    listed.get().getNumber(), context.clock().monotonicMs()));
+                            unlisted.put(
+                                    listed.get().getNumber(),
+                                    new Unlisted(listed.get(), context.clock().monotonicMs())));
         } else if (!backups.state().hasAttempt()) {
             deleting.stream()
                     .filter(this::hasNoWritesInFlight)
@@ -164,8 +210,16 @@ public final class BackupKeeper {
                                                                             .setForget(
                                                                                     backup
                                                                                             .getNumber()))),
-                                    () -> onForgotten(backup)));
+                                    () -> {}));
         }
+    }
+
+    /// Returns true if a request has failed for good, and none has followed that reuses its pieces.
+    private boolean hasAbandonedAttempts(BackupState state) {
+        return !state.hasRequest()
+                && state.getSettledNumber() < state.getLastNumber()
+                && Math.abs(context.clock().wallMs() - state.getFailure().getTimeMs())
+                        >= context.options().sweepIntervalMs();
     }
 
     /// The newest scheduled backup never expires, nor does one that an operator has created.
@@ -187,7 +241,8 @@ public final class BackupKeeper {
     private boolean hasNoWritesInFlight(Backup backup) {
         long delayMs = context.options().deletionDelayMs();
         return context.clock().wallMs() - backup.getCompletedMs() > 2 * delayMs
-                || context.clock().monotonicMs() - unlistedAtMs.get(backup.getNumber()) >= delayMs;
+                || context.clock().monotonicMs() - unlisted.get(backup.getNumber()).atMs()
+                        >= delayMs;
     }
 
     private CompletableFuture<Boolean> unlist(Backup backup) {
@@ -200,7 +255,8 @@ public final class BackupKeeper {
     }
 
     /// A sweep reads the lists of all backups, so it does not follow each expiry.
-    private synchronized void onForgotten(Backup backup) {
+    private void onForgotten(Backup backup) {
+        unlisted.remove(backup.getNumber());
         long retentionMs = context.options().schedule().get().retentionMs();
         if (!backup.getRequest().getScheduled()
                 || retentionMs < 0

@@ -7,6 +7,7 @@ import io.moldau.broker.tiering.UploadSlots;
 import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.FeatureLevel;
 import io.moldau.metadata.OffsetCapture;
+import io.moldau.metadata.Outcome;
 import io.moldau.metadata.TopicImage;
 import io.moldau.proto.backup.Attempt;
 import io.moldau.proto.backup.Backup;
@@ -16,6 +17,8 @@ import io.moldau.proto.backup.BackupState;
 import io.moldau.proto.backup.BeginAttempt;
 import io.moldau.proto.backup.Failure;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -29,11 +32,14 @@ public final class BackupRunner {
     /// After a scheduled backup has failed for good, the next one is requested within this time.
     private static final long RESCHEDULE_MS = 60_000;
 
+    /// What this node does in the attempt with this number.
+    private record Part(
+            long number, @Nullable NodeUpload upload, @Nullable AttemptCoordinator coordinator) {}
+
     private final BackupContext context;
     private final UploadSlots slots;
     private final Activity beginning;
-    private volatile @Nullable NodeUpload upload;
-    private volatile @Nullable AttemptCoordinator coordinator;
+    private final AtomicReference<@Nullable Part> current = new AtomicReference<>();
     private Failure lastFailure;
     private long retryAtMs = Long.MIN_VALUE;
 
@@ -44,35 +50,38 @@ public final class BackupRunner {
         this.lastFailure = context.metadata().image().backups().state().getFailure();
     }
 
-    /// See [CutListener#onCut].
-    public synchronized void onCut(ClusterImage image, Supplier<OffsetCapture> offsets) {
-        endEarlier(image);
-        upload = NodeUpload.begin(context, slots, image);
-        if (image.backups().state().getAttempt().getCoordinator() == context.nodeId()) {
-            coordinator = new AttemptCoordinator(context, image, offsets.get());
+    /// See [CutListener#onCut]. Takes no lock, because [#tick()] may wait for the quorum.
+    public void onCut(ClusterImage image, Supplier<OffsetCapture> offsets) {
+        var attempt = image.backups().state().getAttempt();
+        var upload = NodeUpload.begin(context, slots, image);
+        var coordinator =
+                attempt.getCoordinator() == context.nodeId()
+                        ? new AttemptCoordinator(context, image, offsets.get())
+                        : null;
+        cancel(current.getAndSet(new Part(attempt.getNumber(), upload, coordinator)));
+    }
+
+    private static void cancel(@Nullable Part part) {
+        if (part != null && part.upload() != null) {
+            part.upload().cancel();
         }
     }
 
-    private void endEarlier(ClusterImage image) {
-        long number = image.backups().attemptNumber();
-        if (upload != null && upload.number() != number) {
-            upload.cancel();
-            upload = null;
-        }
-        if (coordinator != null && coordinator.number() != number) {
-            coordinator = null;
-        }
-    }
-
-    public synchronized void tick() {
+    /// One thread at a time may call this.
+    public void tick() {
+        var part = current.get(); // Read first, so that the image is at least as new.
         var image = context.metadata().image();
         var state = image.backups().state();
-        endEarlier(image);
-        if (upload != null) {
-            upload.tick(state.getAttempt());
+        if (part != null && part.number() != image.backups().attemptNumber()) {
+            current.compareAndSet(part, null);
+            cancel(part);
+            part = null;
         }
-        if (coordinator != null) {
-            coordinator.tick(image);
+        if (part != null && part.upload() != null) {
+            part.upload().tick(state.getAttempt());
+        }
+        if (part != null && part.coordinator() != null) {
+            part.coordinator().tick(image);
         } else if (state.hasAttempt()) {
             failIfOrphaned(image, state);
         } else if (image.firstLiveBroker() == context.nodeId()
@@ -107,14 +116,32 @@ public final class BackupRunner {
     private void failIfOrphaned(ClusterImage image, BackupState state) {
         int owner = state.getAttempt().getCoordinator();
         var node = image.node(owner);
-        if (owner == context.nodeId()
-                || (image.firstLiveBroker() == context.nodeId()
-                        && (node == null || node.fenced()))) {
-            var reason = "Node %s stopped before it had completed the backup.".formatted(owner);
+        if (owner == context.nodeId()) {
+            // The image of the cut is visible before onCut is called.
             beginning.start(
-                    () -> context.submit(AttemptCoordinator.failure(state, reason, false, context)),
+                    () ->
+                            context.metadata()
+                                    .barrier()
+                                    .thenCompose(_ ->
+                                            hasSeenCut(state)
+                                                    ? CompletableFuture.completedFuture(null)
+                                                    : failOrphan(state)),
                     () -> {});
+        } else if (image.firstLiveBroker() == context.nodeId() && (node == null || node.fenced())) {
+            beginning.start(() -> failOrphan(state), () -> {});
         }
+    }
+
+    private boolean hasSeenCut(BackupState state) {
+        var part = current.get();
+        return part != null && part.number() == state.getAttempt().getNumber();
+    }
+
+    private CompletableFuture<Outcome> failOrphan(BackupState state) {
+        var reason =
+                "Node %s stopped before it had completed the backup."
+                        .formatted(state.getAttempt().getCoordinator());
+        return context.submit(AttemptCoordinator.failure(state, reason, false, context));
     }
 
     private BackupChange.Builder begin(ClusterImage image) {
@@ -191,7 +218,7 @@ public final class BackupRunner {
         return timeMs > 0 && Math.abs(nowMs - timeMs) < intervalMs;
     }
 
-    public synchronized void close() {
-        endEarlier(ClusterImage.empty());
+    public void close() {
+        cancel(current.getAndSet(null));
     }
 }

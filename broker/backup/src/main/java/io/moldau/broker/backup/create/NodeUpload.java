@@ -157,36 +157,34 @@ final class NodeUpload {
         return jobs;
     }
 
-    /// Returns the latest backup of each partition, by the prefix of its pieces.
+    /// Returns the logs of the latest backup that selects each topic, by the prefix of their
+    /// pieces.
     private Map<String, LogBackup> readBases(BackupStore store) throws IOException {
+        var topics =
+                cuts.stream()
+                        .map(cut -> cut.name().topic())
+                        .collect(Collectors.toCollection(HashSet::new));
         var wanted =
                 cuts.stream()
                         .map(cut -> store.keys().pieces(cut.description()))
-                        .collect(Collectors.toCollection(HashSet::new));
+                        .collect(Collectors.toSet());
         var found = new HashMap<String, LogBackup>();
-        for (var base : bases) {
-            var selected = Set.copyOf(base.getRequest().getTopicsList());
-            if (wanted.isEmpty()
-                    || (!selected.isEmpty()
-                            && cuts.stream()
-                                    .noneMatch(cut ->
-                                            selected.contains(cut.name().topic())
-                                                    && wanted.contains(
-                                                            store.keys()
-                                                                    .pieces(cut.description()))))) {
+        for (int i = 0; i < bases.size() && !topics.isEmpty(); i++) {
+            var selected = bases.get(i).getRequest().getTopicsList();
+            if (selected.isEmpty()) {
+                topics.clear();
+            } else if (!topics.removeAll(Set.copyOf(selected))) {
                 continue;
             }
             try {
-                for (var log : store.readLogs(base)) {
-                    if (wanted.remove(store.keys().pieces(log))) {
-                        found.put(store.keys().pieces(log), log);
+                for (var log : store.readLogs(bases.get(i))) {
+                    var prefix = store.keys().pieces(log);
+                    if (wanted.contains(prefix)) {
+                        found.putIfAbsent(prefix, log);
                     }
                 }
             } catch (BackupException _) {
                 break; // The records are uploaded again.
-            }
-            if (selected.isEmpty()) {
-                break;
             }
         }
         return found;
@@ -232,7 +230,7 @@ final class NodeUpload {
                         LogList.newBuilder().addAllLogs(logs).build().toByteArray());
     }
 
-    long number() {
+    private long number() {
         return state.getAttempt().getNumber();
     }
 

@@ -3,6 +3,7 @@ package io.moldau.broker.backup.create;
 import com.google.protobuf.ByteString;
 import io.moldau.broker.backup.work.BackupContext;
 import io.moldau.broker.partition.Partition;
+import io.moldau.broker.partition.PartitionTier;
 import io.moldau.log.LogCut;
 import io.moldau.log.LogTiering;
 import io.moldau.log.PartitionLog;
@@ -11,6 +12,7 @@ import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.PartitionId;
 import io.moldau.proto.backup.CommittedTransaction;
 import io.moldau.proto.backup.LogBackup;
+import io.moldau.proto.tiering.TieredLog;
 import java.io.IOException;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -72,6 +74,8 @@ final class PartitionCut {
             fail("is changing its leader");
         } else if (partition.tier().isAdopting()) {
             fail("has not been compared with the object store since the recovery");
+        } else if (partition.query(this::hasLaterTier, false)) {
+            fail("has changed its tiered records since the backup began");
         } else if (!partition.query(this::describe, false)) {
             fail("has a log that cannot be read");
         } else {
@@ -83,15 +87,28 @@ final class PartitionCut {
         }
     }
 
+    /// The objects of this state are protected. The replica's own state may be older or newer.
+    private @Nullable TieredLog tierAtCut() {
+        return image.tieredLogs().log(partition.topicId(), name().partition());
+    }
+
+    /// Returns true if local records may have been deleted because of a later upload.
+    private boolean hasLaterTier(PartitionLog log) {
+        var tier = tierAtCut();
+        return !Objects.equals(tier, partition.tier().state())
+                && log.logStartOffset() > (tier == null ? 0 : tier.getEndOffset());
+    }
+
     private boolean describe(PartitionLog log) {
+        var tier = tierAtCut();
         var id = new PartitionId(partition.topicId(), name().partition());
         var described =
                 LogBackup.newBuilder()
                         .setTopicId(id.topicId().toString())
                         .setPartition(id.partition())
-                        .setStartOffset(partition.tier().startOffset(log))
+                        .setStartOffset(PartitionTier.startOffset(tier, log.logStartOffset()))
                         .setEndOffset(log.logEndOffset());
-        var tier = partition.tier().state();
+
         long from = described.getStartOffset();
         if (tier != null && tier.hasNewest()) {
             described.setTier(tier);

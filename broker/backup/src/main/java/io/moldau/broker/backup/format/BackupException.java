@@ -8,8 +8,7 @@ import java.io.IOException;
 /// cause and the remedy.
 public final class BackupException extends IOException {
     private static final long serialVersionUID = 1;
-    private static final String REMEDY =
-            "Put it back from a copy of the bucket, or use another backup.";
+    static final String REMEDY = "Put it back from a copy of the bucket, or use another backup.";
 
     public BackupException(String message) {
         super(message);
@@ -36,11 +35,6 @@ public final class BackupException extends IOException {
                 cause instanceof IOException && cause.getMessage() != null
                         ? cause.getMessage()
                         : FailureCauses.describe(cause);
-        // The remedy for a live segment would delete records of the cluster.
-        int remedy = text.indexOf(" It holds the offsets ");
-        if (remedy > 0 && isPermanent(cause)) {
-            return text.substring(0, remedy) + " " + REMEDY;
-        }
         return text.endsWith(".") ? text : text + ".";
     }
 }

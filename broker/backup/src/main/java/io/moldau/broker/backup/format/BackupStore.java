@@ -34,7 +34,8 @@ public record BackupStore(ObjectStore store, BackupKeys keys) {
 
     /// Returns a reader of the cluster's tiered segments.
     public SegmentReader segments() {
-        return new SegmentReader(store, keys.clusterId(), INDEX_CACHE_BYTES);
+        return SegmentReader.withRemedy(
+                store, keys.clusterId(), INDEX_CACHE_BYTES, BackupException.REMEDY);
     }
 
     public void list(String prefix, Visitor visitor) throws IOException {

@@ -34,6 +34,9 @@ import org.apache.kafka.common.config.TopicConfig;
 public final class RestorePlanner {
     private static final int PROBLEMS_SHOWN = 5;
 
+    /// A restore begins with one command, which must fit into an entry of the quorum's log.
+    private static final int PLAN_BYTES_MAX = 7 << 20;
+
     /// These name the old cluster's nodes.
     private static final Set<String> NODE_CONFIGS =
             Set.of(
@@ -113,7 +116,13 @@ public final class RestorePlanner {
         for (var topic : topicsOf(backup, request.selector())) {
             restore.addTopics(planner.plan(topic));
         }
-        return restore.build();
+        var planned = restore.build();
+        if (planned.getSerializedSize() > PLAN_BYTES_MAX) {
+            throw new BackupException(
+                    "The backup %s has too many partitions for one restore: their description has %s bytes, and the limit is %s. Restore its topics one by one with 'moldau backup restore'."
+                            .formatted(backup.id(), planned.getSerializedSize(), PLAN_BYTES_MAX));
+        }
+        return planned;
     }
 
     /// A single topic gets a new ID, because the old one may still be in use or in the trash.

@@ -12,6 +12,7 @@ import io.moldau.metadata.MetadataCommand;
 import io.moldau.metadata.backup.command.RestoreDecisions;
 import io.moldau.proto.backup.BackupChange;
 import io.moldau.proto.backup.EndRestore;
+import io.moldau.proto.backup.NodeReport;
 import io.moldau.proto.backup.PublishTopics;
 import io.moldau.proto.backup.Restore;
 import io.moldau.proto.backup.Source;
@@ -31,6 +32,7 @@ public final class RestoreRunner {
     private final BackupContext context;
     private final Activity completion;
     private @Nullable NodeRestore local;
+    private long checkDueMs = Long.MIN_VALUE;
 
     public RestoreRunner(BackupContext context) {
         this.context = context;
@@ -52,9 +54,17 @@ public final class RestoreRunner {
         }
         if (restore == null || image.firstLiveBroker() != context.nodeId()) {
             completion.clearFailure();
-        } else if (completion.isReady()) {
+        } else if (completion.isReady() && isCheckDue(restore)) {
+            checkDueMs = context.clock().monotonicMs() + context.options().slowTickMs();
             coordinate(restore, image);
         }
+    }
+
+    /// The check visits every partition, so it is rare while a node is known to download.
+    private boolean isCheckDue(Restore restore) {
+        return context.clock().monotonicMs() >= checkDueMs
+                || restore.getPublished()
+                || restore.getReportsList().stream().allMatch(NodeReport::getComplete);
     }
 
     private void coordinate(Restore restore, ClusterImage image) {

@@ -4,13 +4,17 @@ import io.moldau.broker.objectstore.StoreException;
 import java.io.IOException;
 import java.util.List;
 import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 
 /// Creates the exceptions for corrupt and missing segments, which name the affected records.
 public final class ObjectDamage {
     private final UnaryOperator<String> topicNames;
+    private final @Nullable String fixedRemedy;
 
-    ObjectDamage(UnaryOperator<String> topicNames) {
+    /// @param fixedRemedy null for the remedy of a topic that the cluster serves
+    ObjectDamage(UnaryOperator<String> topicNames, @Nullable String fixedRemedy) {
         this.topicNames = topicNames;
+        this.fixedRemedy = fixedRemedy;
     }
 
     /// Returns true if the store works, but an object is corrupt or missing.
@@ -35,6 +39,9 @@ public final class ObjectDamage {
 
     /// @param key ends with `TOPIC_ID/GENERATION/PARTITION/NAME`
     private String remedy(String key, String restore) {
+        if (fixedRemedy != null) {
+            return fixedRemedy;
+        }
         var parts = List.of(key.split("/", -1)).reversed();
         var segment = SegmentKey.parse(parts.getFirst()).orElseThrow();
         return "It holds the offsets %s to %s of %s-%s. %s it from a copy of the bucket, or delete all records of that partition before offset %s with DeleteRecords (moldau topics trim)"

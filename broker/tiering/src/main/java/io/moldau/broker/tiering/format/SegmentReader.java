@@ -47,10 +47,27 @@ public final class SegmentReader {
             String clusterId,
             long indexCacheBytes,
             UnaryOperator<String> topicNames) {
-        this.damage = new ObjectDamage(topicNames);
+        this(store, clusterId, indexCacheBytes, new ObjectDamage(topicNames, null));
+    }
+
+    private SegmentReader(
+            ObjectStore store, String clusterId, long indexCacheBytes, ObjectDamage damage) {
+        this.damage = damage;
         this.store = store;
         this.clusterId = clusterId;
         this.indexes = new IndexCache(indexCacheBytes);
+    }
+
+    /// Creates a reader of segments that no topic needs to have, such as those of a backup.
+    ///
+    /// @param remedy ends each message about a corrupt or missing segment
+    public static SegmentReader withRemedy(
+            ObjectStore store, String clusterId, long indexCacheBytes, String remedy) {
+        return new SegmentReader(
+                store,
+                clusterId,
+                indexCacheBytes,
+                new ObjectDamage(UnaryOperator.identity(), remedy));
     }
 
     public ObjectStore store() {
