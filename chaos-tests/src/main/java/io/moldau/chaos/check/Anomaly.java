@@ -47,6 +47,10 @@ public record Anomaly(Kind kind, long index, String detail, List<String> excerpt
         UNOWNED_POLL("unowned-poll"),
         /// A group resumed below an offset whose commit was acknowledged.
         COMMIT_WENT_BACK("commit-went-back"),
+        /// A restored group's offset does not match the restored records.
+        MISMATCHED_COMMIT("mismatched-commit"),
+        /// A transaction is open in a restored cluster.
+        HANGING_TRANSACTION("hanging-transaction"),
         /// No sequential order of the operations on a topic explains their responses.
         NOT_LINEARIZABLE("not-linearizable"),
         /// The history is invalid: for example, a process continues after an operation with an

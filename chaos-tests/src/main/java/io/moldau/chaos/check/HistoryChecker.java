@@ -64,9 +64,10 @@ final class HistoryChecker {
                 availability.onAcknowledged(invocation, op.timeNanos());
                 sends.onAcknowledged(op);
                 polls.onPolled(op);
-                groups.onPolled(op);
                 if (op.f().equals("txn")) {
                     circularReads.onCommitted(op);
+                } else {
+                    groups.onPolled(op);
                 }
             }
             case "assign", "subscribe" -> {

@@ -122,16 +122,15 @@ final class ProcessFaultInjector {
                     long sign = fault.random().nextBoolean() ? 1 : -1;
                     long skewMs = sign * (1_000 + fault.random().nextInt(CLOCK_SKEW_MS_MAX));
                     fault.addDetail("clock skewed by %s s".formatted(skewMs / 1000));
-                    var skewOption = "-Dmoldau.clock.offset.ms=" + skewMs;
-                    for (var options : List.of(skewOption, "")) {
+                    for (long offsetMs : List.of(skewMs, 0L)) {
                         for (int id : ids) {
                             try {
                                 stop(fault, id);
                             } finally {
-                                cluster.start(id, options);
+                                cluster.start(id, offsetMs);
                             }
                         }
-                        if (!options.isEmpty()) {
+                        if (offsetMs != 0) {
                             fault.awaitDuration();
                         }
                     }

@@ -1,6 +1,6 @@
 package io.moldau.chaos.fault;
 
-/// Injects faults into the S3 server of a tiered run. The cluster must stay available meanwhile.
+/// Injects faults into the S3 server of a run. The cluster must stay available meanwhile.
 final class StoreFaultInjector {
     private static final String TARGET = "the S3 server";
 

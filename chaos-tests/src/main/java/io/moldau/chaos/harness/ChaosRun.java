@@ -9,6 +9,7 @@ import io.moldau.chaos.fault.FaultKind;
 import io.moldau.chaos.fault.FaultSchedule;
 import io.moldau.chaos.fault.LivenessCheck;
 import io.moldau.chaos.fault.Nemesis;
+import io.moldau.chaos.report.BackupTotals;
 import io.moldau.chaos.report.ReportPage;
 import io.moldau.chaos.report.RunReport;
 import io.moldau.chaos.run.ClusterControl;
@@ -33,6 +34,7 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
@@ -40,7 +42,7 @@ import java.util.stream.Stream;
 ///
 /// Faults are injected in episodes. An episode consists of overlapping faults, a wait until all
 /// replicas are in sync again, and a short quiet period. After the last episode, all records are
-/// read back.
+/// read back, and then the backups are restored, if there are any.
 public final class ChaosRun {
     private static final Duration RECOVERY_TIMEOUT = Duration.ofSeconds(60);
     private static final Duration ABORT_TIMEOUT = Duration.ofMinutes(2);
@@ -114,9 +116,10 @@ public final class ChaosRun {
                         config.topics(),
                         config.partitions(),
                         (short) Math.min(REPLICAS, cluster.nodes().ids().size()),
-                        cluster.topicSettings(),
+                        ClusterUnderTest.topicSettings(config),
                         config.workloads(),
-                        cluster.security().map(RunSecurity::clientSettings).orElse(Map.of()));
+                        cluster.security().map(RunSecurity::clientSettings).orElse(Map.of()),
+                        config.hasBackups());
         ProgressReporter progress;
         WorkloadResult result;
         List<ClusterSample> samples;
@@ -148,6 +151,7 @@ public final class ChaosRun {
                                 FINAL_READ_TIMEOUT,
                                 () ->
                                         cluster.store()
+                                                .filter(_ -> config.tiered())
                                                 .ifPresent(store ->
                                                         store.awaitOnlyRemote(
                                                                 monitor,
@@ -160,7 +164,7 @@ public final class ChaosRun {
         }
         // Stop the nodes first, so that the report lists a node that hangs at shutdown.
         cluster.stopManagedNodes();
-        return checkAndReport(cluster, progress, samples, probeOutages, result);
+        return checkAndReport(cluster, workloadConfig, progress, samples, probeOutages, result);
     }
 
     private LivenessCheck newLivenessCheck(ClusterControl nodes, AvailabilityProbe probe) {
@@ -320,11 +324,13 @@ public final class ChaosRun {
 
     private Result checkAndReport(
             ClusterUnderTest cluster,
+            WorkloadConfig workloadConfig,
             ProgressReporter progress,
             List<ClusterSample> samples,
             List<Outage> probeOutages,
             WorkloadResult result)
-            throws IOException {
+            throws IOException, InterruptedException {
+        var duration = Duration.ofNanos(clock.nanos());
         var spans = progress.spans();
         var checkResult =
                 HistoryFileChecker.check(result.history(), result.metadataHistory(), spans);
@@ -351,9 +357,22 @@ public final class ChaosRun {
                     "not all partitions accepted records again after %s of the faults"
                             .formatted(unrecovered));
         }
+        var backups = Optional.<BackupTotals>empty();
+        if (config.hasBackups()) {
+            // The disks of a run that has already failed are needed to find the cause.
+            if (problems.isEmpty() && checkResult.anomalies().isEmpty() && !config.keepData()) {
+                cluster.deleteDisks();
+                progress.print("deleted the disks of all nodes");
+            }
+            var restores =
+                    new RestoreChecks(
+                            config, cluster, workloadConfig, result.history(), startTime, progress);
+            backups = Optional.of(restores.run(() -> stopRequested));
+            problems.addAll(restores.problems());
+        }
         var report =
                 new RunReport(
-                        runInfo(cluster, progress, result),
+                        runInfo(cluster, progress, result, duration, backups),
                         spans,
                         samples,
                         result.samples(),
@@ -366,7 +385,11 @@ public final class ChaosRun {
     }
 
     private RunReport.RunInfo runInfo(
-            ClusterUnderTest cluster, ProgressReporter progress, WorkloadResult result) {
+            ClusterUnderTest cluster,
+            ProgressReporter progress,
+            WorkloadResult result,
+            Duration duration,
+            Optional<BackupTotals> backups) {
         var skipped =
                 Stream.of(cluster.skipped(config.faults()), progress.skipped(), result.skipped())
                         .flatMap(List::stream)
@@ -376,10 +399,11 @@ public final class ChaosRun {
                 config.seed(),
                 cluster.nodes().ids().size(),
                 startTime,
-                Duration.ofNanos(clock.nanos()),
+                duration,
                 config.replay(),
                 config.workloads().stream().map(kind -> kind.label()).sorted().toList(),
                 skipped,
-                cluster.store().flatMap(RunStore::totals));
+                cluster.store().flatMap(RunStore::totals),
+                backups);
     }
 }

@@ -23,7 +23,9 @@ import java.util.Set;
 /// @param overrides the node settings, as `key=value`
 /// @param replay the command line that reproduces the fault schedule
 /// @param secure whether the nodes require TLS, SCRAM and ACLs
-/// @param store the S3 server to start, if the topics are tiered
+/// @param store the S3 server to start, if any
+/// @param tiered whether the topics are tiered into that server
+/// @param maxRestores how many backups are restored after the run, at most; 0 for no backups
 public record ChaosRunConfig(
         int nodes,
         Duration duration,
@@ -41,11 +43,17 @@ public record ChaosRunConfig(
         Optional<Target> target,
         String replay,
         boolean secure,
-        Optional<S3Program> store) {
+        Optional<S3Program> store,
+        boolean tiered,
+        int maxRestores) {
     public ChaosRunConfig {
         faults = Set.copyOf(faults);
         workloads = Set.copyOf(workloads);
         overrides = List.copyOf(overrides);
+    }
+
+    boolean hasBackups() {
+        return maxRestores > 0;
     }
 
     /// Returns the time that the overrides add until a failed node is replaced as leader or removed

@@ -3,6 +3,7 @@ package io.moldau.chaos.harness;
 import io.moldau.broker.text.Json;
 import io.moldau.chaos.check.HistoryCheckResult.UnavailableInterval;
 import io.moldau.chaos.fault.FaultKind;
+import io.moldau.chaos.report.BackupTotals;
 import io.moldau.chaos.report.RunReport;
 import io.moldau.chaos.report.TieredTotals;
 import io.moldau.chaos.timeline.FaultSpan;
@@ -55,6 +56,7 @@ final class ChaosRunJson {
         fields.put("longestStallS", seconds(result.longestStallNanos()));
         fields.put("isrRecovery", result.recoveries());
         info.tiered().ifPresent(totals -> fields.put("tiered", fieldsOf(totals)));
+        info.backups().ifPresent(totals -> fields.put("backups", fieldsOf(totals)));
         fields.put("problems", report.problems());
         fields.put("skipped", info.skipped());
         fields.put("replay", info.replay());
@@ -72,6 +74,27 @@ final class ChaosRunJson {
         fields.put("bytes", totals.bytes());
         fields.put("remoteOffsets", totals.remoteOffsets());
         fields.put("offsets", totals.offsets());
+        return fields;
+    }
+
+    private static Map<String, Object> fieldsOf(BackupTotals totals) {
+        var fields = new LinkedHashMap<String, Object>();
+        fields.put("store", totals.store());
+        fields.put("complete", totals.complete());
+        fields.put("restores", totals.restores().stream().map(ChaosRunJson::fieldsOf).toList());
+        return fields;
+    }
+
+    private static Map<String, Object> fieldsOf(BackupTotals.Restored restored) {
+        var fields = new LinkedHashMap<String, Object>();
+        fields.put("id", restored.id());
+        fields.put("begunS", restored.begunSeconds());
+        fields.put("nodes", restored.nodes());
+        fields.put("records", restored.result().records());
+        fields.put("transactions", restored.result().transactions());
+        fields.put("openTransactions", restored.result().openTransactions());
+        fields.put("committedOffsets", restored.result().committedOffsets());
+        fields.put("anomalies", restored.result().counts());
         return fields;
     }
 

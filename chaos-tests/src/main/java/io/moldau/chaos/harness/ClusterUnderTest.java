@@ -29,7 +29,8 @@ record ClusterUnderTest(
         String name,
         Path baseDirectory,
         Optional<RunSecurity> security,
-        Optional<RunStore> store)
+        Optional<RunStore> store,
+        Optional<RunBackups> backups)
         implements AutoCloseable {
     private static final int SMALL_DISK_MB_MIN = 512;
     private static final int RECORD_BYTES = 400;
@@ -75,8 +76,12 @@ record ClusterUnderTest(
                 config.secure()
                         ? Optional.of(new RunSecurity(baseDirectory))
                         : Optional.<RunSecurity>empty();
-        var settings = new ArrayList<>(SETTINGS);
-        store.ifPresent(present -> settings.addAll(present.nodeSettings()));
+        var backups =
+                config.hasBackups()
+                        ? Optional.of(new RunBackups(baseDirectory, store))
+                        : Optional.<RunBackups>empty();
+        var settings = settings(store, backups);
+        backups.ifPresent(_ -> settings.addAll(RunBackups.SCHEDULE));
         settings.addAll(config.overrides());
         boolean needsSmallDisk = config.faults().contains(FaultKind.DISK_FULL);
         var nodes =
@@ -90,7 +95,33 @@ record ClusterUnderTest(
                                 config.faults().contains(FaultKind.RACK_LOSS),
                                 security.map(RunSecurity::nodeArguments).orElse(List.of())));
         return new ClusterUnderTest(
-                nodes, "Moldau " + BuildInfo.version(), baseDirectory, security, store);
+                nodes, "Moldau " + BuildInfo.version(), baseDirectory, security, store, backups);
+    }
+
+    private static List<String> settings(Optional<RunStore> store, Optional<RunBackups> backups) {
+        var settings = new ArrayList<>(SETTINGS);
+        store.ifPresent(present -> settings.addAll(present.nodeSettings()));
+        backups.ifPresent(present -> settings.addAll(present.nodeSettings()));
+        return settings;
+    }
+
+    /// Starts another cluster from a backup of this one, with the same store.
+    ///
+    /// @throws IllegalStateException if a node fails to start
+    ManagedCluster restore(ChaosRunConfig config, String backupId, Path home, int size)
+            throws IOException {
+        var settings = settings(store, backups);
+        settings.addAll(config.overrides());
+        var setup =
+                new ManagedCluster.Setup(
+                        config.executable(),
+                        Files.createDirectories(home).toRealPath(),
+                        size,
+                        settings,
+                        0,
+                        false,
+                        security.map(RunSecurity::restoredNodeArguments).orElse(List.of()));
+        return ManagedCluster.restore(setup, backups.orElseThrow().restoreOptions(backupId));
     }
 
     /// Returns twice the expected size of all records of the run.
@@ -114,6 +145,7 @@ record ClusterUnderTest(
                     new ExternalCluster(target.bootstrap(), ids, target.commands()),
                     target.name(),
                     config.outputDirectory(),
+                    Optional.empty(),
                     Optional.empty(),
                     Optional.empty());
         }
@@ -178,9 +210,11 @@ record ClusterUnderTest(
         return messages;
     }
 
-    Map<String, String> topicSettings() {
+    static Map<String, String> topicSettings(ChaosRunConfig config) {
         var settings = new HashMap<>(Map.of("min.insync.replicas", "2"));
-        store.ifPresent(_ -> settings.putAll(RunStore.TOPIC_SETTINGS));
+        if (config.tiered()) {
+            settings.putAll(RunStore.TOPIC_SETTINGS);
+        }
         return settings;
     }
 
@@ -188,6 +222,15 @@ record ClusterUnderTest(
     void stopManagedNodes() {
         if (nodes instanceof ManagedCluster managed) {
             managed.stopAll();
+        }
+    }
+
+    /// Deletes the directories of the nodes that the harness started. Their logs and the store
+    /// remain.
+    void deleteDisks() {
+        if (nodes instanceof ManagedCluster managed) {
+            managed.close();
+            managed.ids().forEach(id -> ManagedCluster.delete(managed.layout(id).root()));
         }
     }
 

@@ -144,10 +144,24 @@ public final class RunCommand implements Callable<Integer> {
     private boolean tiered;
 
     @Option(
+            names = "--backups",
+            description =
+                    "Back up the cluster every 20 s, into the S3 server if there is one, and otherwise into a directory. After the run, delete the disks, restore the backups and check them against the history.")
+    private boolean backups;
+
+    @Option(
+            names = "--max-restores",
+            defaultValue = "10",
+            paramLabel = "N",
+            description =
+                    "With --backups: the maximum number of backups to restore, spread over the run (default: ${DEFAULT-VALUE}).")
+    private int maxRestores;
+
+    @Option(
             names = "--s3-server",
             paramLabel = "PATH",
             description =
-                    "With --tiered: MinIO's executable, or a directory with the jars of S3Proxy (default: minio on the PATH, or a server that the build has installed).")
+                    "With --tiered or --backups: MinIO's executable, or a directory with the jars of S3Proxy (default with --tiered: minio on the PATH, or a server that the build has installed).")
     private Path s3Server;
 
     @Option(
@@ -328,9 +342,7 @@ public final class RunCommand implements Callable<Integer> {
         if (tiered && (external != null || upgradeFrom != null)) {
             throw usageError("--tiered cannot be combined with --target or --upgrade-from.");
         }
-        if (s3Server != null && !tiered) {
-            throw usageError("--s3-server needs --tiered.");
-        }
+        validateBackupOptions();
         long effectiveSeed =
                 seed != null ? seed : ThreadLocalRandom.current().nextLong(1L << SEED_BITS);
         var directory = out != null ? out : Path.of("chaos-" + effectiveSeed);
@@ -351,7 +363,28 @@ public final class RunCommand implements Callable<Integer> {
                 Optional.ofNullable(external).map(ExternalClusterOptions::target),
                 replay(spec.commandLine().getParseResult(), effectiveSeed),
                 secure,
-                tiered ? Optional.of(s3Program()) : Optional.empty());
+                hasS3Server() ? Optional.of(s3Program()) : Optional.empty(),
+                tiered,
+                backups ? maxRestores : 0);
+    }
+
+    private void validateBackupOptions() {
+        if (backups && (external != null || upgradeFrom != null)) {
+            throw usageError("--backups cannot be combined with --target or --upgrade-from.");
+        }
+        if (s3Server != null && !tiered && !backups) {
+            throw usageError("--s3-server needs --tiered or --backups.");
+        }
+        if (!backups && spec.commandLine().getParseResult().hasMatchedOption("--max-restores")) {
+            throw usageError("--max-restores needs --backups.");
+        }
+        if (maxRestores < 1) {
+            throw usageError("--max-restores must be at least 1.");
+        }
+    }
+
+    private boolean hasS3Server() {
+        return tiered || s3Server != null;
     }
 
     private S3Program s3Program() {
@@ -380,9 +413,10 @@ public final class RunCommand implements Callable<Integer> {
             throw usageError(e.getMessage());
         }
         boolean removed =
-                !tiered && kinds.removeIf(kind -> kind.family() == FaultKind.Family.STORE);
+                !hasS3Server() && kinds.removeIf(kind -> kind.family() == FaultKind.Family.STORE);
         if (removed && !faults.isEmpty()) {
-            throw usageError("The faults store-stop and store-pause need --tiered.");
+            throw usageError(
+                    "The faults store-stop and store-pause need --tiered, or --backups with --s3-server.");
         }
         return kinds;
     }

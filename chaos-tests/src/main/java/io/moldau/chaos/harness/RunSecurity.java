@@ -48,8 +48,8 @@ final class RunSecurity {
         return UUID.randomUUID().toString();
     }
 
-    /// Returns the options of `moldau start`, which are the same for every node.
-    List<String> nodeArguments() {
+    /// Returns the options of a node that gets its users from a backup.
+    List<String> restoredNodeArguments() {
         var arguments = new ArrayList<String>();
         List.of(
                         "ssl.keystore.type=PEM",
@@ -59,6 +59,12 @@ final class RunSecurity {
                         "super.users=User:" + OPERATOR,
                         "cluster.secret=" + secret())
                 .forEach(setting -> arguments.addAll(List.of("--override", setting)));
+        return arguments;
+    }
+
+    /// Returns the options of `moldau start`, which are the same for every node.
+    List<String> nodeArguments() {
+        var arguments = new ArrayList<>(restoredNodeArguments());
         passwords.forEach((user, password) ->
                 arguments.addAll(
                         List.of(

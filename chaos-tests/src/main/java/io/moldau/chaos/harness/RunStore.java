@@ -23,7 +23,7 @@ import java.util.function.Consumer;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.common.TopicPartition;
 
-/// The S3 server of a tiered run, and the settings that move records to it within seconds.
+/// The S3 server of a run, and the settings that move tiered records to it within seconds.
 final class RunStore implements AutoCloseable {
     static final Map<String, String> TOPIC_SETTINGS =
             Map.of(
@@ -60,10 +60,18 @@ final class RunStore implements AutoCloseable {
         return server;
     }
 
+    String name() {
+        return name;
+    }
+
+    Map<String, String> storeSettings() {
+        return server.settings(PREFIX);
+    }
+
     /// Returns the settings of every node, as `key=value`.
     List<String> nodeSettings() {
         var settings = new ArrayList<>(NODE_SETTINGS);
-        server.settings(PREFIX).forEach((key, value) -> settings.add(key + "=" + value));
+        storeSettings().forEach((key, value) -> settings.add(key + "=" + value));
         return settings;
     }
 

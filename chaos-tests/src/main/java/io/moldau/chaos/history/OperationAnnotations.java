@@ -8,7 +8,7 @@ import java.util.List;
 /// @param rebalances `:rebalance-log`, the partitions that were assigned and revoked during a poll,
 ///   before it returned records
 /// @param commits `:committed`, the offsets that the coordinator acknowledged before the line was
-///   written
+///   written, or those that are part of a transaction
 /// @param error `:error`, the error that the client reported, or an empty string
 public record OperationAnnotations(
         String group, List<Rebalance> rebalances, List<Commit> commits, String error) {
@@ -26,6 +26,10 @@ public record OperationAnnotations(
 
     public static OperationAnnotations ofError(String error) {
         return new OperationAnnotations("", List.of(), List.of(), error);
+    }
+
+    public OperationAnnotations withError(String other) {
+        return new OperationAnnotations(group, rebalances, commits, other);
     }
 
     /// An assignment or a revocation of partitions.

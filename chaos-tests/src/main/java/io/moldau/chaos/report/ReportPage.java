@@ -147,6 +147,14 @@ public final class ReportPage {
                                                 Html.count(totals.offsets()),
                                                 totals.server(),
                                                 Html.count(totals.objects()))));
+        report.info()
+                .backups()
+                .ifPresent(totals ->
+                        tile(
+                                "",
+                                Html.count(totals.restores().size()),
+                                "of %s backups restored from %s"
+                                        .formatted(totals.complete(), totals.store())));
         out.append("</div>\n");
     }
 

@@ -44,6 +44,11 @@ public final class ReportText {
         lines.addAll(HistoryCheckFormatter.of(report.checkResult()));
         lines.add("max lag           " + report.maxLag());
         info.tiered().ifPresent(totals -> lines.add("tiered            " + totals));
+        info.backups()
+                .ifPresent(totals -> {
+                    lines.add("backups           " + totals);
+                    totals.restores().forEach(restored -> lines.add("  " + restored));
+                });
         info.skipped().forEach(reason -> lines.add("skipped           " + reason));
         report.problems().forEach(problem -> lines.add("chaos: FAILED  " + problem));
         if (!report.checkResult().anomalies().isEmpty()) {

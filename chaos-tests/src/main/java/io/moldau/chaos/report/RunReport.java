@@ -73,6 +73,7 @@ public record RunReport(
     /// @param replay the command line that reproduces the fault schedule
     /// @param skipped the requested faults and workloads that were skipped, each with its reason
     /// @param tiered empty unless the topics were tiered
+    /// @param backups empty unless the cluster was backed up
     public record RunInfo(
             String broker,
             long seed,
@@ -82,7 +83,8 @@ public record RunReport(
             String replay,
             List<String> workloads,
             List<String> skipped,
-            Optional<TieredTotals> tiered) {
+            Optional<TieredTotals> tiered,
+            Optional<BackupTotals> backups) {
         public RunInfo {
             workloads = List.copyOf(workloads);
             skipped = List.copyOf(skipped);

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiConsumer;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.utils.Utils;
@@ -34,6 +35,7 @@ public final class ManagedCluster implements ClusterControl {
     private final Path hostsDirectory = newHostsDirectory();
     private final DiskImpairer diskImpairer = new DiskImpairer(hostsDirectory);
     private final OrphanKiller orphanKiller = new OrphanKiller();
+    private final ClockOffsets clockOffsets = new ClockOffsets(System.currentTimeMillis());
     private final Setup setup;
     private final ProxyNetwork network;
     private final List<String> secureAddresses = new ArrayList<>();
@@ -90,9 +92,19 @@ public final class ManagedCluster implements ClusterControl {
     /// @throws UncheckedIOException if the proxy addresses cannot be bound
     /// @throws IllegalStateException if a node fails to start
     public static ManagedCluster start(Setup setup) {
+        return start(setup, BrokerProcess::launch);
+    }
+
+    /// Like [#start(Setup)], but the nodes run `moldau restore` with these options.
+    public static ManagedCluster restore(Setup setup, List<String> options) {
+        return start(setup, (node, environment) -> node.launchRestore(options, environment));
+    }
+
+    private static ManagedCluster start(
+            Setup setup, BiConsumer<BrokerProcess, Map<String, String>> launcher) {
         var cluster = new ManagedCluster(setup);
         try {
-            cluster.ids().forEach(id -> cluster.launch(id, ""));
+            cluster.ids().forEach(id -> cluster.launch(id, 0, launcher));
             cluster.processes.nodes().forEach(BrokerProcess::awaitServing);
             cluster.ids().forEach(id -> cluster.expectedRunning.put(id, true));
             return cluster;
@@ -232,24 +244,31 @@ public final class ManagedCluster implements ClusterControl {
 
     @Override
     public void start(int id) {
-        start(id, "");
+        start(id, 0);
     }
 
-    /// Starts a node. The additional JVM options apply to this start only.
-    public void start(int id, String moreJvmOptions) {
+    /// Starts a node whose clock is ahead by this time until its next start.
+    public void start(int id, long clockOffsetMs) {
         var node = processes.node(id);
         synchronized (node) {
-            launch(id, moreJvmOptions);
+            launch(id, clockOffsetMs, BrokerProcess::launch);
             node.awaitServing(); // Throws if the node fails to start.
             expectedRunning.put(id, true);
         }
     }
 
-    private void launch(int id, String moreJvmOptions) {
+    public ClockOffsets clockOffsets() {
+        return clockOffsets;
+    }
+
+    private void launch(
+            int id, long clockOffsetMs, BiConsumer<BrokerProcess, Map<String, String>> launcher) {
         var node = processes.node(id);
         // The launcher splits the JVM options at spaces, so this path must not contain any.
         var hosts = "-Djdk.net.hosts.file=" + hostsDirectory.resolve("node-" + id);
-        node.launch(BrokerProcess.jvmEnvironment(hosts, DiskImpairer.JVM_OPTION, moreJvmOptions));
+        var clock = clockOffsetMs == 0 ? "" : "-Dmoldau.clock.offset.ms=" + clockOffsetMs;
+        clockOffsets.onStart(id, clockOffsetMs, System.currentTimeMillis());
+        launcher.accept(node, BrokerProcess.jvmEnvironment(hosts, DiskImpairer.JVM_OPTION, clock));
         orphanKiller.watch(node.process());
     }
 

@@ -10,15 +10,19 @@ import io.moldau.chaos.history.OperationValue;
 import io.moldau.cli.common.ByteClients;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import org.apache.kafka.clients.consumer.CloseOptions;
+import org.apache.kafka.clients.consumer.ConsumerGroupMetadata;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.TopicPartition;
 
 /// A transactional producer paired with a `read_committed` consumer. Each transaction sends a few
 /// records to random partitions and usually includes a poll.
@@ -47,6 +51,11 @@ final class TransactionalClient extends ClientThread {
         this.context = context;
         this.random = new Random(seed);
         start(this::run);
+    }
+
+    /// Returns the group without members whose offsets a client commits in its transactions.
+    static String groupOf(String name) {
+        return "chaos-" + name;
     }
 
     private void run() {
@@ -115,6 +124,7 @@ final class TransactionalClient extends ClientThread {
                 context.history().invoke(process, "txn", new OperationValue.MicroOps(requested));
         var pendingSends = new ArrayList<PendingSend>();
         var polled = new ArrayList<MicroOp>();
+        var offsets = OperationAnnotations.NONE;
         try {
             producer.beginTransaction();
             for (var send : sends) {
@@ -127,6 +137,9 @@ final class TransactionalClient extends ClientThread {
             for (var pending : pendingSends) {
                 pending.future().get();
             }
+            if (context.config().offsetsInTransactions()) {
+                offsets = sendOffsets(producer, pendingSends);
+            }
         } catch (KafkaException | ExecutionException failure) {
             return abort(producer, process, requested, failure);
         } catch (InterruptedException e) {
@@ -137,7 +150,28 @@ final class TransactionalClient extends ClientThread {
             return abort(producer, process, requested, null);
         }
         boolean fenced = random.nextDouble() < FENCE_PROBABILITY && fenceWithSuccessor();
-        return commit(producer, process, pendingSends, polled, startNanos, fenced);
+        return commit(producer, process, pendingSends, polled, offsets, startNanos, fenced);
+    }
+
+    /// Adds the offsets after the transaction's records to it, so that they reveal whether it has
+    /// committed.
+    @SuppressWarnings("removal") // Only this constructor describes a group without a consumer.
+    private OperationAnnotations sendOffsets(
+            KafkaProducer<byte[], byte[]> producer, List<PendingSend> sends) {
+        var offsets = new HashMap<TopicPartition, OffsetAndMetadata>();
+        for (var pending : sends) {
+            offsets.put(
+                    context.keys().partition((int) pending.send().key()),
+                    new OffsetAndMetadata(pending.future().resultNow().offset() + 1));
+        }
+        var group = groupOf(name());
+        producer.sendOffsetsToTransaction(offsets, new ConsumerGroupMetadata(group));
+        var commits = new ArrayList<OperationAnnotations.Commit>();
+        offsets.forEach((partition, next) ->
+                commits.add(
+                        new OperationAnnotations.Commit(
+                                context.keys().key(partition), next.offset())));
+        return new OperationAnnotations(group, List.of(), commits, "");
     }
 
     private List<Send> newSends() {
@@ -194,6 +228,7 @@ final class TransactionalClient extends ClientThread {
             int process,
             List<PendingSend> pendingSends,
             List<MicroOp> polled,
+            OperationAnnotations offsets,
             long startNanos,
             boolean fenced) {
         var results = new ArrayList<MicroOp>();
@@ -211,7 +246,8 @@ final class TransactionalClient extends ClientThread {
                 context.meter().onUnknown();
             }
             var value = new OperationValue.MicroOps(results);
-            context.history().complete(process, type, "txn", value, failure.toString());
+            context.history()
+                    .complete(process, type, "txn", value, offsets.withError(failure.toString()));
             return false;
         }
         for (var microOp : results) {
@@ -221,7 +257,8 @@ final class TransactionalClient extends ClientThread {
             }
         }
         results.addAll(polled);
-        context.history().succeed(process, "txn", new OperationValue.MicroOps(results));
+        context.history()
+                .complete(process, Stage.OK, "txn", new OperationValue.MicroOps(results), offsets);
         return true;
     }
 }

@@ -50,10 +50,7 @@ public final class Workload implements AutoCloseable {
         this.config = config;
 
         random = new Random(config.seed());
-        topics =
-                IntStream.range(0, config.topics())
-                        .mapToObj(i -> new LoadTopic(TOPIC_PREFIX + i, config.partitions()))
-                        .toList();
+        topics = topicsOf(config);
         historyFile = config.directory().resolve("history.edn");
         metadataFile = config.directory().resolve("metadata.edn");
         history = HistoryWriter.open(historyFile, clock::nanos);
@@ -64,6 +61,12 @@ public final class Workload implements AutoCloseable {
         context = new WorkloadContext(config, clock, history, keys, meter);
         clients = new WorkloadClients(context, metadataHistory, progress);
         observer = new StallObserver(context);
+    }
+
+    static List<LoadTopic> topicsOf(WorkloadConfig config) {
+        return IntStream.range(0, config.topics())
+                .mapToObj(i -> new LoadTopic(TOPIC_PREFIX + i, config.partitions()))
+                .toList();
     }
 
     /// Creates the topics and starts all clients.

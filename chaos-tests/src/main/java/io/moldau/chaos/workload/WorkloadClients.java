@@ -9,6 +9,8 @@ import java.util.Set;
 
 /// All clients of a run, grouped by role.
 final class WorkloadClients implements AutoCloseable {
+    private static final String GROUP = "chaos-group";
+    private static final String TRANSACTIONAL_GROUP = "chaos-txn-group";
     private static final int MEMBERS = 3;
     private static final int ADMINS = 3;
     private static final double ADMIN_OPERATIONS_PER_SECOND = 1;
@@ -39,6 +41,20 @@ final class WorkloadClients implements AutoCloseable {
         this.progress = progress;
     }
 
+    /// Returns the name and transactional ID of a [TransactionalClient].
+    static String transactor(int index) {
+        return "transactor-" + index;
+    }
+
+    /// Returns the groups whose commits the history has.
+    static List<String> groups() {
+        var groups = new ArrayList<>(List.of(GROUP, TRANSACTIONAL_GROUP));
+        for (int i = 0; i < TransactionalClient.COUNT; i++) {
+            groups.add(TransactionalClient.groupOf(transactor(i)));
+        }
+        return groups;
+    }
+
     void startProducers(int count, Random random) {
         double ratePerProducer = (double) context.config().recordsPerSecond() / count;
         for (int i = 0; i < count; i++) {
@@ -58,14 +74,13 @@ final class WorkloadClients implements AutoCloseable {
         var assignor = ASSIGNORS.get(random.nextInt(ASSIGNORS.size()));
         for (int i = 0; i < MEMBERS; i++) {
             members.add(
-                    WorkloadGroupMember.classic(
-                            context, "member-" + i, "chaos-group", assignor, progress));
+                    WorkloadGroupMember.classic(context, "member-" + i, GROUP, assignor, progress));
         }
     }
 
     void startTransactionalClients(Random random) {
         for (int i = 0; i < TransactionalClient.COUNT; i++) {
-            producers.add(new TransactionalClient(context, "transactor-" + i, random.nextLong()));
+            producers.add(new TransactionalClient(context, transactor(i), random.nextLong()));
         }
         var committed = new GroupProgress(context.keys());
         for (int i = 0; i < MEMBERS; i++) {
@@ -73,7 +88,7 @@ final class WorkloadClients implements AutoCloseable {
                     WorkloadGroupMember.transactional(
                             context,
                             "transactor-member-" + i,
-                            "chaos-txn-group",
+                            TRANSACTIONAL_GROUP,
                             committed,
                             Duration.ofSeconds(10 + random.nextInt(20))));
         }

@@ -16,6 +16,7 @@ import java.util.Set;
 /// @param replicationFactor the replication factor of each topic
 /// @param topicSettings the configuration of each topic, such as `min.insync.replicas`
 /// @param security client settings for TLS and SASL; empty for plaintext
+/// @param offsetsInTransactions whether a transaction also commits the offsets after its records
 public record WorkloadConfig(
         String bootstrap,
         Path directory,
@@ -26,11 +27,27 @@ public record WorkloadConfig(
         short replicationFactor,
         Map<String, String> topicSettings,
         Set<WorkloadKind> kinds,
-        Map<String, String> security) {
+        Map<String, String> security,
+        boolean offsetsInTransactions) {
     public WorkloadConfig {
         topicSettings = Map.copyOf(topicSettings);
         kinds = Set.copyOf(kinds);
         security = Map.copyOf(security);
+    }
+
+    public WorkloadConfig withBootstrap(String other) {
+        return new WorkloadConfig(
+                other,
+                directory,
+                seed,
+                recordsPerSecond,
+                topics,
+                partitions,
+                replicationFactor,
+                topicSettings,
+                kinds,
+                security,
+                offsetsInTransactions);
     }
 
     /// Returns how long a `read_committed` consumer may stall, given the client settings. An

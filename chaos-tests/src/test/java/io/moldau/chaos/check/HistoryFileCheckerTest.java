@@ -64,9 +64,12 @@ class HistoryFileCheckerTest {
     }
 
     /// `UNOWNED_POLL` is not found in history files. `GroupChecker` reports it, and
-    /// `GroupCheckerTest` has its history.
+    /// `GroupCheckerTest` has its history. Only `RestoreChecker` reports the other two, and
+    /// `RestoreCheckerTest` has theirs.
     @ParameterizedTest
-    @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "UNOWNED_POLL")
+    @EnumSource(
+            mode = EnumSource.Mode.EXCLUDE,
+            names = {"UNOWNED_POLL", "MISMATCHED_COMMIT", "HANGING_TRANSACTION"})
     void everyKindOfAnomalyHasAHistory(Anomaly.Kind kind) throws IOException {
         // given
         assertThat(HistoryFileCheckerTest.class.getResource(kind.label() + ".edn"))

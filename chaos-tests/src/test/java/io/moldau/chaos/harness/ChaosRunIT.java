@@ -96,6 +96,41 @@ class ChaosRunIT {
     }
 
     @Test
+    void backupsDuringFaultsAreConsistent() {
+        // given
+        var out = AcceptanceSupport.workDirectory().resolve("chaos-run-backups");
+
+        // when
+        var run =
+                CliInvocation.run(
+                        Duration.ofMinutes(10),
+                        "chaos",
+                        "run",
+                        "--backups",
+                        "--max-restores",
+                        "2",
+                        "--minutes",
+                        "0.5",
+                        "--seed",
+                        SEED,
+                        "--faults",
+                        "kill,pause,client-crash",
+                        "--workload",
+                        "group,txn",
+                        "--out",
+                        out.toString());
+
+        // then
+        assertThat(run.output())
+                .containsSubsequence(
+                        "deleted the disks",
+                        "on 1 node",
+                        "on 3 nodes",
+                        "2 restored",
+                        "chaos: passed");
+    }
+
+    @Test
     @Tag(Tier.NIGHT)
     void upgradesTheNodesDuringFaultsAndThenUsesTheBalancer() throws Exception {
         // given

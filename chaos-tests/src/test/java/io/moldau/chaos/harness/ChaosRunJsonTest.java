@@ -40,6 +40,7 @@ class ChaosRunJsonTest {
                         "moldau chaos run --target-name 'a \"good\" one'",
                         List.of("assign"),
                         List.of("disk-full: no\nreason"),
+                        Optional.empty(),
                         Optional.empty());
         var faults =
                 List.of(

@@ -92,7 +92,9 @@ class PlantedBugsIT {
                 Optional.empty(),
                 "planted bug: " + bug,
                 false,
-                Optional.empty());
+                Optional.empty(),
+                false,
+                0);
     }
 
     private static ChaosRunConfig withSeed(ChaosRunConfig config, long seed) {
@@ -113,6 +115,8 @@ class PlantedBugsIT {
                 config.target(),
                 config.replay(),
                 config.secure(),
-                config.store());
+                config.store(),
+                config.tiered(),
+                config.maxRestores());
     }
 }

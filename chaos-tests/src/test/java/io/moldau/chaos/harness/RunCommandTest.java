@@ -49,8 +49,12 @@ class RunCommandTest {
                     --s3-server minio                | --s3-server needs --tiered
                     --tiered --s3-server missing     | missing is neither an executable file nor
                     --tiered --target 127.0.0.1:1    | --tiered cannot be combined
+                    --backups --target 127.0.0.1:1   | --backups cannot be combined
+                    --backups --faults store         | or --backups with --s3-server
+                    --backups --max-restores 0       | must be at least 1
+                    --max-restores 3                 | --max-restores needs --backups
                     """)
-    void invalidTieringOptionsAreRejected(String arguments, String message) {
+    void invalidStoreOptionsAreRejected(String arguments, String message) {
         var errors = new StringWriter();
 
         int status =

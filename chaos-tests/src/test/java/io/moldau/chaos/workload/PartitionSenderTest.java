@@ -104,6 +104,16 @@ class PartitionSenderTest {
 
     private WorkloadConfig config() {
         return new WorkloadConfig(
-                "127.0.0.1:1", directory, 1, 100, 1, 1, (short) 1, Map.of(), Set.of(), Map.of());
+                "127.0.0.1:1",
+                directory,
+                1,
+                100,
+                1,
+                1,
+                (short) 1,
+                Map.of(),
+                Set.of(),
+                Map.of(),
+                false);
     }
 }

@@ -76,6 +76,7 @@ class WorkloadIT {
                 (short) 3,
                 Map.of("min.insync.replicas", "2"),
                 WorkloadKind.defaults(),
-                Map.of());
+                Map.of(),
+                false);
     }
 }
