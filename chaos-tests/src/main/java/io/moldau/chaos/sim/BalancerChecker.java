@@ -52,6 +52,9 @@ final class BalancerChecker {
         if (command instanceof ChangeBalancer(MoveReplicas(var submitted))) {
             submitted.forEach(move -> check(move, before, after));
         }
+        if (command instanceof MetadataCommand.ChangeBackups) {
+            return; // A restore may have been planned before the drain.
+        }
         for (var change : after.topicChangesSince(before)) {
             var topic = change.after();
             for (int i = 0; topic != null && i < topic.partitions().size(); i++) {

@@ -4,6 +4,7 @@ import io.moldau.chaos.sim.world.Scenario;
 
 /// A workload that only some scenarios have, in addition to producers and standalone consumers.
 public enum OptionalWorkload {
+    BACKUPS,
     BALANCER,
     COMPACTION,
     GROUPS,
@@ -15,6 +16,7 @@ public enum OptionalWorkload {
 
     boolean isIn(Scenario scenario) {
         return switch (this) {
+            case BACKUPS -> scenario.hasBackups();
             case BALANCER -> scenario.hasBalancer();
             case COMPACTION -> scenario.hasCompaction();
             case GROUPS -> scenario.groups() > 0;

@@ -1,5 +1,6 @@
 package io.moldau.chaos.sim;
 
+import io.moldau.chaos.sim.world.BackupCounts;
 import io.moldau.chaos.sim.world.Scenario;
 import io.moldau.chaos.sim.world.SimFault;
 import java.util.Map;
@@ -28,9 +29,11 @@ public record SeedResult(
         int leaderEpochs,
         long virtualMs,
         Map<SimFault, Long> faultCounts,
+        BackupCounts backupCounts,
         String trace) {
     static SeedResult ofFailedSetup(Scenario scenario, String failure) {
-        return new SeedResult(scenario, failure, 0, 0, 0, 0, 0, 0, 0, 0, 0, Map.of(), "");
+        return new SeedResult(
+                scenario, failure, 0, 0, 0, 0, 0, 0, 0, 0, 0, Map.of(), new BackupCounts(), "");
     }
 
     public boolean failed() {

@@ -30,6 +30,8 @@ public final class SeedRunner {
     private final LongAdder takeovers = new LongAdder();
     private final LongAdder balancerMoves = new LongAdder();
     private final LongAdder uploads = new LongAdder();
+    private final LongAdder backups = new LongAdder();
+    private final LongAdder restores = new LongAdder();
     private final LongAdder virtualMs = new LongAdder();
     private final Map<SimFault, Long> faultCounts = new ConcurrentHashMap<>();
     private final AtomicReference<SeedResult> firstFailure = new AtomicReference<>();
@@ -106,6 +108,8 @@ public final class SeedRunner {
             takeovers.add(result.takeovers());
             balancerMoves.add(result.balancerMoves());
             uploads.add(result.uploads());
+            backups.add(result.backupCounts().backups());
+            restores.add(result.backupCounts().restores());
             virtualMs.add(result.virtualMs());
             result.faultCounts().forEach((fault, n) -> faultCounts.merge(fault, n, Long::sum));
             if (result.failed()) {
@@ -205,5 +209,13 @@ public final class SeedRunner {
             }
         }
         return smallest;
+    }
+
+    public long backups() {
+        return backups.sum();
+    }
+
+    public long restores() {
+        return restores.sum();
     }
 }

@@ -56,6 +56,11 @@ final class SimCompaction {
         return List.of(new SimProducer(PRODUCER_ID, cluster, scenario.compactedLog()));
     }
 
+    /// Returns null if the records are not checked.
+    @Nullable CompactionChecker checker() {
+        return isChecked ? checker : null;
+    }
+
     void stop() {
         stopped = true;
     }

@@ -29,7 +29,7 @@ record SimReport(SeedRunner runner, long firstSeed, long startNanos) {
         return String.format(
                 Locale.ROOT,
                 "%s seeds in %.0f s (%.0f/s), %s with groups, %s with transactions, %s with the balancer and %s moves,"
-                        + " %s with tiering and %s uploads, %.1f virtual"
+                        + " %s with tiering and %s uploads, %s with %s backups and %s restores, %.1f virtual"
                         + " hours, %s faults, %s events, %s leader epochs, %s takeovers, %s records and"
                         + " %s commits acknowledged%s",
                 runner.seeds(),
@@ -41,6 +41,9 @@ record SimReport(SeedRunner runner, long firstSeed, long startNanos) {
                 runner.balancerMoves(),
                 runner.seedsWith(OptionalWorkload.TIERING),
                 runner.uploads(),
+                runner.seedsWith(OptionalWorkload.BACKUPS),
+                runner.backups(),
+                runner.restores(),
                 runner.virtualHours(),
                 total(runner.faultCounts()),
                 runner.events(),
@@ -89,6 +92,9 @@ record SimReport(SeedRunner runner, long firstSeed, long startNanos) {
         fields.put("balancerMoves", runner.balancerMoves());
         fields.put("seedsWithTiering", runner.seedsWith(OptionalWorkload.TIERING));
         fields.put("uploads", runner.uploads());
+        fields.put("seedsWithBackups", runner.seedsWith(OptionalWorkload.BACKUPS));
+        fields.put("backups", runner.backups());
+        fields.put("restores", runner.restores());
         fields.put("failedSeeds", runner.failedSeeds());
         fields.put("virtualHours", rounded(runner.virtualHours(), 2));
         fields.put("events", runner.events());

@@ -2,6 +2,7 @@ package io.moldau.chaos.sim;
 
 import io.moldau.broker.logging.LogThreshold;
 import io.moldau.broker.logging.Logging;
+import io.moldau.chaos.sim.backup.SimBackups;
 import io.moldau.chaos.sim.client.CompetingCommitter;
 import io.moldau.chaos.sim.client.SimAdmin;
 import io.moldau.chaos.sim.client.SimBalancerOperator;
@@ -60,6 +61,7 @@ public final class Simulation {
                         "broker.partition",
                         "broker.storage",
                         "broker.tiering",
+                        "broker.backup",
                         "broker.txn",
                         "broker.disk")) {
             Logging.setLevel("io.moldau." + loggerName, Optional.of(LogThreshold.OFF));
@@ -85,6 +87,7 @@ public final class Simulation {
     private final CompetingCommitter competingCommitter;
     private final SimCompaction compaction;
     private final SimTiering tiering;
+    private final Optional<SimBackups> backups;
 
     private Simulation(Scenario scenario, MutationHooks hooks, boolean tracing) {
         cluster = new SimCluster(scenario, hooks, tracing);
@@ -102,6 +105,10 @@ public final class Simulation {
         }
         compaction = new SimCompaction(cluster);
         producers.addAll(compaction.start());
+        backups =
+                scenario.hasBackups()
+                        ? Optional.of(new SimBackups(cluster, compaction.checker()))
+                        : Optional.empty();
         atomicityChecker = new TransactionAtomicityChecker(cluster);
         timeoutChecker = new TransactionTimeoutChecker(cluster);
         competingCommitter = new CompetingCommitter(cluster);
@@ -161,6 +168,7 @@ public final class Simulation {
                 leaderEpochs,
                 cluster.scheduler().nowMs(),
                 cluster.faultCounts(),
+                cluster.context().backupCounts(),
                 cluster.scheduler().trace());
     }
 
@@ -169,6 +177,7 @@ public final class Simulation {
         long faultPhaseMs = cluster.scenario().faultPhaseMs();
         scheduler.runUntil(faultPhaseMs);
         nemesis.heal();
+        backups.ifPresent(SimBackups::heal);
         groups.heal();
         timeoutChecker.onHealed();
         scheduler.recordEvent(11, 0, 0, 0, () -> "healed");
@@ -202,6 +211,7 @@ public final class Simulation {
         if (!transactionalProducers.isEmpty()) {
             atomicityChecker.check(replays);
         }
+        backups.ifPresent(SimBackups::restoreAndDeleteAll);
         tiering.checkDeletion();
     }
 
@@ -287,6 +297,10 @@ public final class Simulation {
         var pendingUpload = tiering.unmetCondition();
         if (pendingUpload != null) {
             return pendingUpload;
+        }
+        var pendingBackup = backups.map(SimBackups::unmetCondition);
+        if (pendingBackup.isPresent()) {
+            return pendingBackup.get();
         }
         var openTransaction = compaction.unmetCondition();
         return openTransaction != null ? openTransaction : admin.unmetCondition();

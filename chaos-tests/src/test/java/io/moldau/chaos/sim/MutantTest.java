@@ -80,6 +80,13 @@ class MutantTest {
                 .contains(mutant.violation());
     }
 
+    @ParameterizedTest
+    @EnumSource
+    void detectsBackupMutant(BackupMutant mutant) {
+        assertThat(assertDetected(mutant, OptionalWorkload.BACKUPS::isIn))
+                .contains(mutant.violation());
+    }
+
     /// Returns the first failure.
     ///
     /// @param canExpose selects the scenarios that can expose the bug; other seeds are skipped, but

@@ -9,6 +9,7 @@ import io.moldau.chaos.sim.network.SimStreams;
 import io.moldau.chaos.sim.tier.SimObjectStore;
 import io.moldau.chaos.sim.world.SimContext;
 import io.moldau.chaos.sim.world.SimLogLayout;
+import io.moldau.chaos.sim.world.StepFaults;
 import io.moldau.env.HostPort;
 import io.moldau.metadata.MetadataCommand;
 import java.util.List;
@@ -24,6 +25,7 @@ record NodeEnvironment(
         SimNetwork network,
         SimStreams streams,
         SimObjectStore store,
+        StepFaults stepFaults,
         SimMetadataQuorum metadata,
         List<MetadataCommand> bootstrapCommands,
         SimController controller,

@@ -1,5 +1,6 @@
 package io.moldau.chaos.sim.cluster;
 
+import io.moldau.broker.backup.BackupService;
 import io.moldau.broker.config.BrokerConfig;
 import io.moldau.broker.config.ConfigService;
 import io.moldau.broker.config.SettingSources;
@@ -36,14 +37,17 @@ import io.moldau.log.segment.CorruptLogException;
 import io.moldau.log.segment.LogCorruption;
 import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.MetadataStore;
+import io.moldau.metadata.OffsetCapture;
 import io.moldau.proto.replication.FollowerFrame;
 import io.moldau.proto.replication.Hello;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
@@ -67,6 +71,7 @@ public final class SimBroker implements ClusterAccess, ReplicationTransport {
     private final SimConsumerEndpoint endpoint;
     private final SimTransactionApis transactions;
     private final @Nullable TieredStorage tiering;
+    private final @Nullable BackupService backups;
     private final ShardDriver driver;
     private final List<TopicPartition> topicPartitions;
     private final @Nullable Partition[] hostedPartitions;
@@ -108,6 +113,7 @@ public final class SimBroker implements ClusterAccess, ReplicationTransport {
                 context.scenario().hasTiering()
                         ? SimTieredStorage.open(node, environment, replicaManager, this::drive)
                         : null;
+        backups = context.scenario().hasBackups() ? openBackups() : null;
         endpoint =
                 new SimConsumerEndpoint(
                         replicaManager, clock, this::schedule, metadataStore(), context.hooks());
@@ -122,6 +128,36 @@ public final class SimBroker implements ClusterAccess, ReplicationTransport {
                         this::drive);
         findPartitions();
         drive();
+    }
+
+    private BackupService openBackups() {
+        var ids =
+                new SimRandom(
+                        context.scenario().seed(), 6_100_000 + node.id() * 10_000L + incarnation);
+        return new SimBackupService(
+                        node, context, environment.stepFaults(), environment.store(), ids)
+                .open(
+                        replicaManager,
+                        environment.store(),
+                        overrides -> node.disk().logConfig(settings.current().topic(overrides)));
+    }
+
+    /// The scenario must have backups.
+    public BackupService backups() {
+        return Objects.requireNonNull(backups);
+    }
+
+    void onCut(ClusterImage image, Supplier<OffsetCapture> offsets) {
+        long delayMs = context.hooks().cutDelayMs();
+        if (delayMs > 0 && image.backups().state().getAttempt().getCoordinator() != node.id()) {
+            var _ = schedule(delayMs, () -> backups().onCut(image, offsets));
+        } else {
+            backups().onCut(image, offsets);
+        }
+    }
+
+    public boolean hasLogsInTrash() {
+        return !directory.trash().entries().isEmpty();
     }
 
     /// Returns this incarnation's access to the metadata quorum.
@@ -224,6 +260,9 @@ public final class SimBroker implements ClusterAccess, ReplicationTransport {
             if (tiering != null) {
                 tiering.start();
             }
+            if (backups != null) {
+                backups.start();
+            }
             drive();
         }
     }
@@ -297,16 +336,37 @@ public final class SimBroker implements ClusterAccess, ReplicationTransport {
             if (end > start) {
                 long offset = random.between(start, end);
                 environment.replicationChecker().onDeletion(node.replica(logIndex), offset);
-                var topic = partition.topicId();
-                partition
-                        .recordDeleter()
-                        .delete(offset, 1_000, result -> onDeleted(logIndex, topic, result));
-                if (context.hooks().acknowledgesDeletionsEarly()) {
-                    onDeleted(logIndex, topic, new RecordDeletionResult(offset, Errors.NONE));
-                }
-                drive();
+                afterCatchUp(() -> {
+                    if (partition.equals(hostedPartitions[logIndex])) {
+                        delete(logIndex, partition, offset);
+                    }
+                });
             }
         }
+    }
+
+    /// In a cluster with backups, the handler first learns of the cuts that precede the request.
+    private void afterCatchUp(Runnable deletion) {
+        if (backups == null) {
+            deletion.run();
+            return;
+        }
+        node.catchUp(outcome -> {
+            if (outcome != null) {
+                node.deliver(incarnation, deletion);
+            }
+        });
+    }
+
+    private void delete(int logIndex, Partition partition, long offset) {
+        var topic = partition.topicId();
+        partition
+                .recordDeleter()
+                .delete(offset, 1_000, result -> onDeleted(logIndex, topic, result));
+        if (context.hooks().acknowledgesDeletionsEarly()) {
+            onDeleted(logIndex, topic, new RecordDeletionResult(offset, Errors.NONE));
+        }
+        drive();
     }
 
     private void onDeleted(int logIndex, Uuid topic, RecordDeletionResult result) {
@@ -352,6 +412,7 @@ public final class SimBroker implements ClusterAccess, ReplicationTransport {
             directory.checkpoint();
         } else if (random.chance(0.05)) {
             directory.checkpointHighWatermarks();
+            replicaManager.logManager().deletePurgedLogs(dataDir);
             directory.sweep();
         } else if (random.chance(0.05) && context.scenario().maintainsLogsOften()) {
             maintainLogs();
@@ -458,6 +519,9 @@ public final class SimBroker implements ClusterAccess, ReplicationTransport {
     ///
     /// @throws UncheckedIOException if a disk operation fails
     void close() {
+        if (backups != null) {
+            backups.close();
+        }
         if (tiering != null) {
             tiering.close();
         }

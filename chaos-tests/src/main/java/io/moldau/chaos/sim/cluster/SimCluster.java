@@ -16,6 +16,7 @@ import io.moldau.chaos.sim.world.SimContext;
 import io.moldau.chaos.sim.world.SimFault;
 import io.moldau.chaos.sim.world.SimLogLayout;
 import io.moldau.chaos.sim.world.SimRandom;
+import io.moldau.chaos.sim.world.StepFaults;
 import io.moldau.chaos.sim.world.TieringScenario;
 import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.FeatureLevel;
@@ -61,6 +62,7 @@ public final class SimCluster {
     private final SimMetadataQuorum metadata;
     private final ReplicationChecker replicationChecker;
     private final SimObjectStore store;
+    private final StepFaults stepFaults;
     private final @Nullable ObjectChecker objectChecker;
     private final SimController controller;
     private final List<MetadataCommand> bootstrapCommands;
@@ -80,6 +82,7 @@ public final class SimCluster {
         metadata = new SimMetadataQuorum(context, initialImage);
         replicationChecker = new ReplicationChecker(context, layout, initialImage, this::replicaOf);
         store = new SimObjectStore(context);
+        stepFaults = new StepFaults(new SimRandom(scenario.seed(), 6060));
         objectChecker =
                 scenario.hasTiering()
                         ? new ObjectChecker(context, store, replicationChecker, initialImage)
@@ -93,6 +96,7 @@ public final class SimCluster {
                         network,
                         streams,
                         store,
+                        stepFaults,
                         metadata,
                         bootstrapCommands,
                         controller,
@@ -141,7 +145,7 @@ public final class SimCluster {
             commands.add(register);
             commands.add(new UnfenceNode(id, id));
         }
-        if (scenario.hasTiering()) {
+        if (scenario.hasTiering() || scenario.hasBackups()) {
             commands.add(new RaiseFeatureLevel(CLUSTER_ID, FeatureLevel.NEWEST));
         }
         // Reserves the IDs that non-transactional producers choose for themselves.
@@ -287,6 +291,14 @@ public final class SimCluster {
     /// Returns how many times each fault was injected.
     public Map<SimFault, Long> faultCounts() {
         return context.faultCounts().counts();
+    }
+
+    public SimContext context() {
+        return context;
+    }
+
+    public StepFaults stepFaults() {
+        return stepFaults;
     }
 
     public Scenario scenario() {

@@ -14,10 +14,10 @@ import io.moldau.chaos.sim.world.SimRandom;
 import io.moldau.env.DiskErrorType;
 import io.moldau.env.HostPort;
 import io.moldau.metadata.ClusterImage;
-import io.moldau.metadata.CommittedOffsets;
 import io.moldau.metadata.FeatureLevel;
 import io.moldau.metadata.MetadataCommand;
 import io.moldau.metadata.MetadataCommand.RegisterNode;
+import io.moldau.metadata.OffsetTable;
 import io.moldau.metadata.Outcome;
 import io.moldau.metadata.balancer.NodeLoad;
 import io.moldau.quorum.controller.ProgressReport;
@@ -112,8 +112,7 @@ public final class SimNode implements BrokerHost, ControlledNode {
         component.onStart();
     }
 
-    /// Submits a command that is committed at most once and in submission order. The reply is null
-    /// if the outcome is unknown.
+    @Override
     public void submitInOrder(MetadataCommand command, Consumer<Outcome> reply) {
         commands.submit(command, reply);
     }
@@ -525,7 +524,29 @@ public final class SimNode implements BrokerHost, ControlledNode {
     }
 
     @Override
+    public void crash() {
+        kill();
+        scheduler.schedule(random.chance(0.3) ? 1 : random.between(10, 400), this::startIfDown);
+    }
+
+    /// Stops at each entry that begins a backup, as the production state machine does.
+    @Override
     public void apply(int index) {
+        var metadata = environment.metadata();
+        for (int next = applied + 1; next <= index; next++) {
+            if (metadata.image(next).backups().attemptNumber()
+                    > metadata.image(next - 1).backups().attemptNumber()) {
+                skipTo(next);
+                if (broker != null) {
+                    broker.onCut(image(), () -> offsets().capture());
+                }
+            }
+        }
+        skipTo(index);
+    }
+
+    /// Applies the metadata up to `index` in one step, as with a snapshot.
+    public void skipTo(int index) {
         if (index > applied) {
             boolean affectsReplicas = environment.metadata().affectsReplicas(applied, index);
             var before = image();
@@ -541,7 +562,7 @@ public final class SimNode implements BrokerHost, ControlledNode {
     }
 
     @Override
-    public CommittedOffsets offsets() {
+    public OffsetTable offsets() {
         if (offsets == null) {
             offsets =
                     new NodeCommittedOffsets(

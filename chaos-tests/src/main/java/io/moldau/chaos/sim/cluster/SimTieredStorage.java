@@ -1,5 +1,6 @@
 package io.moldau.chaos.sim.cluster;
 
+import io.moldau.broker.backup.restore.InheritingStore;
 import io.moldau.broker.partition.ReplicaManager;
 import io.moldau.broker.tiering.TieredStorage;
 import io.moldau.broker.tiering.TieringWorkers;
@@ -36,8 +37,15 @@ final class SimTieredStorage {
         return new TieredStorage(
                 replicas,
                 new SimMetadataStore(
-                        node::image, node::offsets, node::catchUp, this::submit, drive),
-                hooks.objectStore(environment.store(), node::image),
+                        () -> hooks.tieringImage(node.image()),
+                        node::offsets,
+                        node::catchUp,
+                        this::submit,
+                        drive),
+                hooks.objectStore(
+                        new InheritingStore(
+                                environment.store(), node::image, _ -> environment.store()),
+                        node::image),
                 hooks.tieringOptions(TieringScenario.options(environment.context().scenario())),
                 new TieringWorkers(
                         this::runWithDisk,

@@ -176,7 +176,7 @@ public final class SimGroups {
             }
         }
         if (mostAdvanced == null) {
-            node.apply(cluster.metadata().latestIndex());
+            node.skipTo(cluster.metadata().latestIndex());
         } else if (mostAdvanced.applied() > coordinators.get(node.id() - 1).applied()) {
             var snapshot = writeSnapshot(mostAdvanced.state());
             var state = new MetadataState();
@@ -186,7 +186,7 @@ public final class SimGroups {
             }
             int index = mostAdvanced.applied();
             coordinators.get(node.id() - 1).installSnapshot(state, index);
-            node.apply(index);
+            node.skipTo(index);
         }
     }
 

@@ -35,6 +35,7 @@ final class CommittedRecordModel {
 
     private Uuid topicId;
     private int uncleanEpoch;
+    private int history;
     private boolean awaitingUncleanLeader;
 
     CommittedRecordModel(int partition, Scenario scenario, Uuid topicId) {
@@ -51,6 +52,15 @@ final class CommittedRecordModel {
         return committedEnd;
     }
 
+    CommittedRecords snapshot() {
+        return new CommittedRecords(
+                Arrays.copyOf(committed, committedEnd),
+                Arrays.copyOf(epochs, committedEnd),
+                requestedDeletionEnd,
+                uncleanEpoch > 0 ? requestedDeletionEnd : 0,
+                awaitingUncleanLeader ? -1 : history);
+    }
+
     int acknowledgedRecords() {
         return acknowledged.size();
     }
@@ -58,6 +68,7 @@ final class CommittedRecordModel {
     /// Resets the model for a newly created topic.
     void reset(Uuid newTopicId) {
         topicId = newTopicId;
+        history++;
         committedEnd = 0;
         requestedDeletionEnd = 0;
         acknowledgedDeletionEnd = 0;
@@ -74,6 +85,7 @@ final class CommittedRecordModel {
     /// leader is active.
     void onUncleanElection(int leaderEpoch) {
         uncleanEpoch = leaderEpoch;
+        history++;
         awaitingUncleanLeader = true;
     }
 

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.LongPredicate;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.record.internal.Record;
 import org.jspecify.annotations.Nullable;
@@ -51,30 +52,47 @@ public final class CompactionChecker {
         if (entries == null) {
             return false;
         }
+        compare("node " + nodeId, entries, history);
+        return true;
+    }
+
+    /// Reads a restored log, and returns the check to run once the history is complete.
+    ///
+    /// @param isIncluded selects the offsets of the history that the log must reflect
+    public Runnable checkLater(String subject, PartitionLog log, LongPredicate isIncluded) {
+        var entries = tryRead(log, 0, log.logEndOffset());
+        require(entries != null, "%s is unreadable", subject);
+        return () ->
+                compare(
+                        subject,
+                        entries,
+                        history.stream().filter(entry -> isIncluded.test(entry.offset())).toList());
+    }
+
+    private void compare(String subject, List<Entry> entries, List<Entry> written) {
         for (var entry : entries) {
             require(
                     committed.contains(entry),
-                    "node %s shows %s of the compacted topic, which was aborted or never committed",
-                    nodeId,
+                    "%s shows %s of the compacted topic, which was aborted or never committed",
+                    subject,
                     entry);
         }
-        var expected = lastValues(history);
+        var expected = lastValues(written);
         var found = lastValues(entries);
         for (var entry : found.values()) {
             require(
                     entry.equals(expected.get(entry.key())),
-                    "node %s shows %s of the compacted topic, which was deleted or replaced",
-                    nodeId,
+                    "%s shows %s of the compacted topic, which was deleted or replaced",
+                    subject,
                     entry);
         }
         for (var entry : expected.values()) {
             require(
                     found.containsKey(entry.key()),
-                    "node %s lacks %s of the compacted topic",
-                    nodeId,
+                    "%s lacks %s of the compacted topic",
+                    subject,
                     entry);
         }
-        return true;
     }
 
     private static Map<Long, Entry> lastValues(List<Entry> entries) {

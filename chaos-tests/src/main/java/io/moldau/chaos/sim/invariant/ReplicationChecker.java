@@ -397,6 +397,10 @@ public final class ReplicationChecker implements ReplicaView.Listener {
         return !topic.equals(model.topicId()) || model.isDeletedBelow(offset);
     }
 
+    public CommittedRecords committedRecords(int logIndex) {
+        return models.get(logIndex).snapshot();
+    }
+
     public int acknowledgedRecords() {
         return models.stream().mapToInt(CommittedRecordModel::acknowledgedRecords).sum();
     }

@@ -154,7 +154,7 @@ public final class ObjectChecker {
         for (int partition = 0; partition < context.scenario().partitions(); partition++) {
             var log = logOf(partition);
             var prefix = log == null ? null : prefixOf(log);
-            for (var key : prefix == null ? Set.<String>of() : keysUnder(prefix)) {
+            for (var key : prefix == null ? Set.<String>of() : store.keysUnder(prefix)) {
                 if (!isReferenced(key)
                         && SegmentKey.parse(key.substring(prefix.length()))
                                         .orElseThrow()
@@ -170,14 +170,10 @@ public final class ObjectChecker {
     /// Returns the key of an object of this cluster, or null if there is none. It excludes those
     /// that were written more than `deletionDelayMs` after their topic was deleted.
     public @Nullable String remainingObject() {
-        return keysUnder(clusterPrefix).stream()
+        return store.keysUnder(clusterPrefix).stream()
                 .filter(key -> !tooLate.contains(key))
                 .findFirst()
                 .orElse(null);
-    }
-
-    private Set<String> keysUnder(String prefix) {
-        return store.objects().subMap(prefix, prefix + Character.MAX_VALUE).keySet();
     }
 
     public int committedObjects() {

@@ -14,6 +14,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.NavigableMap;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 
@@ -26,23 +27,57 @@ public final class SimObjectStore implements ObjectStore {
     private final SimContext context;
     private final EventScheduler scheduler;
     private final SimRandom random;
-    private final TreeMap<String, byte[]> objects = new TreeMap<>();
+    private final NavigableMap<String, byte[]> objects;
     private Consumer<String> onWritten = _ -> {};
     private Consumer<String> onDeleted = _ -> {};
     private long slowUntilMs;
     private long unreachableUntilMs;
     private boolean healed;
+    private boolean mayCorrupt = true;
+    private boolean failsNext;
+    private int lateWrites;
 
     public SimObjectStore(SimContext context) {
+        this(context, new TreeMap<>());
+    }
+
+    private SimObjectStore(SimContext context, NavigableMap<String, byte[]> objects) {
+        this.objects = objects;
         this.context = context;
         scheduler = context.scheduler();
         random = new SimRandom(context.scenario().seed(), 5503);
     }
 
-    /// The listeners receive the key when a request takes effect.
-    void listen(Consumer<String> writeListener, Consumer<String> deletionListener) {
-        onWritten = writeListener;
-        onDeleted = deletionListener;
+    /// Returns a live view for checkers, which only read.
+    public ObjectStore withoutFaults() {
+        var view = new SimObjectStore(context, objects);
+        view.heal();
+        view.endCorruption();
+        return view;
+    }
+
+    /// Adds listeners, which receive the key when a request takes effect.
+    public void listen(Consumer<String> writeListener, Consumer<String> deletionListener) {
+        onWritten = onWritten.andThen(writeListener);
+        onDeleted = onDeleted.andThen(deletionListener);
+    }
+
+    /// Returns a live view, without faults.
+    public Set<String> keysUnder(String prefix) {
+        return objects().subMap(prefix, prefix + Character.MAX_VALUE).keySet();
+    }
+
+    public void failNextRequest() {
+        failsNext = true;
+    }
+
+    public void endCorruption() {
+        mayCorrupt = false;
+    }
+
+    /// Returns true if a write that has failed will still take effect.
+    public boolean hasLateWrites() {
+        return lateWrites > 0;
     }
 
     /// Adds an empty object, without faults.
@@ -110,7 +145,13 @@ public final class SimObjectStore implements ObjectStore {
         if (random.chance(0.3)) {
             effect.run();
         } else if (random.chance(0.6)) {
-            scheduler.schedule(random.between(1, random.chance(0.7) ? 600 : LATE_MS_MAX), effect);
+            lateWrites++;
+            scheduler.schedule(
+                    random.between(1, random.chance(0.7) ? 600 : LATE_MS_MAX),
+                    () -> {
+                        lateWrites--;
+                        effect.run();
+                    });
         }
         throw timeout();
     }
@@ -161,11 +202,15 @@ public final class SimObjectStore implements ObjectStore {
     }
 
     private boolean fails() {
-        return scheduler.nowMs() < unreachableUntilMs || injects(SimFault.STORE_FAILURE, 0.08);
+        boolean isPlanned = failsNext;
+        failsNext = false;
+        return isPlanned
+                || scheduler.nowMs() < unreachableUntilMs
+                || injects(SimFault.STORE_FAILURE, 0.08);
     }
 
     private boolean injects(SimFault fault, double probability) {
-        boolean isActive = !healed || fault == SimFault.STORE_CORRUPTION;
+        boolean isActive = fault == SimFault.STORE_CORRUPTION ? mayCorrupt : !healed;
         boolean isInjected =
                 isActive && context.scenario().has(fault) && random.chance(probability);
         if (isInjected) {

@@ -193,4 +193,29 @@ public interface MutationHooks extends ReplicaStateMachineFactory {
     default MetadataCommand tieringCommand(MetadataCommand command, ClusterImage latest) {
         return command;
     }
+
+    /// Returns the image by which tiered storage decides.
+    default ClusterImage tieringImage(ClusterImage applied) {
+        return applied;
+    }
+
+    /// Returns the image by which backups decide.
+    default ClusterImage backupImage(ClusterImage applied) {
+        return applied;
+    }
+
+    /// Returns the object store that a node's backups use.
+    default ObjectStore backupStore(ObjectStore store) {
+        return store;
+    }
+
+    /// Returns the command of a backup or restore that the quorum decides.
+    default MetadataCommand backupCommand(MetadataCommand command) {
+        return command;
+    }
+
+    /// Returns for how long a leader goes on before it notes the end of its log for a backup.
+    default long cutDelayMs() {
+        return 0;
+    }
 }

@@ -47,6 +47,8 @@ public record Scenario(
     private static final long TICK_MS = 50;
     private static final double COMPACTION_PROBABILITY = 0.2;
     private static final double TIERING_PROBABILITY = 0.15;
+    private static final double BACKUPS_PROBABILITY = 0.06;
+    private static final double TIERED_BACKUPS_PROBABILITY = 0.2;
     private static final double GROUPS_PROBABILITY = 0.4;
     private static final double BALANCER_PROBABILITY = 0.15;
     private static final double PARTIAL_FAILURES_PROBABILITY = 0.15;
@@ -63,9 +65,13 @@ public record Scenario(
     private static final Set<SimFault> PARTIAL_FAILURES =
             EnumSet.range(SimFault.HUNG_DISK, SimFault.VANISHED_MACHINE);
 
+    /// The faults that require tiered storage or backups.
+    private static final Set<SimFault> STORE_FAULTS =
+            EnumSet.range(SimFault.STORE_DELAY, SimFault.STORE_CORRUPTION);
+
     /// The faults that require tiered storage.
     private static final Set<SimFault> TIERING_FAULTS =
-            EnumSet.range(SimFault.STORE_DELAY, SimFault.TIERING_DISABLED);
+            EnumSet.of(SimFault.LOCAL_RETENTION, SimFault.TIERING_DISABLED);
 
     /// The faults other than a power loss that lose data.
     private static final Set<SimFault> DATA_LOSS_FAULTS =
@@ -159,6 +165,7 @@ public record Scenario(
             boolean allowed = toleratesDataLoss || !(losesData || fault == SimFault.POWER_LOSS);
             boolean isApplicable = groups > 0 || !GROUP_FAULTS.contains(fault);
             isApplicable &= fault != SimFault.RACK_LOSS || hasBalancer(seed);
+            isApplicable &= !STORE_FAULTS.contains(fault) || hasTiering(seed) || hasBackups(seed);
             isApplicable &= !TIERING_FAULTS.contains(fault) || hasTiering(seed);
             if (hasPartialFailures(seed)) {
                 drawn |= fault == drawLastingFault(seed);
@@ -219,11 +226,28 @@ public record Scenario(
     /// Returns whether the nodes first register as the release of feature level 4. Each node
     /// restarts with the current level, and the cluster upgrades once all nodes have restarted.
     public boolean startsAtLevel4() {
-        return !hasBalancer()
-                && !hasTiering()
-                && !hasPartialFailures()
-                && transactionalProducers() > 0
+        return drawsLevel4(seed) && transactionalProducers() > 0;
+    }
+
+    private static boolean drawsLevel4(long seed) {
+        return !hasBalancer(seed)
+                && !hasTiering(seed)
+                && !hasPartialFailures(seed)
                 && new SimRandom(seed, 31).chance(0.25);
+    }
+
+    /// Returns whether backups are taken and restored; see [BackupScenario].
+    public boolean hasBackups() {
+        return hasBackups(seed);
+    }
+
+    private static boolean hasBackups(long seed) {
+        return !drawsLevel4(seed)
+                && new SimRandom(seed, 6055)
+                        .chance(
+                                hasTiering(seed)
+                                        ? TIERED_BACKUPS_PROBABILITY
+                                        : BACKUPS_PROBABILITY);
     }
 
     /// Returns whether `__transaction_state` exists. It has one replica, so it is sometimes
@@ -401,7 +425,7 @@ public record Scenario(
                         standaloneConsumers,
                         groups,
                         scrubs ? "scrubs" : "no scrubs",
-                        hasTiering() ? ", tiered" : "",
+                        (hasTiering() ? ", tiered" : "") + (hasBackups() ? ", backups" : ""),
                         settings.lagTimeMaxMs(),
                         faultPhaseMs,
                         faultIntervalsMs);

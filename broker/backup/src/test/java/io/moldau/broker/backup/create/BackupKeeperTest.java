@@ -1,0 +1,191 @@
+package io.moldau.broker.backup.create;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.moldau.broker.backup.format.BackupKeys;
+import io.moldau.broker.backup.format.BackupStore;
+import io.moldau.broker.backup.format.KeyRing;
+import io.moldau.broker.backup.work.BackupContext;
+import io.moldau.broker.backup.work.BackupOptions;
+import io.moldau.broker.group.InMemoryMetadataStore;
+import io.moldau.broker.partition.ReplicaManager;
+import io.moldau.broker.shard.Shards;
+import io.moldau.broker.storage.LogManager;
+import io.moldau.broker.tiering.Activity;
+import io.moldau.env.Clock;
+import io.moldau.log.LogConfig;
+import io.moldau.metadata.ClusterImage;
+import io.moldau.metadata.CommittedOffsets;
+import io.moldau.metadata.FeatureLevel;
+import io.moldau.metadata.ImageEdit;
+import io.moldau.metadata.MetadataCommand;
+import io.moldau.metadata.MetadataStore;
+import io.moldau.metadata.Outcome;
+import io.moldau.metadata.backup.Backups;
+import io.moldau.metadata.decision.ClusterRecovery;
+import io.moldau.metadata.machine.MetadataState;
+import io.moldau.proto.backup.Backup;
+import io.moldau.proto.backup.BackupRequest;
+import io.moldau.proto.backup.BackupState;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Collections;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.common.Uuid;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Tests the adoption after `moldau recover`. The simulator covers the rest.
+class BackupKeeperTest {
+    @TempDir Path root;
+    private final InMemoryMetadataStore metadata = new InMemoryMetadataStore();
+    private BackupFixture fixture;
+    private BackupStore store;
+    private BackupKeeper keeper;
+
+    @BeforeEach
+    void open() throws IOException {
+        fixture = new BackupFixture(root);
+        store = fixture.store;
+        metadata.apply(new MetadataCommand.SetClusterId(store.keys().clusterId()));
+        metadata.apply(
+                new MetadataCommand.RaiseFeatureLevel(
+                        metadata.image().clusterId(), FeatureLevel.NEWEST));
+    }
+
+    @AfterEach
+    void close() {
+        fixture.close();
+    }
+
+    /// Gives the keeper metadata that was recovered from a copy with these backups.
+    private RecoveredMetadata recover(Backup... known) {
+        var backups = Backups.EMPTY.with(BackupState.newBuilder().setLastNumber(known.length));
+        for (var backup : known) {
+            backups = backups.with(backup);
+        }
+        var copy = new ImageEdit(metadata.image()).backups(backups).build();
+        int nodeId = copy.firstLiveBroker();
+        var recovered = new RecoveredMetadata();
+        recovered.state.restoreImage(
+                new ImageEdit(copy)
+                        .backups(
+                                ClusterRecovery.recover(
+                                                copy, nodeId, Uuid.randomUuid(), Set.of(), 0)
+                                        .image()
+                                        .backups())
+                        .build());
+        var clock = Clock.system();
+        var replicas =
+                new ReplicaManager(
+                        nodeId,
+                        Shards.driven(1, "test", clock),
+                        new LogManager(List.of(), _ -> Runnable::run),
+                        clock,
+                        _ -> LogConfig.defaults(),
+                        (_, _) -> 1);
+        var options =
+                new BackupOptions(
+                        1_000,
+                        10,
+                        1_000,
+                        1_000,
+                        1_000,
+                        1,
+                        1,
+                        () -> Long.MAX_VALUE,
+                        () -> new BackupOptions.Schedule(-1, -1, null));
+        keeper =
+                new BackupKeeper(
+                        new BackupContext(
+                                replicas,
+                                recovered,
+                                store.store(),
+                                _ -> store.store(),
+                                () -> KeyRing.read(null),
+                                _ -> LogConfig.defaults(),
+                                options,
+                                Runnable::run,
+                                Runnable::run,
+                                clock,
+                                () -> 1));
+        return recovered;
+    }
+
+    private static final class RecoveredMetadata implements MetadataStore {
+        final MetadataState state = new MetadataState();
+        int commands;
+
+        @Override
+        public ClusterImage image() {
+            return state.image();
+        }
+
+        @Override
+        public CommittedOffsets offsets() {
+            return state.offsets();
+        }
+
+        @Override
+        public CompletableFuture<?> barrier() {
+            return CompletableFuture.completedFuture(null);
+        }
+
+        @Override
+        public CompletableFuture<Outcome> submit(MetadataCommand command) {
+            commands++;
+            return CompletableFuture.completedFuture(state.apply(command));
+        }
+    }
+
+    private Backup backup(long number) {
+        return Backup.newBuilder().setNumber(number).setClusterId(store.keys().clusterId()).build();
+    }
+
+    /// The manifest has 300 KB.
+    private Backup stored(long number) throws IOException {
+        var backup =
+                backup(number).toBuilder()
+                        .setMetadata(store.write(BackupKeys.METADATA + number, new byte[1]))
+                        .setRequest(
+                                BackupRequest.newBuilder()
+                                        .addAllTopics(Collections.nCopies(1_500, "t".repeat(200))))
+                        .build();
+        store.writeManifest(backup);
+        return backup;
+    }
+
+    @Test
+    void theBackupsOfTheLostQuorumAreAdoptedBeforeTheSweep() throws IOException {
+        var recovered = recover(backup(1), stored(2));
+        var all = List.of(stored(2), stored(3), stored(4), stored(5));
+        store.write(BackupKeys.METADATA + 6, new byte[1]);
+
+        keeper.tick(recovered.image());
+        keeper.tick(recovered.image());
+
+        assertThat(recovered.image().backups().complete()).isEqualTo(all);
+        assertThat(recovered.commands).as("no command has all manifests").isEqualTo(2);
+        assertThat(store.sizes(store.keys().of("backups/")))
+                .as("the attempt without a manifest is swept")
+                .hasSize(2 * all.size());
+    }
+
+    @Test
+    void aStoreWithoutAnyKnownBackupIsNotAdopted() {
+        var recovered = recover(backup(1));
+
+        keeper.tick(recovered.image());
+
+        assertThat(recovered.image().backups().suspendsDeletion()).isTrue();
+        assertThat(keeper.activities().map(Activity::failure).filter(Objects::nonNull))
+                .singleElement()
+                .asString()
+                .contains("remote.storage.url");
+    }
+}

@@ -1,0 +1,31 @@
+package io.moldau.chaos.sim.cluster;
+
+import io.moldau.chaos.sim.metadata.MetadataFollower;
+import io.moldau.metadata.ClusterImage;
+import io.moldau.metadata.CommittedOffsets;
+import io.moldau.metadata.MetadataCommand;
+import io.moldau.metadata.Outcome;
+import java.util.function.Consumer;
+
+/// The services that [SimBackupService] needs from its node.
+public interface BackupHost extends MetadataFollower {
+    /// Returns the metadata image that the node has applied.
+    ClusterImage image();
+
+    /// Returns the committed offsets as of the node's applied index.
+    CommittedOffsets offsets();
+
+    /// A read barrier: calls `reply` once this node has applied every command that has been
+    /// acknowledged so far, or with null on a timeout.
+    void catchUp(Consumer<Outcome> reply);
+
+    /// Submits a command that is committed at most once and in submission order. The reply is null
+    /// if the outcome is unknown.
+    void submitInOrder(MetadataCommand command, Consumer<Outcome> reply);
+
+    /// Runs the due tasks of the shards.
+    void drive();
+
+    /// Ends the process, and starts another one soon.
+    void crash();
+}

@@ -1,0 +1,57 @@
+package io.moldau.chaos.sim.invariant;
+
+import static io.moldau.chaos.sim.world.InvariantViolation.require;
+
+/// The committed records of one partition at one moment.
+public final class CommittedRecords {
+    private final long[] records;
+    private final int[] epochs;
+    private final long deletedBelow;
+    private final long checkedFrom;
+    private final int history;
+
+    /// @param checkedFrom the offset below which the records are unknown
+    /// @param history changes when committed records may be lost; negative until the rest is known
+    CommittedRecords(
+            long[] records, int[] epochs, long deletedBelow, long checkedFrom, int history) {
+        this.records = records;
+        this.epochs = epochs;
+        this.deletedBelow = deletedBelow;
+        this.checkedFrom = checkedFrom;
+        this.history = history;
+    }
+
+    public long endOffset() {
+        return records.length;
+    }
+
+    /// Returns the highest offset below which a deletion was requested.
+    public long deletedBelow() {
+        return deletedBelow;
+    }
+
+    /// Returns false if an unclean election or a new topic has come between the two.
+    public boolean continues(CommittedRecords earlier) {
+        return history >= 0 && history == earlier.history;
+    }
+
+    public void check(String subject, long offset, long record, int epoch) {
+        require(
+                offset < records.length,
+                "%s has offset %s, but records are committed only up to %s",
+                subject,
+                offset,
+                records.length);
+        long expected = records[(int) offset];
+        boolean isUnknown = offset < checkedFrom || expected == LogContentCache.UNREADABLE;
+        require(
+                isUnknown || (expected == record && epochs[(int) offset] == epoch),
+                "%s has record %x of epoch %s at offset %s, which holds record %x of epoch %s",
+                subject,
+                record,
+                epoch,
+                offset,
+                expected,
+                epochs[(int) offset]);
+    }
+}
