@@ -156,6 +156,12 @@ final class DataLossFaults {
                 });
     }
 
+    /// The metadata would be lost with this node's disk, which the simulated quorum does not model.
+    private boolean isLastQuorumMember(SimNode node) {
+        return cluster.nodes().stream()
+                .noneMatch(other -> other.id() != node.id() && other.isQuorumMember());
+    }
+
     void loseData(SimNode node, SimRandom random, SimFault fault) {
 
         boolean keepsAcknowledgedRecords =
@@ -163,7 +169,8 @@ final class DataLossFaults {
         if (!node.isAlive()
                 || !(keepsAcknowledgedRecords
                         || cluster.scenario().mayLoseOnlyReplica()
-                        || canLoseData(node.id()))) {
+                        || canLoseData(node.id()))
+                || (fault == SimFault.DISK_LOSS && isLastQuorumMember(node))) {
             return;
         }
         Arrays.fill(mayLackData[node.id()], true);
