@@ -194,6 +194,20 @@ spec:
           annotations:
             summary: "{{ $value }} brokers have no remote.storage.url although topics are tiered"
   
+        - alert: MoldauBackupOverdue
+          expr: max by (job) (moldau_backup_overdue) > 0
+          for: 1m
+          labels: {severity: warning}
+          annotations:
+            summary: "Scheduled backups are overdue"
+  
+        - alert: MoldauBackupFailing
+          expr: max by (job) (moldau_backup_failing) > 0
+          for: 2m
+          labels: {severity: warning}
+          annotations:
+            summary: "Backups cannot be created, deleted or restored"
+  
         - alert: MoldauLinkStalled
           expr: max by (link) (moldau_link_stalled_seconds) > 60 or min by (link) (moldau_link_metadata_up) == 0
           for: 1m

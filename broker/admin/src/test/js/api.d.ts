@@ -529,6 +529,7 @@ declare namespace Api {
     problems: Array<Problem>;
     nodes: Array<NodeSummary>;
     unavailableNodes: Array<UnavailableNode>;
+    lastBackupMs: number | null;
   }
   interface PartitionOffset {
     topic: string;

@@ -4,10 +4,13 @@ import io.moldau.broker.admin.json.JsonType;
 import io.moldau.broker.admin.model.ClusterModel.Problem;
 import io.moldau.broker.admin.model.ProblemKind;
 import io.moldau.broker.admin.model.ProblemKind.Health;
+import io.moldau.cli.backup.client.BackupClient;
 import io.moldau.cli.common.AdminCommand;
 import io.moldau.cli.common.DurationConverter;
 import io.moldau.cli.common.ExitStatus;
 import io.moldau.cli.text.Table;
+import io.moldau.log.explain.UnitFormat;
+import io.moldau.proto.backup.BackupListing;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -15,6 +18,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
@@ -27,6 +31,7 @@ import picocli.CommandLine.Option;
                 "List the cluster's problems. The exit status is 0 if the cluster is healthy, 9 if it is degraded, and 10 if it rejects some reads or writes. A warning, such as an expiring certificate, does not change it.")
 final class HealthCommand extends AdminCommand {
     private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
+    private static final int BACKUPS_TIMEOUT_MS = 2_000;
 
     @Option(
             names = "--wait",
@@ -76,14 +81,32 @@ final class HealthCommand extends AdminCommand {
     private void print(ProblemReader.Result result) {
         var table = tableOf(result.problems());
         var status = JsonType.nameOf(health);
+        // Without a controller, the node would wait for one.
+        var backups =
+                result.problems().stream()
+                                .anyMatch(problem ->
+                                        problem.kind().equals(ProblemKind.NO_CONTROLLER.id()))
+                        ? Optional.<BackupListing>empty()
+                        : BackupClient.findState(client(), BACKUPS_TIMEOUT_MS);
+        var backupAgeMs =
+                backups.filter(listing -> listing.getLastBegunMs() > 0)
+                        .map(listing -> Math.max(0, listing.getNowMs() - listing.getLastBegunMs()));
         if (asJson()) {
             var fields = new LinkedHashMap<String, Object>();
             fields.put("status", status);
             fields.put("problems", table.asObjects());
+            backupAgeMs.ifPresent(ageMs -> fields.put("lastBackupAgeMs", ageMs));
             printJson(fields);
         } else {
             var extent = health == Health.UNAVAILABLE ? "partly or wholly " : "";
             printStatus("The cluster is " + extent + status + ".");
+            if (backupAgeMs.isPresent()) {
+                printStatus(
+                        "The last complete backup began %s ago."
+                                .formatted(UnitFormat.duration(backupAgeMs.get())));
+            } else if (backups.filter(BackupListing::getHasKey).isPresent()) {
+                printStatus("There is no complete backup.");
+            }
             if (!table.isEmpty()) {
                 print(table, "");
             }

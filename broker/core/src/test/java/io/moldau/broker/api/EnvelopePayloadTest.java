@@ -25,6 +25,9 @@ class EnvelopePayloadTest {
                     change and empty page,          820600c20700,   BalancerRequest, ALTER
                     describe links and change,      1200820600,     BalancerRequest, ALTER
                     describe and then delete links, 12002a00,       LinkRequest,     ALTER
+                    list backups,                   900800,         BackupCall,      DESCRIBE
+                    create a backup,                aa0800,         BackupCall,      ALTER
+                    list and then create backups,   900800aa0800,   BackupCall,      ALTER
                     unknown type,                   c20c00,         LinkRequest,     ALTER
                     empty,                          '',             LinkRequest,     ALTER
                     truncated,                      1205,           ,                ALTER

@@ -50,6 +50,7 @@ final class AdminApi implements RouteSecurity {
     private final Monitoring monitoring;
     private final LocalHealth health;
     private final @Nullable Supplier<RemoteStats> remoteStats;
+    private final @Nullable BackupSubsystem backups;
     private final TrafficHistory history;
     private @Nullable LocalNode localNode;
     private @Nullable HttpApi dispatcher;
@@ -71,7 +72,9 @@ final class AdminApi implements RouteSecurity {
             RequestRouter router,
             Monitoring monitoring,
             LocalHealth health,
-            @Nullable Supplier<RemoteStats> remoteStats) {
+            @Nullable Supplier<RemoteStats> remoteStats,
+            @Nullable BackupSubsystem backups) {
+        this.backups = backups;
         this.remoteStats = remoteStats;
         this.health = health;
         this.node = coordinators.node();
@@ -238,7 +241,8 @@ final class AdminApi implements RouteSecurity {
                                 health.stall(),
                                 (double) FileDescriptors.used() / FileDescriptors.limit(),
                                 security.auditor().isFailing(),
-                                tiering.store()));
+                                tiering.store(),
+                                backups == null ? null : backups.problem()));
         local.serve(NodeQueries.TRAFFIC, _ -> NodeReporter.recentTraffic(history));
         local.serve(NodeQueries.CLIENTS, _ -> reporter.clients(network.telemetry().summaries()));
         local.serve(NodeQueries.DENIALS, _ -> reporter.denials(security.authorization().denials()));

@@ -1,9 +1,11 @@
 package io.moldau.broker.app;
 
+import io.moldau.broker.admin.resource.ProblemSource;
 import io.moldau.broker.api.EnvelopeHandler;
 import io.moldau.broker.api.HandlerDependencies;
 import io.moldau.broker.api.topic.TopicCreator;
 import io.moldau.broker.app.backup.BackupCalls;
+import io.moldau.broker.app.backup.BackupMetrics;
 import io.moldau.broker.app.backup.BackupSetup;
 import io.moldau.broker.app.backup.OtherStores;
 import io.moldau.broker.app.backup.ScheduleReader;
@@ -13,11 +15,13 @@ import io.moldau.broker.backup.work.BackupContext;
 import io.moldau.broker.backup.work.BackupOptions;
 import io.moldau.broker.config.definition.BackupSettings;
 import io.moldau.broker.config.definition.TieringSettings;
+import io.moldau.broker.metrics.MetricSource;
 import io.moldau.broker.objectstore.ObjectStore;
 import io.moldau.broker.partition.ReplicaManager;
 import io.moldau.proto.backup.BackupCall;
 import java.security.SecureRandom;
 import java.util.List;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// Backups and restores, on a broker that has `remote.storage.url` or `backup.key.file`.
@@ -86,5 +90,29 @@ record BackupSubsystem(
                         node::isRestoring);
         return List.of(
                 new EnvelopeHandler.Service<>(BackupCall.class, (_, call) -> calls.handle(call)));
+    }
+
+    @Override
+    public List<MetricSource> metrics() {
+        return List.of(new BackupMetrics(node::scheduleHealth, () -> service.failures().size()));
+    }
+
+    @Override
+    public List<ProblemSource> problems() {
+        return List.of((_, problems) -> node.scheduleHealth().addTo(problems));
+    }
+
+    /// Describes this node's work that keeps failing; null if there is none.
+    @Nullable String problem() {
+        var text =
+                service.failures().stream()
+                        .map(failure ->
+                                "Node %s failed to %s: %s."
+                                        .formatted(
+                                                node.nodeId(),
+                                                failure.activity(),
+                                                failure.reason().replaceFirst("\\.$", "")))
+                        .collect(Collectors.joining(" "));
+        return text.isEmpty() ? null : text;
     }
 }

@@ -188,7 +188,8 @@ public final class BrokerNode implements AutoCloseable {
                         router,
                         monitoring,
                         new LocalHealth(node, storage.directories()),
-                        remoteStats);
+                        remoteStats,
+                        backups);
         membership.link().ifPresent(adminApi::connect);
         monitoring.start(node, admin, adminApi);
         if (membership.link().isEmpty() && options.acceptsNewNodes()) {

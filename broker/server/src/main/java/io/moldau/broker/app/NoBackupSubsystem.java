@@ -1,5 +1,6 @@
 package io.moldau.broker.app;
 
+import io.moldau.broker.admin.resource.ProblemSource;
 import io.moldau.broker.api.EnvelopeHandler;
 import io.moldau.broker.api.HandlerDependencies;
 import io.moldau.broker.app.backup.BackupSetup;
@@ -17,5 +18,10 @@ record NoBackupSubsystem(NodeContext node) implements Subsystem {
                         (_, _) ->
                                 CompletableFuture.completedFuture(
                                         BackupSetup.unavailable(node.config()))));
+    }
+
+    @Override
+    public List<ProblemSource> problems() {
+        return List.of((_, problems) -> node.scheduleHealth().addTo(problems));
     }
 }

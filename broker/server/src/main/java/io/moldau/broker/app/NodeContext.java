@@ -1,5 +1,6 @@
 package io.moldau.broker.app;
 
+import io.moldau.broker.app.backup.ScheduleHealth;
 import io.moldau.broker.config.BrokerConfig;
 import io.moldau.broker.config.ConfigService;
 import io.moldau.env.Clock;
@@ -43,5 +44,9 @@ record NodeContext(
         var pool = DaemonThreads.pool(name, threads, THREAD_IDLE_S);
         components.<AutoCloseable>add(pool::shutdown);
         return pool;
+    }
+
+    ScheduleHealth scheduleHealth() {
+        return new ScheduleHealth(quorum.image(), settings.current(), clock.wallMs());
     }
 }

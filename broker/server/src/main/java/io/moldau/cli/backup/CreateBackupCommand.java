@@ -7,6 +7,7 @@ import io.moldau.cli.common.ProgressLine;
 import io.moldau.log.explain.UnitFormat;
 import io.moldau.proto.backup.Backup;
 import io.moldau.proto.backup.BackupCall;
+import io.moldau.proto.backup.BackupState;
 import io.moldau.proto.backup.CreateBackup;
 import io.moldau.proto.backup.Failure;
 import java.util.ArrayList;
@@ -36,14 +37,7 @@ final class CreateBackupCommand extends ClusterBackupCommand {
 
     @Override
     void run(BackupClient client) throws InterruptedException {
-        long requestId =
-                client.send(
-                                BackupCall.newBuilder()
-                                        .setCreate(
-                                                CreateBackup.newBuilder()
-                                                        .addAllTopics(topics)
-                                                        .setFull(full)))
-                        .getRequestId();
+        long requestId = request(client);
         if (noWait) {
             if (asJson()) {
                 printJson(Map.of("state", "requested"));
@@ -70,6 +64,39 @@ final class CreateBackupCommand extends ClusterBackupCommand {
                                         Math.max(
                                                 0,
                                                 backup.getCompletedMs() - backup.getBegunMs()))));
+    }
+
+    /// A backup in progress lacks the latest records, so this waits for its end.
+    private long request(BackupClient client) throws InterruptedException {
+        var call =
+                BackupCall.newBuilder()
+                        .setCreate(CreateBackup.newBuilder().addAllTopics(topics).setFull(full));
+        while (true) {
+            var reply = client.send(call);
+            if (!reply.getBusy()) {
+                return reply.getRequestId();
+            }
+            if (noWait) {
+                throw CliException.failure(reply.getError());
+            }
+            printNotice("Another backup is in progress. This one begins after it.");
+            var _ =
+                    await(
+                            "No backup was requested, and the other one continues.",
+                            progress -> awaitIdle(client, progress));
+        }
+    }
+
+    private static BackupState awaitIdle(BackupClient client, ProgressLine progress)
+            throws InterruptedException {
+        while (true) {
+            Thread.sleep(POLL_INTERVAL);
+            var state = client.listAfter(Long.MAX_VALUE).getState();
+            if (!state.hasRequest()) {
+                return state;
+            }
+            progress.show(BackupText.backupProgress(state));
+        }
     }
 
     private Backup awaitBackup(BackupClient client, long requestId, ProgressLine progress)

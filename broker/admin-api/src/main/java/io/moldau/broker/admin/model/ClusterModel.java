@@ -11,6 +11,7 @@ public final class ClusterModel {
     /// @param node the node that responded
     /// @param controller null while the quorum has no leader
     /// @param problems the most severe first
+    /// @param lastBackupMs when the last complete backup began; null if there is none
     public record Overview(
             String clusterId,
             int node,
@@ -22,7 +23,8 @@ public final class ClusterModel {
             int groups,
             List<Problem> problems,
             List<NodeSummary> nodes,
-            List<UnavailableNode> unavailableNodes) {}
+            List<UnavailableNode> unavailableNodes,
+            @Nullable Long lastBackupMs) {}
 
     public enum Severity {
         CRITICAL,

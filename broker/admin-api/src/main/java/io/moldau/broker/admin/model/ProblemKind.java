@@ -22,6 +22,8 @@ public enum ProblemKind {
     REMOTE_UNREADABLE(Severity.WARNING, Health.DEGRADED, "remote-reads"),
     STORE_FAILING(Severity.WARNING, Health.HEALTHY, "object-store"),
     UPLOADS_BEHIND(Severity.WARNING, Health.HEALTHY, "uploads"),
+    BACKUP_OVERDUE(Severity.WARNING, Health.HEALTHY, "overdue-backups"),
+    BACKUP_FAILING(Severity.WARNING, Health.HEALTHY, "failing-backups"),
     DISK_FILLING(Severity.WARNING, Health.HEALTHY, "filling-disks"),
     CERTIFICATE_EXPIRING(Severity.WARNING, Health.HEALTHY, "certificates"),
     AUDIT_LOG_FAILING(Severity.WARNING, Health.HEALTHY, "audit-log"),

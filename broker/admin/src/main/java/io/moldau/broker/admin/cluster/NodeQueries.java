@@ -60,6 +60,7 @@ public final class NodeQueries {
     /// @param stall describes the disk that the node is waiting for; null if there is none
     /// @param busy the fraction of time in which the shard threads were not idle
     /// @param limitUsage the used fraction of the open files or connections, whichever is higher
+    /// @param backupProblem describes the node's work for backups that keeps failing
     public record NodeReport(
             int connections,
             List<Disk> disks,
@@ -69,7 +70,8 @@ public final class NodeQueries {
             @Nullable Double busy,
             @Nullable Double limitUsage,
             @Nullable String auditProblem,
-            @Nullable StoreReport store) {}
+            @Nullable StoreReport store,
+            @Nullable String backupProblem) {}
 
     /// The state of a node that has an object store.
     ///

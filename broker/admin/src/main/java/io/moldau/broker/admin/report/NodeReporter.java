@@ -58,7 +58,8 @@ public final class NodeReporter {
             Optional<String> stall,
             double fileUsage,
             boolean isAuditLogFailing,
-            @Nullable StoreReport store) {
+            @Nullable StoreReport store,
+            @Nullable String backupProblem) {
         var interval = sampler.sample();
         double connectionUsage =
                 (double) server.connectionCount() / Math.max(1, server.connectionsMax());
@@ -76,7 +77,8 @@ public final class NodeReporter {
                 isAuditLogFailing
                         ? "cannot write its audit log: check the disk and the permissions of audit.log.file"
                         : null,
-                store);
+                store,
+                backupProblem);
     }
 
     private static Disk disk(DataDir directory) {

@@ -68,6 +68,7 @@ record ClusterResource(
         }
         var allGroups = groups.list(call, null).items();
         var userTopics = image.topics().stream().filter(topic -> !topic.internal()).toList();
+        var backups = image.backups().complete();
         return new Overview(
                 image.clusterId(),
                 call.cluster().localNodeId(),
@@ -79,7 +80,8 @@ record ClusterResource(
                 allGroups.size(),
                 problems.find(call, quorum.get(), reports, allGroups),
                 nodes,
-                reports.unavailable());
+                reports.unavailable(),
+                backups.isEmpty() ? null : backups.getLast().getBegunMs());
     }
 
     private static NodeSummary summary(

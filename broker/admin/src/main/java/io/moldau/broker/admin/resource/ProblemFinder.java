@@ -93,6 +93,9 @@ public final class ProblemFinder {
                     report.disks().forEach(disk -> problems.checkDisk(id, disk));
                     problems.checkCertificate(id, report.certificateDaysLeft());
                     problems.checkLoad(id, report.busy(), report.limitUsage());
+                    if (report.backupProblem() != null) {
+                        problems.add(ProblemKind.BACKUP_FAILING, id, report.backupProblem());
+                    }
                     if (report.auditProblem() != null) {
                         problems.add(
                                 ProblemKind.AUDIT_LOG_FAILING,

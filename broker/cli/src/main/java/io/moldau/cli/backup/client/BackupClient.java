@@ -64,7 +64,7 @@ public final class BackupClient implements AutoCloseable {
 
     /// Repeats a change only if it is known to have had no effect.
     ///
-    /// @throws CliException if the request is rejected
+    /// @throws CliException if the request is rejected, unless the reply is `busy`
     public BackupReply send(BackupCall.Builder request) throws InterruptedException {
         var call = request.build();
         long deadlineNanos = System.nanoTime() + RETRY_TIMEOUT.toNanos();
@@ -75,7 +75,7 @@ public final class BackupClient implements AutoCloseable {
                 var broker = client.anyBroker();
                 isSent = true;
                 var reply = sendTo(broker, call);
-                if (reply.getError().isEmpty()) {
+                if (reply.getError().isEmpty() || reply.getBusy()) {
                     return reply;
                 }
                 if (isLast || !reply.getRetriable()) {

@@ -29,6 +29,7 @@ import java.io.IOException;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
+import org.apache.kafka.common.errors.InvalidRequestException;
 import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.jspecify.annotations.Nullable;
@@ -147,7 +148,12 @@ public record BackupCalls(
                             .formatted(withoutStore.getFirst()));
         }
         return service.create(request.getTopicsList(), request.getFull())
-                .thenApply(id -> BackupReply.newBuilder().setRequestId(id));
+                .thenApply(id -> BackupReply.newBuilder().setRequestId(id))
+                .exceptionally(failure ->
+                        error(describe(failure))
+                                .setBusy(
+                                        FailureCauses.unwrap(failure)
+                                                instanceof InvalidRequestException));
     }
 
     private CompletableFuture<BackupReply.Builder> cancel(Cancellation kind) {

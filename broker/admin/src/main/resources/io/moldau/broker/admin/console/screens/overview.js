@@ -171,6 +171,8 @@ function content(overview) {
       ["Topics", a({ href: href("topics") }, count(overview.topics)), plural(overview.partitions, "partition")],
       ["Groups", a({ href: href("groups") }, count(overview.groups))],
     ]),
+    overview.lastBackupMs !== null &&
+      p("muted", `The last complete backup began ${duration(Math.max(0, overview.nowMs - overview.lastBackupMs))} ago.`),
     h(TrafficCharts, null),
     titled(
       "Nodes",

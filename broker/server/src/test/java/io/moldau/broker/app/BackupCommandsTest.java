@@ -1,0 +1,282 @@
+package io.moldau.broker.app;
+
+import static io.moldau.broker.app.TieredClients.until;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.moldau.broker.backup.format.BackupKeys;
+import io.moldau.cli.CommandResult;
+import io.moldau.env.FreePorts;
+import io.moldau.testing.Tier;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.apache.kafka.common.errors.PolicyViolationException;
+import org.apache.kafka.server.policy.CreateTopicPolicy;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// What an operator sees of backups on one node: commands, problems, metrics and the audit log.
+@Tag(Tier.FULL)
+class BackupCommandsTest {
+    @TempDir Path directory;
+    private final InProcessNodes nodes = new InProcessNodes();
+    private Path store;
+    private Path key;
+
+    /// Rejects the names that start with `bad`.
+    public static final class NamePolicy implements CreateTopicPolicy {
+        @Override
+        public void validate(RequestMetadata topic) {
+            if (topic.topic().startsWith("bad")) {
+                throw new PolicyViolationException("The name is bad.");
+            }
+        }
+
+        @Override
+        public void configure(Map<String, ?> settings) {}
+
+        @Override
+        public void close() {}
+    }
+
+    @BeforeEach
+    void createStoreAndKey() throws IOException {
+        store = Files.createDirectory(directory.resolve("store"));
+        key = Files.writeString(directory.resolve("key"), "a".repeat(32));
+    }
+
+    @AfterEach
+    void stop() {
+        nodes.close();
+    }
+
+    private Map<String, String> settings(String... overrides) {
+        var settings = new HashMap<String, String>();
+        settings.put("log.dir", directory.resolve("data").toString());
+        settings.put("admin.listen", "127.0.0.1:" + FreePorts.next());
+        settings.put("remote.storage.url", store.toUri().toString());
+        settings.put("remote.storage.deletion.recheck.ms", "0");
+        settings.put("backup.key.file", key.toString());
+        Stream.of(overrides)
+                .map(each -> each.split("=", 2))
+                .forEach(each -> settings.put(each[0], each[1]));
+        return settings;
+    }
+
+    /// Produces the records 0 to 4 of `orders`, an hour apart, and returns the time of the last.
+    private long startWithRecords(String... overrides) throws Exception {
+        nodes.start(1, settings(overrides));
+        run("topics create orders -p 1").assertSuccess();
+        long lastMs = System.currentTimeMillis();
+        try (var clients = TieredClients.of(nodes.node(1));
+                var producer = clients.producer(Map.of())) {
+            for (int i = 0; i < 5; i++) {
+                producer.send(
+                                TieredClients.record(
+                                        "orders", i, lastMs - TimeUnit.HOURS.toMillis(4 - i)))
+                        .get();
+            }
+        }
+        return lastMs;
+    }
+
+    private CommandResult run(String line) {
+        return CommandResult.of(
+                line + " -b 127.0.0.1:" + nodes.node(1).listeners().getFirst().port());
+    }
+
+    private CommandResult offline(String line) {
+        return CommandResult.of("%s --from %s --key-file %s".formatted(line, store.toUri(), key));
+    }
+
+    private String create(String options) {
+        run("backup create" + options).assertSuccess();
+        return BackupKeys.idOf(nodes.node(1).image().backups().complete().getLast());
+    }
+
+    private List<Integer> read(String topic) {
+        try (var clients = TieredClients.of(nodes.node(1))) {
+            return clients.readAll(topic);
+        }
+    }
+
+    private String get(String path) throws IOException {
+        try (var in =
+                URI.create(nodes.node(1).adminUrl().orElseThrow() + path).toURL().openStream()) {
+            return new String(in.readAllBytes(), StandardCharsets.UTF_8);
+        }
+    }
+
+    private List<Path> pieces() throws IOException {
+        return TieredClients.objects(store).stream()
+                .filter(file -> file.toString().endsWith(".records"))
+                .toList();
+    }
+
+    private static void assertFails(CommandResult result, String text) {
+        assertThat(result.text()).contains(text);
+        assertThat(result.status()).as(result.line()).isNotZero();
+    }
+
+    @Test
+    void restoresATopicUnderANewNameUpToATimeAndAfterItsDeletion() throws Exception {
+        long lastMs = startWithRecords();
+        var oldId = nodes.node(1).image().topic("orders").id();
+        create("");
+
+        run("backup restore --topic orders --as early --until "
+                        + (lastMs - TimeUnit.HOURS.toMillis(2)))
+                .assertSuccess();
+        run("topics delete orders").assertSuccess();
+        run("backup restore --topic orders --topic-config retention.ms=30d --from " + store.toUri())
+                .assertSuccess();
+
+        assertThat(read("early")).containsExactly(0, 1, 2);
+        assertThat(read("orders")).containsExactly(0, 1, 2, 3, 4);
+        assertThat(nodes.node(1).image().topic("orders").id()).isNotEqualTo(oldId);
+        assertThat(run("configs describe topic orders").text()).contains("2592000000");
+    }
+
+    @Test
+    void checksARestoredTopicLikeANewOne() throws Exception {
+        startWithRecords(
+                "create.topic.policy.class.name=" + NamePolicy.class.getName(), "max.topics=1");
+        create("");
+        var restore = "backup restore --topic orders ";
+
+        assertFails(run(restore.strip()), "The topic 'orders' exists");
+        assertFails(run("backup restore --topic other"), "No backup has the topic 'other'");
+        assertFails(run(restore + "--as a/b"), "a/b");
+        assertFails(run(restore + "--as __consumer_offsets"), "is reserved");
+        assertFails(run(restore + "--as bad"), "The name is bad.");
+        assertFails(run(restore + "--as copy --topic-config retention.ms=soon"), "retention.ms");
+        assertFails(
+                run(restore + "--as copy --topic-config colour=red"), "Unknown topic config name");
+        assertFails(run(restore + "--as copy --replication-factor 2"), "cannot be placed on 2");
+        assertFails(run(restore + "--as copy --from bucket"), "The URL of --from is invalid");
+        assertFails(run(restore + "--as copy"), "max.topics=1");
+        assertThat(
+                        run(restore
+                                        + "--as copy --until -2h --topic-config retention.ms=1h --dry-run")
+                                .assertSuccess())
+                .contains("deletes them right after the restore", "Would restore copy");
+        assertThat(nodes.node(1).image().topics()).hasSize(1);
+    }
+
+    @Test
+    void verifyNamesADamagedObjectAndDeleteFreesIt() throws Exception {
+        startWithRecords("audit.log.file=" + directory.resolve("audit.jsonl"));
+        var id = create("");
+        assertThat(offline("backup describe --format json").assertSuccess())
+                .contains("\"endOffset\":5")
+                .isEqualTo(run("backup describe " + id + " --format json").text());
+        assertThat(offline("backup verify").assertSuccess()).contains("is intact");
+        assertFails(CommandResult.of("backup verify"), "Name it with --from");
+        var piece = pieces().getFirst();
+        byte[] bytes = Files.readAllBytes(piece);
+        bytes[100] ^= 1;
+        Files.write(piece, bytes);
+
+        assertFails(offline("backup verify " + id), piece.getFileName().toString());
+        run("backup delete " + id).assertSuccess();
+
+        assertThat(offline("backup list").assertSuccess()).doesNotContain(id);
+        until(() -> pieces().isEmpty());
+        until(() ->
+                Files.readString(directory.resolve("audit.jsonl"))
+                        .matches("(?s).*CreateBackup.*DeleteBackup.*" + id + ".*"));
+    }
+
+    @Test
+    void rotatedKeyStillReadsEarlierBackups() throws Exception {
+        startWithRecords();
+        var first = create("");
+        Files.writeString(key, "b".repeat(32) + "\n" + "a".repeat(32));
+        var second = create("");
+        run("backup describe " + first).assertSuccess();
+
+        Files.writeString(key, "b".repeat(32));
+
+        run("backup describe " + second).assertSuccess();
+        assertFails(run("backup describe " + first), "The key is wrong");
+    }
+
+    @Test
+    void createShowsItsRetriesAndFailsWhenItIsCancelled() throws Exception {
+        startWithRecords();
+        assertFails(run("backup cancel"), "nothing to cancel");
+        Files.move(store, directory.resolve("unmounted"));
+        var creation =
+                CompletableFuture.supplyAsync(
+                        () -> run("backup create"), Thread::startVirtualThread);
+        until(() -> nodes.node(1).image().backups().state().getRequest().getFailures() >= 2);
+        assertThat(run("backup list").text())
+                .contains("A backup is in progress", "The last attempt of a backup failed");
+        assertFails(run("backup create --no-wait"), "Another backup is in progress");
+
+        run("backup cancel").assertSuccess();
+
+        assertFails(creation.join(), "The backup was given up. An operator cancelled the backup.");
+        assertThat(creation.join().text()).contains("Attempt 1 has failed and is repeated");
+    }
+
+    @Test
+    void scheduleIsMonitored() throws Exception {
+        startWithRecords();
+        assertThat(run("cluster health").text()).contains("There is no complete backup.");
+        assertFails(run("configs set brokers backup.topics=("), "Not a regular expression");
+        run("configs set brokers backup.interval.ms=1h backup.topics=none").assertSuccess();
+        assertThat(run("cluster health").text()).contains("backup.topics matches no topic");
+        run("configs set brokers backup.topics=ord.*").assertSuccess();
+        until(() ->
+                run("cluster health")
+                        .text()
+                        .matches(
+                                "The cluster is healthy.\nThe last complete backup began .* ago.\n"));
+        assertThat(get("/api/v1/cluster")).containsPattern("\"lastBackupMs\": ?\\d");
+
+        Files.delete(key);
+        nodes.clockOffsetMs().set(TimeUnit.HOURS.toMillis(3));
+
+        until(() -> run("cluster health").text().contains("failing-backups"));
+        assertThat(run("cluster health").assertSuccess())
+                .contains("overdue-backups", "The last complete backup began 3 h ago");
+        assertThat(get("/metrics"))
+                .containsPattern("moldau_backup_overdue 1")
+                .containsPattern("moldau_backup_age_seconds 108\\d\\d");
+    }
+
+    @Test
+    void nodeWithoutTheSettingsSaysWhichToSet() {
+        nodes.start(1, settings("remote.storage.url=", "backup.key.file="));
+
+        assertFails(run("backup create"), "Set remote.storage.url and backup.key.file");
+        assertThat(run("cluster health").text()).doesNotContain("backup");
+    }
+
+    @Test
+    void startAndCheckRejectAnUnusableKeyAndAScheduleWithoutAKey() throws IOException {
+        Files.writeString(key, "short");
+
+        assertThatThrownBy(() -> InProcessNodes.startNode(settings()))
+                .hasMessageContaining("at least 32 characters");
+        assertFails(
+                CommandResult.of(
+                        "check --data %s --override backup.interval.ms=1h"
+                                .formatted(directory.resolve("data"))),
+                "need remote.storage.url and backup.key.file");
+        assertThat(directory.resolve("data")).doesNotExist();
+    }
+}
