@@ -129,7 +129,7 @@ public final class RestoreCommand extends StartCommand {
         if (config.clusterId().equals(oldId) || target.clusterId().equals(oldId)) {
             throw new CliException(
                     ExitStatus.BAD_SETTING,
-                    "This node has the ID of the backup's cluster, %s, and would change that cluster's objects. Use new data directories, and remove or change cluster.id."
+                    "This node has the ID of the backup's cluster, %s, and would change that cluster's objects. Use new data directories, and remove or change moldau.cluster.id or CLUSTER_ID."
                             .formatted(oldId.get()));
         }
         return backup;

@@ -58,7 +58,7 @@ public final class RestoreDecisions {
         if (source.getClusterId().equals(image.clusterId())) {
             if (restore.getWholeCluster()) {
                 return invalid(
-                        "The cluster has the ID of the backup's cluster, and would change that cluster's objects. Use new data directories, and do not set cluster.id.",
+                        "The cluster has the ID of the backup's cluster, and would change that cluster's objects. Use new data directories, and do not set moldau.cluster.id.",
                         image);
             }
             if (own == null || own.getState() != Backup.State.COMPLETE) {
