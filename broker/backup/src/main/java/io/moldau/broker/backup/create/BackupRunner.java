@@ -32,6 +32,8 @@ public final class BackupRunner {
     /// After a scheduled backup has failed for good, the next one is requested within this time.
     private static final long RESCHEDULE_MS = 60_000;
 
+    private static final long PAUSE_MS_MAX = 60_000;
+
     /// What this node does in the attempt with this number.
     private record Part(
             long number, @Nullable NodeUpload upload, @Nullable AttemptCoordinator coordinator) {}
@@ -181,13 +183,16 @@ public final class BackupRunner {
             return;
         }
         long nowMs = context.clock().wallMs();
-        long lastMs =
+        var last =
                 image.backups().byNumber().values().stream()
                         .filter(backup -> backup.getRequest().getScheduled())
-                        .map(Backup::getBegunMs)
-                        .reduce(0L, (_, later) -> later);
+                        .reduce(Backup.getDefaultInstance(), (_, later) -> later);
+        // An attempt suspends deletions, so they need a pause between backups that outlast the
+        // interval.
+        long pauseMs = Math.min(schedule.intervalMs() / 4, PAUSE_MS_MAX);
         var state = image.backups().state();
-        if (isWithin(lastMs, schedule.intervalMs(), nowMs)
+        if (isWithin(last.getBegunMs(), schedule.intervalMs(), nowMs)
+                || isWithin(last.getCompletedMs(), pauseMs, nowMs)
                 || (state.hasFailure()
                         && isWithin(
                                 state.getFailure().getTimeMs(),
