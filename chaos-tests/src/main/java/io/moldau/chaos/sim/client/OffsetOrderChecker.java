@@ -4,6 +4,7 @@ import static io.moldau.chaos.sim.world.InvariantViolation.require;
 
 import io.moldau.chaos.sim.cluster.SimTransactionApis.FetchedOffsets;
 import io.moldau.chaos.sim.metadata.SimMetadataQuorum;
+import io.moldau.chaos.sim.world.Scenario;
 import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.MetadataCommand;
 import io.moldau.metadata.MetadataCommand.CommitBlock;
@@ -77,6 +78,9 @@ final class OffsetOrderChecker {
             case DeleteOffsets(var group, var topics, _) when group.equals(GROUP) ->
                     topics.getFirst().partitions().forEach(this::delete);
             case DeleteGroup(var group, _) when group.equals(GROUP) ->
+                    IntStream.range(0, latest.size()).forEach(this::delete);
+            case MetadataCommand.DeleteTopic(var topicId)
+                    when Scenario.TOPIC.equals(before.topicName(topicId)) ->
                     IntStream.range(0, latest.size()).forEach(this::delete);
             default -> {}
         }
