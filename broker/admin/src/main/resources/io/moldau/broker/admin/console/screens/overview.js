@@ -172,7 +172,10 @@ function content(overview) {
       ["Groups", a({ href: href("groups") }, count(overview.groups))],
     ]),
     overview.lastBackupMs !== null &&
-      p("muted", `The last complete backup began ${duration(Math.max(0, overview.nowMs - overview.lastBackupMs))} ago.`),
+      p(
+        "muted",
+        `The last complete backup began ${duration(Math.max(0, overview.nowMs - overview.lastBackupMs))} ago.`,
+      ),
     h(TrafficCharts, null),
     titled(
       "Nodes",
