@@ -42,6 +42,7 @@ public final class ClusterRestore {
     private final RestoreResult earlier;
 
     private long acceptedId;
+    private String lastRetryReason = "";
 
     /// Must be called before the node registers.
     ///
@@ -167,8 +168,8 @@ public final class ClusterRestore {
                 return;
             }
         } catch (ExecutionException e) {
-            obstacle = BackupCalls.describe(e);
-            if (!BackupException.isPermanent(FailureCauses.unwrap(e))) {
+            obstacle = BackupCalls.describe(e.getCause());
+            if (!BackupException.isPermanent(FailureCauses.unwrap(e.getCause()))) {
                 retryLater(obstacle, progress);
                 return;
             }
@@ -201,13 +202,15 @@ public final class ClusterRestore {
         try {
             metadata.submit(new MetadataCommand.ChangeBackups(change.build())).get();
         } catch (ExecutionException e) {
-            retryLater(BackupCalls.describe(e), progress);
+            retryLater(BackupCalls.describe(e.getCause()), progress);
         }
     }
 
-    private static void retryLater(String reason, RestoreProgress progress)
-            throws InterruptedException {
-        progress.onWaiting("another attempt. " + reason.replaceFirst("\\.$", ""));
+    private void retryLater(String reason, RestoreProgress progress) throws InterruptedException {
+        if (!reason.equals(lastRetryReason)) {
+            lastRetryReason = reason;
+            progress.onWarning("A step of the restore has failed and is repeated. " + reason);
+        }
         Thread.sleep(RETRY_BACKOFF_MS);
     }
 }
