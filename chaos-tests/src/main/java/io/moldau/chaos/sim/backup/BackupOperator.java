@@ -46,7 +46,7 @@ final class BackupOperator {
         var all = List.copyOf(backups.byNumber().values());
         int choice = random.below(20);
         if (choice == 0) {
-            call(service -> service.cancelBackup(backups.state().getRequest().getId()));
+            cancelBackup();
         } else if (choice == 1) {
             call(service -> service.cancelRestore(backups.state().getRestore()));
         } else if (choice < 11 || all.isEmpty()) {
@@ -62,6 +62,11 @@ final class BackupOperator {
         var topics = random.chance(0.2) ? List.of(Scenario.TOPIC) : List.<String>of();
         boolean isFull = random.chance(0.1);
         call(service -> service.create(topics, isFull));
+    }
+
+    void cancelBackup() {
+        long id = cluster.latestImage().backups().state().getRequest().getId();
+        call(service -> service.cancelBackup(id));
     }
 
     void delete(long number) {

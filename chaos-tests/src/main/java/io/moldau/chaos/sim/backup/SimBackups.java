@@ -92,6 +92,27 @@ public final class SimBackups {
         var random = new SimRandom(cluster.scenario().seed(), 6059);
         listed.all().forEach(backup -> new RestoreCluster(cluster, random).restore(backup, model));
         model.checkCompactedLogs();
+        deleteAll();
+        if (random.chance(0.3)) {
+            abandonBackup();
+            deleteAll();
+        }
+    }
+
+    /// Leaves the objects of an attempt that no backup follows.
+    private void abandonBackup() {
+        long lastNumber = state().getLastNumber();
+        waiter.await(
+                "no attempt begins",
+                () -> state().getLastNumber() > lastNumber ? null : state(),
+                operator::create);
+        waiter.await(
+                "the backup was not cancelled",
+                () -> state().hasRequest() ? state() : null,
+                operator::cancelBackup);
+    }
+
+    private void deleteAll() {
         planFaults();
         waiter.await(
                 "an object or log remains after all backups were deleted",
