@@ -97,6 +97,13 @@ final class Cluster implements AutoCloseable {
         }
     }
 
+    /// Runs `moldau restore` on all nodes, which must be empty, without waiting for them.
+    synchronized void restore(String... arguments) throws IOException {
+        for (int id = 1; id <= size; id++) {
+            running.put(id, launch(id, commands.restore(id, arguments)));
+        }
+    }
+
     private synchronized BrokerProcess launch(int id, List<String> command) throws IOException {
         if (closed) {
             throw new IOException("the cluster is closed");

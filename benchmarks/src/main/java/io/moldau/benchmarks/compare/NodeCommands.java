@@ -75,13 +75,22 @@ final class NodeCommands {
     List<String> start(int id) throws IOException {
         return switch (type) {
             case KAFKA -> kafkaJava(KAFKA_JVM_OPTIONS, "kafka.Kafka", writeProperties(id));
-            case MOLDAU ->
-                    List.of(
-                            options.moldau.toAbsolutePath().toString(),
-                            "start",
-                            "--config",
-                            writeProperties(id));
+            case MOLDAU -> moldau("start", id);
         };
+    }
+
+    List<String> restore(int id, String... arguments) throws IOException {
+        var command = new ArrayList<>(moldau("restore", id));
+        command.addAll(List.of(arguments));
+        return command;
+    }
+
+    private List<String> moldau(String command, int id) throws IOException {
+        return List.of(
+                options.moldau.toAbsolutePath().toString(),
+                command,
+                "--config",
+                writeProperties(id));
     }
 
     Map<String, String> environment() {

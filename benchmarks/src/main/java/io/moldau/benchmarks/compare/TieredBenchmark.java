@@ -6,14 +6,10 @@ import io.moldau.env.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
-import java.util.concurrent.ExecutionException;
 import org.apache.kafka.common.utils.Utils;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -34,8 +30,7 @@ public final class TieredBenchmark implements Callable<Integer> {
     private static final long CACHE_BYTES_MAX = 1L << 30;
 
     @Mixin private final TieredOptions options = new TieredOptions();
-    private final List<Result> results = new ArrayList<>();
-    private final long startNs = System.nanoTime();
+    private final PhaseRunner phases = new PhaseRunner();
 
     private TieredBenchmark() {}
 
@@ -55,16 +50,12 @@ public final class TieredBenchmark implements Callable<Integer> {
             program =
                     options.phases.stream().allMatch(Phase.READ::equals)
                             ? Optional.empty()
-                            : Optional.of(s3Program());
+                            : Optional.of(options.store.s3Program());
         } catch (IllegalArgumentException e) {
             System.err.println("tiered: " + e.getMessage());
             return CommandLine.ExitCode.USAGE;
         }
-        var directory =
-                Files.createTempDirectory(Files.createDirectories(options.directory), "tiered-")
-                        .toAbsolutePath();
-        System.err.println("Logs are in " + directory);
-        System.err.println("Commit " + Commit.of(options.moldau));
+        var directory = options.store.createDirectory("tiered-");
         if (options.phases.contains(Phase.READ)) {
             for (var system : options.systems) {
                 read(system, directory.resolve("read-" + system));
@@ -73,21 +64,7 @@ public final class TieredBenchmark implements Callable<Integer> {
         if (program.isPresent()) {
             useBucket(program.get(), directory.resolve("bucket"));
         }
-        printProgress("done");
-        System.out.print(Report.table(results));
-        return results.stream().anyMatch(Result::failed) ? 1 : 0;
-    }
-
-    private S3Program s3Program() {
-        var found =
-                options.s3Server.isPresent()
-                        ? S3Program.at(options.s3Server.get())
-                        : S3Program.find(
-                                System.getenv().getOrDefault("PATH", ""),
-                                new Options().moldau.toAbsolutePath());
-        return found.orElseThrow(() ->
-                new IllegalArgumentException(
-                        "no S3 server found; set --s3-server to MinIO's executable or to a directory with the jars of S3Proxy"));
+        return phases.finish();
     }
 
     /// Runs the read phase on one node whose store is a directory.
@@ -102,7 +79,7 @@ public final class TieredBenchmark implements Callable<Integer> {
         var clusterOptions = options.cluster(1, settings);
         try (var cluster = new Cluster(system, clusterOptions, home);
                 var clients = new Clients(cluster.bootstrapServers(), clusterOptions)) {
-            run(
+            phases.run(
                     cluster,
                     home,
                     Phase.READ,
@@ -141,7 +118,7 @@ public final class TieredBenchmark implements Callable<Integer> {
     private void useBucket(S3Program program, Path home) throws IOException, InterruptedException {
         var store = home.resolve("store");
         try (var server = program.server(store, FreePorts.next()).start()) {
-            printProgress("started " + program.name());
+            phases.printProgress("started " + program.name());
             var clusterOptions =
                     options.cluster(
                             3,
@@ -149,7 +126,7 @@ public final class TieredBenchmark implements Callable<Integer> {
             try (var cluster = new Cluster(BrokerType.MOLDAU, clusterOptions, home);
                     var clients = new Clients(cluster.bootstrapServers(), clusterOptions)) {
                 var topic =
-                        run(
+                        phases.run(
                                 cluster,
                                 home,
                                 Phase.REPLACE,
@@ -159,7 +136,7 @@ public final class TieredBenchmark implements Callable<Integer> {
                                             .fillAndTier(options.phases.contains(Phase.REPLACE));
                                 });
                 if (topic.isPresent() && options.phases.contains(Phase.LATENCY)) {
-                    run(
+                    phases.run(
                             cluster,
                             home,
                             Phase.LATENCY,
@@ -173,33 +150,5 @@ public final class TieredBenchmark implements Callable<Integer> {
         } finally {
             Utils.delete(store.resolve("data").toFile());
         }
-    }
-
-    private interface Work<T> {
-        T run(Measurement metrics) throws Exception;
-    }
-
-    /// Adds the result of a phase. Returns empty if it failed.
-    private <T> Optional<T> run(Cluster cluster, Path home, Phase phase, Work<T> work)
-            throws IOException, InterruptedException {
-        var system = cluster.type().toString();
-        var name = phase.name().toLowerCase(Locale.ROOT);
-        printProgress(system + ": " + name);
-        var metrics = new Measurement(cluster, false);
-        try {
-            var value = WorkloadRunner.supervise(cluster, () -> work.run(metrics));
-            results.add(new Result(system, name, metrics.values(), ""));
-            System.err.println("  " + metrics.values());
-            return Optional.of(value);
-        } catch (ExecutionException e) {
-            results.add(
-                    new Result(
-                            system, name, Map.of(), WorkloadRunner.saveError(home, e.getCause())));
-            return Optional.empty();
-        }
-    }
-
-    private void printProgress(String event) {
-        System.err.printf(Locale.ROOT, "[%3.0f s] %s%n", Measurement.secondsSince(startNs), event);
     }
 }

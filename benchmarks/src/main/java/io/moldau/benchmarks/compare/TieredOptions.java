@@ -1,12 +1,10 @@
 package io.moldau.benchmarks.compare;
 
-import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
-import picocli.CommandLine.Help.Visibility;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /// The command-line options of `benchmarks/tiered`.
@@ -76,36 +74,7 @@ final class TieredOptions {
     @Option(names = "--hang", paramLabel = "SECONDS", description = "How long the bucket hangs.")
     int hangSeconds = 300;
 
-    @Option(
-            names = "--s3-server",
-            paramLabel = "PATH",
-            showDefaultValue = Visibility.NEVER,
-            description =
-                    "MinIO's executable, or a directory with the jars of S3Proxy. By default, minio on the PATH, or a server that the build has installed.")
-    Optional<Path> s3Server = Optional.empty();
-
-    @Option(
-            names = "--broker",
-            paramLabel = "KEY=VALUE",
-            showDefaultValue = Visibility.NEVER,
-            description = "A setting for all brokers. Repeatable.")
-    Map<String, String> brokerSettings = new LinkedHashMap<>();
-
-    @Option(names = "--moldau", paramLabel = "FILE", description = "The Moldau executable.")
-    Path moldau = new Options().moldau;
-
-    @Option(
-            names = "--dir",
-            paramLabel = "DIR",
-            description =
-                    "The parent directory for data and logs. It needs four times --replace-mb.")
-    Path directory = new Options().directory;
-
-    @Option(
-            names = {"-h", "--help"},
-            usageHelp = true,
-            description = "Prints this help.")
-    boolean help;
+    @Mixin final StoreOptions store = new StoreOptions();
 
     /// @throws IllegalArgumentException if a value is out of range
     void validate() {
@@ -120,15 +89,13 @@ final class TieredOptions {
 
     /// Returns the options of a cluster that applies retention and starts uploads within a second.
     Options cluster(int nodes, Map<String, String> storeSettings) {
-        var options = new Options();
-        options.nodes = nodes;
-        options.moldau = moldau;
-        options.systems = phases.contains(Phase.READ) ? systems : List.of(BrokerType.MOLDAU);
-        options.workloads = List.of(Workload.CONSUME);
-        options.brokerSettings.put("log.retention.check.interval.ms", "1000");
-        options.brokerSettings.put("remote.log.manager.task.interval.ms", "1000");
-        options.brokerSettings.putAll(storeSettings);
-        options.brokerSettings.putAll(brokerSettings);
+        var settings = new HashMap<>(storeSettings);
+        settings.put("log.retention.check.interval.ms", "1000");
+        settings.put("remote.log.manager.task.interval.ms", "1000");
+        var options = store.cluster(nodes, settings);
+        if (phases.contains(Phase.READ)) {
+            options.systems = systems;
+        }
         return options;
     }
 }
