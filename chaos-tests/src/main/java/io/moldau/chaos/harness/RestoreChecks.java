@@ -90,11 +90,12 @@ final class RestoreChecks {
         return complete;
     }
 
-    /// Returns at most `max` elements at even distances, including the last.
+    /// Returns at most `max` elements at even distances, including the last. The first backup of a
+    /// run, which precedes the workload, is included only with all others.
     static <T> List<T> spread(List<T> all, int max) {
         int count = Math.min(all.size(), max);
         return IntStream.rangeClosed(1, count)
-                .mapToObj(i -> all.get(i * all.size() / count - 1))
+                .mapToObj(i -> all.get(Math.ceilDiv(i * all.size(), count) - 1))
                 .toList();
     }
 

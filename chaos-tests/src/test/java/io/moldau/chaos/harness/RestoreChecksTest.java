@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 class RestoreChecksTest {
     @Test
     void selectsBackupsAtEvenDistancesUpToTheLast() {
-        assertThat(RestoreChecks.spread(List.of(1, 2, 3, 4, 5, 6, 7), 3)).containsExactly(2, 4, 7);
+        assertThat(RestoreChecks.spread(List.of(1, 2, 3, 4, 5, 6, 7), 3)).containsExactly(3, 5, 7);
     }
 
     @Test
