@@ -6,15 +6,19 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import org.apache.kafka.common.message.EnvelopeRequestData;
+import org.apache.kafka.common.message.SaslAuthenticateRequestData;
+import org.apache.kafka.common.message.SaslAuthenticateResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.protocol.Errors;
+import org.jspecify.annotations.Nullable;
 
 /// Closes the connection instead of handling a request while the node's metadata is not fit to
 /// serve it. Every client retries after a disconnection.
 public final class ClientGate<Q extends ApiMessage, S extends ApiMessage>
         extends DelegatingHandler<Q, S> {
     private static final Set<ApiKeys> ALWAYS_SERVED =
-            EnumSet.of(ApiKeys.API_VERSIONS, ApiKeys.SASL_HANDSHAKE, ApiKeys.SASL_AUTHENTICATE);
+            EnumSet.of(ApiKeys.API_VERSIONS, ApiKeys.SASL_HANDSHAKE);
 
     /// The requests that the clients of the node's remaining partitions need.
     private static final Set<ApiKeys> SERVED_WHILE_STALE =
@@ -53,9 +57,22 @@ public final class ClientGate<Q extends ApiMessage, S extends ApiMessage>
 
     @Override
     public CompletableFuture<S> handle(RequestContext context, Q request) {
+        if (request instanceof SaslAuthenticateRequestData) {
+            boolean mayLackUser = isRestoring.getAsBoolean();
+            var response = handler.handle(context, request);
+            return mayLackUser ? response.thenApply(ClientGate::hideFailedLogin) : response;
+        }
         return isStale.getAsBoolean() || (isRestoring.getAsBoolean() && !isBackupCall(request))
                 ? CompletableFuture.completedFuture(null)
                 : handler.handle(context, request);
+    }
+
+    /// The user may not be restored yet, and clients do not retry after this error.
+    private static <S> @Nullable S hideFailedLogin(@Nullable S response) {
+        return response instanceof SaslAuthenticateResponseData login
+                        && login.errorCode() == Errors.SASL_AUTHENTICATION_FAILED.code()
+                ? null
+                : response;
     }
 
     private static boolean isBackupCall(ApiMessage request) {
