@@ -4,8 +4,12 @@ import static io.moldau.broker.app.TieredClients.until;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.moldau.broker.app.backup.RestoreOptions;
 import io.moldau.broker.backup.format.BackupKeys;
+import io.moldau.broker.backup.format.BackupSelector;
+import io.moldau.broker.security.TestUsers;
 import io.moldau.cli.CommandResult;
+import io.moldau.env.Clock;
 import io.moldau.env.FreePorts;
 import io.moldau.testing.Tier;
 import java.io.IOException;
@@ -19,7 +23,11 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.ListTopicsOptions;
 import org.apache.kafka.common.errors.PolicyViolationException;
+import org.apache.kafka.common.errors.TimeoutException;
+import org.apache.kafka.common.security.scram.ScramLoginModule;
 import org.apache.kafka.server.policy.CreateTopicPolicy;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -256,6 +264,55 @@ class BackupCommandsTest {
         assertThat(get("/metrics"))
                 .containsPattern("moldau_backup_overdue 1")
                 .containsPattern("moldau_backup_age_seconds 108\\d\\d");
+    }
+
+    @Test
+    void newClusterWithTheOldIdLeavesTheOldBackupsIntact() throws Exception {
+        startWithRecords("moldau.cluster.id=east");
+        var id = create("");
+        nodes.kill(1);
+        startWithRecords("moldau.cluster.id=east", "log.dir=" + directory.resolve("empty"));
+
+        var creation = run("backup create");
+
+        assertThat(offline("backup verify " + id).text()).contains("is intact");
+        assertFails(creation, "The store has the backup " + id);
+    }
+
+    /// Java clients do not retry after an authentication error.
+    @Test
+    void userWhoIsNotRestoredYetGetsNoAuthenticationError() {
+        var restore =
+                new RestoreOptions(
+                        store.toUri().toString(),
+                        new BackupSelector(null, null, null),
+                        0,
+                        Map.of(),
+                        1);
+        try (var node =
+                        InProcessNodes.startNode(
+                                settings(
+                                        "listeners=SASL_PLAINTEXT://127.0.0.1:0",
+                                        "sasl.enabled.mechanisms=SCRAM-SHA-256"),
+                                List.of(TestUsers.scram("admin", "secret")),
+                                Clock.system(),
+                                StartOptions.of(() -> {}, restore));
+                var admin =
+                        Admin.create(
+                                Map.of(
+                                        "bootstrap.servers",
+                                        "127.0.0.1:" + node.listeners().getFirst().port(),
+                                        "security.protocol",
+                                        "SASL_PLAINTEXT",
+                                        "sasl.mechanism",
+                                        "SCRAM-SHA-256",
+                                        "sasl.jaas.config",
+                                        ScramLoginModule.class.getName()
+                                                + " required username=alice password=secret;"))) {
+            var topics = admin.listTopics(new ListTopicsOptions().timeoutMs(3_000)).names();
+
+            assertThatThrownBy(topics::get).hasCauseInstanceOf(TimeoutException.class);
+        }
     }
 
     @Test

@@ -1,6 +1,8 @@
 package io.moldau.broker.backup.create;
 
 import io.moldau.broker.backup.format.BackupException;
+import io.moldau.broker.backup.format.BackupKeys;
+import io.moldau.broker.backup.format.BackupStore;
 import io.moldau.broker.backup.work.BackupContext;
 import io.moldau.broker.tiering.Activity;
 import io.moldau.broker.tiering.UploadSlots;
@@ -16,6 +18,7 @@ import io.moldau.proto.backup.BackupRequest;
 import io.moldau.proto.backup.BackupState;
 import io.moldau.proto.backup.BeginAttempt;
 import io.moldau.proto.backup.Failure;
+import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
@@ -149,13 +152,14 @@ public final class BackupRunner {
     private BackupChange.Builder begin(ClusterImage image) {
         var state = image.backups().state();
         try {
-            var _ = context.ownBackups();
+            var store = context.ownBackups();
             var _ = context.keys().load();
-        } catch (BackupException e) {
+            checkNoLaterBackup(store, state.getLastNumber());
+        } catch (IOException e) {
             return AttemptCoordinator.failure(
                     state,
-                    "Node %s: %s".formatted(context.nodeId(), e.getMessage()),
-                    true,
+                    "Node %s: %s".formatted(context.nodeId(), BackupException.describe(e)),
+                    e instanceof BackupException,
                     context);
         }
         var obstacle = Selection.obstacle(image);
@@ -172,6 +176,24 @@ public final class BackupRunner {
                         BeginAttempt.newBuilder()
                                 .setRequestId(state.getRequest().getId())
                                 .setAttempt(attempt));
+    }
+
+    /// A cluster that was started empty with a fixed ID would overwrite the objects of its
+    /// predecessor's backups, and later sweep them.
+    private static void checkNoLaterBackup(BackupStore store, long lastNumber) throws IOException {
+        var prefix = store.keys().manifest("");
+        store.list(
+                prefix,
+                object -> {
+                    if (BackupKeys.numberOf(object).orElse(0L) > lastNumber) {
+                        throw new BackupException(
+                                "The store has the backup %s, which another cluster with the ID %s has made, or this one before its metadata was replaced by an older copy. A new backup would damage it. Use another remote.storage.url or cluster ID, or delete the objects under %s if they are no longer needed."
+                                        .formatted(
+                                                object.key().substring(prefix.length()),
+                                                store.keys().clusterId(),
+                                                store.keys().of("backups/")));
+                    }
+                });
     }
 
     /// A cluster without topics is not backed up: it may be about to be restored.
