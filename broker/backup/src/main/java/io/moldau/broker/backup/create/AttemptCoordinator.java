@@ -6,6 +6,7 @@ import io.moldau.broker.backup.format.StoredBackup;
 import io.moldau.broker.backup.work.BackupContext;
 import io.moldau.broker.tiering.Activity;
 import io.moldau.metadata.ClusterImage;
+import io.moldau.metadata.Impairment;
 import io.moldau.metadata.OffsetCapture;
 import io.moldau.metadata.TopicImage;
 import io.moldau.metadata.tier.TieredLogs;
@@ -120,6 +121,11 @@ final class AttemptCoordinator {
             }
             if (node == null || node.fenced() || node.nodeEpoch() != cut.node(id).nodeEpoch()) {
                 return "Node %s stopped before it had uploaded its partitions.".formatted(id);
+            }
+            if (node.hasImpairment(Impairment.Cause.DISK_STALLED)
+                    && !cut.node(id).hasImpairment(Impairment.Cause.DISK_STALLED)) {
+                return "A disk of node %s stopped responding before the node had uploaded its partitions."
+                        .formatted(id);
             }
             if (report.isEmpty() && context.clock().monotonicMs() > firstReportDeadlineMs) {
                 return "Node %s does not take part. Check that it has remote.storage.url, and see 'moldau cluster health'."

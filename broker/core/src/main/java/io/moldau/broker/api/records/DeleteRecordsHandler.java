@@ -21,6 +21,7 @@ import org.apache.kafka.common.message.DeleteRecordsResponseData;
 import org.apache.kafka.common.message.DeleteRecordsResponseData.DeleteRecordsPartitionResult;
 import org.apache.kafka.common.message.DeleteRecordsResponseData.DeleteRecordsTopicResult;
 import org.apache.kafka.common.protocol.Errors;
+import org.jspecify.annotations.Nullable;
 
 /// `DeleteRecords`, API key 21, versions 0–2.
 ///
@@ -31,9 +32,10 @@ import org.apache.kafka.common.protocol.Errors;
 ///
 /// - v2: flexible versions
 ///
-/// @param catchUp completes when this node has applied all acknowledged metadata
+/// @param catchUp completes when this node has applied all acknowledged metadata; null if the node
+///   takes no backups
 public record DeleteRecordsHandler(
-        ReplicaManager replicaManager, Supplier<CompletableFuture<?>> catchUp)
+        ReplicaManager replicaManager, @Nullable Supplier<CompletableFuture<?>> catchUp)
         implements RequestHandler<DeleteRecordsRequestData, DeleteRecordsResponseData> {
     private static final long CATCH_UP_MS_MAX = 5_000;
 
@@ -42,8 +44,7 @@ public record DeleteRecordsHandler(
     @Override
     public CompletableFuture<DeleteRecordsResponseData> handle(
             RequestContext context, DeleteRecordsRequestData request) {
-        var backups = replicaManager.image().backups().state();
-        if (backups.getLastNumber() == 0 && !backups.hasRequest()) {
+        if (catchUp == null) {
             return delete(request);
         }
         return catchUp.get()

@@ -3,6 +3,7 @@ package io.moldau.broker.api.records;
 import io.moldau.broker.api.HandlerDependencies;
 import io.moldau.broker.api.ReadableTopics;
 import io.moldau.broker.api.RequestHandler;
+import io.moldau.broker.config.definition.BackupSettings;
 import io.moldau.broker.config.definition.NetworkSettings;
 import io.moldau.broker.config.definition.ReplicaSettings;
 import io.moldau.broker.fetch.FetchSessionCache;
@@ -36,7 +37,13 @@ public final class RecordHandlers {
                                 config.find(ReplicaSettings.REPLICA_SELECTOR_CLASS).orElse("")),
                         readableTopics),
                 new ListOffsetsHandler(replicaManager),
-                new DeleteRecordsHandler(replicaManager, node.store()::barrier),
+                new DeleteRecordsHandler(
+                        replicaManager,
+                        config.find(BackupSettings.KEY_FILE)
+                                        .filter(file -> !file.isBlank())
+                                        .isPresent()
+                                ? node.store()::barrier
+                                : null),
                 new OffsetForLeaderEpochHandler(replicaManager),
                 new DescribeProducersHandler(replicaManager));
     }

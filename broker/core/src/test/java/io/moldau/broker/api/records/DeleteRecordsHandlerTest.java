@@ -15,6 +15,7 @@ import org.apache.kafka.common.message.DeleteRecordsRequestData.DeleteRecordsTop
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -51,14 +52,31 @@ class DeleteRecordsHandlerTest {
         var request = new DeleteRecordsRequestData().setTimeoutMs(1_000).setTopics(List.of(topic));
 
         // when
-        var response =
-                call(
-                        new DeleteRecordsHandler(fixture.replicaManager(), CompletableFuture::new),
-                        2,
-                        request);
+        var response = call(new DeleteRecordsHandler(fixture.replicaManager(), null), 2, request);
 
         // then
         var partition = response.topics().iterator().next().partitions().iterator().next();
         assertThat(error(partition.errorCode())).isEqualTo(expected);
+    }
+
+    @Test
+    void deletesNothingIfANodeWithBackupsCannotCatchUpWithTheMetadata() {
+        fixture.createTopic("t", 1, LogConfig.defaults());
+        var topic =
+                new DeleteRecordsTopic()
+                        .setName("t")
+                        .setPartitions(List.of(new DeleteRecordsPartition().setOffset(0)));
+        var request = new DeleteRecordsRequestData().setTimeoutMs(1_000).setTopics(List.of(topic));
+        var handler =
+                new DeleteRecordsHandler(
+                        fixture.replicaManager(),
+                        () ->
+                                CompletableFuture.failedFuture(
+                                        new IllegalStateException("no quorum")));
+
+        var partition =
+                call(handler, 2, request).topics().iterator().next().partitions().iterator().next();
+
+        assertThat(error(partition.errorCode())).isEqualTo(Errors.REQUEST_TIMED_OUT);
     }
 }
