@@ -17,7 +17,7 @@ import org.apache.kafka.streams.state.Stores;
 ///
 /// The store is in memory, so every start restores it from the changelog topic. The repartition
 /// topic adds transactional input and deletions of records.
-final class RegroupingStreamsApp {
+public final class RegroupingStreamsApp {
     private RegroupingStreamsApp() {}
 
     /// @param arguments the bootstrap address and the state directory
@@ -30,7 +30,8 @@ final class RegroupingStreamsApp {
                         "state.dir", arguments[1],
                         "processing.guarantee", "exactly_once_v2",
                         "commit.interval.ms", "200",
-                        "repartition.purge.interval.ms", "2000",
+                        "repartition.purge.interval.ms",
+                                System.getProperty("purge.interval.ms", "2000"),
                         "statestore.cache.max.bytes", "0",
                         "consumer.session.timeout.ms", "3000",
                         "consumer.heartbeat.interval.ms", "500"));
