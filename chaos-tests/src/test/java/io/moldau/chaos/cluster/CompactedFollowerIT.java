@@ -7,6 +7,7 @@ import io.moldau.chaos.clean.CompactedTopicReader;
 import io.moldau.chaos.clean.KeyCounterProducer;
 import io.moldau.chaos.run.AcceptanceSupport;
 import io.moldau.chaos.run.BrokerProcess;
+import io.moldau.testing.Tier;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -17,6 +18,7 @@ import java.util.Set;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.common.ElectionType;
 import org.apache.kafka.common.TopicPartition;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Tests a follower that was offline while its leader compacted records that it had not yet
@@ -28,6 +30,7 @@ class CompactedFollowerIT {
     private static final int RECORDS = 15_000;
 
     @Test
+    @Tag(Tier.FULL)
     void catchesUpAcrossOffsetGapsAndServesEveryLatestValue() {
         try (var cluster =
                         AcceptanceSupport.startCluster(

@@ -31,9 +31,11 @@ import org.junit.jupiter.api.Test;
 
 /// Kills the broker with `kill -9` at random times while producers send and groups commit offsets.
 ///
-/// System properties: `moldau.kill.rounds` (default 5), `moldau.kill.seed` (default 1).
+/// System properties: `moldau.kill.rounds` (default 5, and 2 in the default tier),
+/// `moldau.kill.seed` (default 1).
 class KillUnderLoadIT {
-    private static final int ROUNDS = Integer.getInteger("moldau.kill.rounds", 5);
+    private static final int ROUNDS =
+            Integer.getInteger("moldau.kill.rounds", Tier.runsWholeMatrices() ? 5 : 2);
     private static final long SEED = Long.getLong("moldau.kill.seed", 1);
     private static final int RECORDS_BEFORE_KILL_MAX = 5_000;
     private static final int PARTITIONS = 6;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 
 import io.moldau.chaos.run.AcceptanceSupport;
 import io.moldau.chaos.run.BrokerProcess;
+import io.moldau.testing.Tier;
 import java.io.DataInputStream;
 import java.io.EOFException;
 import java.io.IOException;
@@ -26,6 +27,7 @@ import java.util.stream.Stream;
 import org.apache.kafka.common.message.ApiVersionsResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ByteBufferAccessor;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Sends the largest requests of every API to a node with a heap of 512 MB, while another client is
@@ -70,6 +72,7 @@ class LargeRequestsIT {
             String request, boolean served, long ms, long otherClientMs, long cpuMs) {}
 
     @Test
+    @Tag(Tier.FULL)
     void noRequestStopsTheNode() throws Exception {
         var launch =
                 AcceptanceSupport.launch("large-requests")
