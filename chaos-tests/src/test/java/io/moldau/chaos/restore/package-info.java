@@ -1,0 +1,2 @@
+/// Restores of whole clusters by the executable, and their failures.
+package io.moldau.chaos.restore;
