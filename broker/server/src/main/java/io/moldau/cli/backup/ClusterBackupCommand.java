@@ -33,7 +33,12 @@ abstract class ClusterBackupCommand extends FormattedCommand {
         var progress = new ProgressLine(asJson() ? session().withoutTerminal() : session());
         var hook =
                 new Thread(
-                        () -> printNotice((session().terminal() ? "\n" : "") + onSignal),
+                        () -> {
+                            if (session().terminal()) {
+                                session().err().println();
+                            }
+                            printNotice(onSignal);
+                        },
                         "notice-on-signal");
         Runtime.getRuntime().addShutdownHook(hook);
         try {
