@@ -39,7 +39,14 @@ import java.util.zip.ZipInputStream;
 ///   `level-9-store`: 14 transactions of three records, of which the second, the fifth and so on
 ///   were aborted. `moldau recover` wrote the snapshot after the twelfth. The metadata log has the
 ///   adoption, later uploads and the deletion of the records before offset 9.
+/// - `level-10` (commit 2bebb8b2, killed) has two backups in `level-10-store`, with
+///   [#LEVEL_10_KEY]. The first is in the metadata snapshot, and has `a` and `b` in `orders`, `x`
+///   and `y` in the tiered topic `archive`, the user `kim` and an offset of the group `billing`.
+///   `moldau recover` wrote that snapshot. After it, `orders` got `c`, was backed up again and was
+///   restored as `copy`.
 public final class ReleasedData {
+    static final String LEVEL_10_KEY = "the key of the released level-10 backups";
+
     private ReleasedData() {}
 
     /// @param target the data directory to create

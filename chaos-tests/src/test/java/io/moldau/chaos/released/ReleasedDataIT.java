@@ -7,7 +7,9 @@ import static org.awaitility.Awaitility.await;
 import io.moldau.chaos.run.AcceptanceSupport;
 import io.moldau.chaos.run.BrokerProcess;
 import io.moldau.chaos.run.CliInvocation;
+import io.moldau.cli.CommandResult;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -252,6 +254,69 @@ class ReleasedDataIT {
             assertThat(read(broker, "read_committed", new TopicPartition("archive", 0)))
                     .extracting(ConsumerRecord::key)
                     .isEqualTo(committed);
+        }
+    }
+
+    @Test
+    void opensALevel10DirectoryAndRestoresATopicFromItsFirstBackup() throws Exception {
+        // given
+        var launch = launchOn("level-10");
+        var store = launch.home().resolve("store");
+        ReleasedData.unpack("level-10-store", store);
+        var key = Files.writeString(launch.home().resolve("key"), ReleasedData.LEVEL_10_KEY);
+
+        // when
+        try (var broker =
+                BrokerProcess.start(
+                        launch.withOverrides(
+                                "remote.storage.url=" + store.toUri(), "backup.key.file=" + key))) {
+            var backups =
+                    CommandResult.of("backup list -b " + broker.bootstrap())
+                            .assertSuccess()
+                            .lines()
+                            .skip(1)
+                            .map(line -> line.split(" ", 2)[0])
+                            .toList();
+            CommandResult.of(
+                            "backup restore --topic orders --as first --backup %s -b %s"
+                                    .formatted(backups.getFirst(), broker.bootstrap()))
+                    .assertSuccess();
+
+            // then
+            assertThat(backups).hasSize(2);
+            assertThat(read(broker, new TopicPartition("first", 0)))
+                    .extracting(ConsumerRecord::value)
+                    .containsExactly("a", "b");
+            assertThat(read(broker, new TopicPartition("copy", 0)))
+                    .extracting(ConsumerRecord::value)
+                    .containsExactly("a", "b", "c");
+        }
+    }
+
+    @Test
+    void restoresAClusterFromALevel10Backup() throws Exception {
+        // given
+        var launch = AcceptanceSupport.launch("released-backup");
+        var store = launch.home().resolve("store");
+        ReleasedData.unpack("level-10-store", store);
+        var key = Files.writeString(launch.home().resolve("key"), ReleasedData.LEVEL_10_KEY);
+
+        // when
+        try (var broker = BrokerProcess.of(launch)) {
+            broker.launchRestore(
+                    List.of("--from", store.toUri().toString(), "--key-file", key.toString()),
+                    Map.of());
+            broker.awaitServing();
+
+            // then
+            assertThat(read(broker, ORDERS_0, new TopicPartition("archive", 0)))
+                    .extracting(ConsumerRecord::value)
+                    .containsExactlyInAnyOrder("a", "b", "c", "x", "y");
+            try (var admin = Admin.create(Map.of("bootstrap.servers", broker.bootstrap()))) {
+                assertThat(admin.describeUserScramCredentials().users().get())
+                        .containsExactly("kim");
+                assertThat(offsets(admin, "billing").get(ORDERS_0).offset()).isEqualTo(2);
+            }
         }
     }
 
