@@ -41,7 +41,7 @@ final class DeleteBackupCommand extends ClusterBackupCommand {
     private boolean awaitUnlisted(BackupClient client, ProgressLine progress)
             throws InterruptedException {
         long deadlineNanos = System.nanoTime() + TIMEOUT.toNanos();
-        while (client.send(BackupCall.newBuilder().setFindManifest(id)).getHasManifest()) {
+        while (isListed(client)) {
             if (System.nanoTime() - deadlineNanos > 0) {
                 return false;
             }
@@ -49,5 +49,15 @@ final class DeleteBackupCommand extends ClusterBackupCommand {
             Thread.sleep(POLL_INTERVAL);
         }
         return true;
+    }
+
+    private boolean isListed(BackupClient client) throws InterruptedException {
+        try {
+            return client.send(BackupCall.newBuilder().setFindManifest(id)).getHasManifest();
+        } catch (RuntimeException e) {
+            printNotice(
+                    "The cluster has accepted the deletion and continues it, but its end is unknown. 'moldau backup list' shows it.");
+            throw e;
+        }
     }
 }

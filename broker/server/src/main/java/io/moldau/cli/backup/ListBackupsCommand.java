@@ -41,7 +41,9 @@ final class ListBackupsCommand extends FormattedCommand {
             } else {
                 print(
                         table(listing.getBackupsList(), false),
-                        "The cluster has no backups. Create one with 'moldau backup create'.");
+                        listing.getState().hasRequest()
+                                ? "The cluster has no backups yet."
+                                : "The cluster has no backups. Create one with 'moldau backup create'.");
                 notes(listing).forEach(this::printStatus);
             }
             return ExitStatus.OK;

@@ -16,9 +16,12 @@ import io.moldau.broker.config.definition.ClusterSettings;
 import io.moldau.cli.common.CliException;
 import io.moldau.cli.common.ExitStatus;
 import io.moldau.cli.node.StartCommand;
+import io.moldau.cli.text.Words;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -82,11 +85,13 @@ public final class RestoreCommand extends StartCommand {
         if (source.isDryRun) {
             var out = session().out();
             if (target.stage() == RestoreStage.EMPTY) {
+                checkReplicationFactor(options, config);
                 out.print(
                         new ContentsReport(BackupReports.contents(check(options, config, target)))
                                 .asText(session()));
+                out.println();
                 out.println(
-                        "\nThe key is right, and the store lists all objects. Nothing was changed.");
+                        "The key is right, and the store lists all objects. Nothing was changed.");
             } else {
                 out.println(
                         target.stage() == RestoreStage.RESTORED
@@ -132,7 +137,35 @@ public final class RestoreCommand extends StartCommand {
                     "This node has the ID of the backup's cluster, %s, and would change that cluster's objects. Use new data directories, and remove or change moldau.cluster.id or CLUSTER_ID."
                             .formatted(oldId.get()));
         }
+        warnings(backup, config).forEach(warning -> printNotice("Warning: " + warning));
         return backup;
+    }
+
+    private static void checkReplicationFactor(RestoreOptions options, BrokerConfig config) {
+        int brokersMax = Math.max(config.cluster().join().size() + 1, options.brokersMin());
+        if (options.replicationFactor() > brokersMax) {
+            throw CliException.usage(
+                    "--replication-factor is %s, but the restore would wait for at most %s. Lower it, or name the other nodes with --join."
+                            .formatted(
+                                    options.replicationFactor(),
+                                    Words.count(brokersMax, "broker")));
+        }
+    }
+
+    private static List<String> warnings(StoredBackup backup, BrokerConfig config) {
+        var warnings = new ArrayList<String>();
+        var image = backup.metadata().image();
+        long topics = image.topics().stream().filter(topic -> !topic.internal()).count();
+        if (backup.topics().size() < topics) {
+            warnings.add(
+                    "The backup %s has only %s of the cluster's %s topics. 'moldau backup list --from URL' shows the other backups, and --backup selects one."
+                            .formatted(backup.id(), backup.topics().size(), topics));
+        }
+        if (!image.acls().sorted().isEmpty() && !config.hasAuthorizer()) {
+            warnings.add(
+                    "The backup has ACLs, but this node would not enforce them. Set authorizer.class.name as on the old nodes.");
+        }
+        return warnings;
     }
 
     @Override

@@ -2,8 +2,8 @@ package io.moldau.cli.backup;
 
 import io.moldau.cli.backup.client.BackupClient;
 import io.moldau.cli.common.CliException;
+import io.moldau.cli.common.OffsetArguments;
 import io.moldau.cli.common.ProgressLine;
-import io.moldau.cli.common.TimeArgument;
 import io.moldau.cli.text.Words;
 import io.moldau.proto.backup.BackupCall;
 import io.moldau.proto.backup.Restore;
@@ -65,9 +65,12 @@ final class RestoreTopicCommand extends ClusterBackupCommand {
                         .putAllConfigs(source.topicConfigs())
                         .setDryRun(source.isDryRun);
         if (until != null) {
-            var time = TimeArgument.parse(until.replaceFirst("^@", ""));
-            printNotice(time.explanation().substring(1));
-            request.setUntilMs(Math.max(1, time.timestampMs()));
+            request.setUntilMs(
+                    Math.max(
+                            1,
+                            OffsetArguments.timestamp(
+                                    until.replaceFirst("^@", ""),
+                                    notice -> printNotice(notice.substring(1)))));
         }
         var reply = client.send(BackupCall.newBuilder().setRestore(request));
         reply.getWarningsList().forEach(warning -> printNotice("Warning: " + warning));

@@ -72,7 +72,15 @@ public class StartCommand extends MoldauCommand {
     }
 
     /// Returns when the started node may be announced as ready.
-    protected void awaitReady(BrokerNode node) {}
+    protected void awaitReady(BrokerNode node) {
+        var restored = node.image().backups().state().getRestored();
+        if (restored.getWholeCluster() && !restored.getError().isEmpty()) {
+            LOGGER.atWarn()
+                    .addKeyValue("reason", restored.getError())
+                    .log(
+                            "this cluster lacks the content of its backup because the restore failed; run moldau restore again");
+        }
+    }
 
     /// Runs the node until it fails or the process is stopped.
     protected final void serve(BrokerConfig config, @Nullable RestoreOptions restore) {

@@ -208,6 +208,33 @@ class BackupCommandsTest {
     }
 
     @Test
+    void nextBackupUploadsAnObjectThatTheStoreHasLost() throws Exception {
+        startWithRecords();
+        var damaged = create("");
+        Files.delete(pieces().getFirst());
+
+        var next = create("");
+
+        assertThat(offline("backup verify " + next).assertSuccess()).contains("is intact");
+        assertFails(offline("backup verify " + damaged), "--full");
+    }
+
+    @Test
+    void rehearsalOfARestoreWarnsAboutMissingTopicsAndChecksTheReplicationFactor()
+            throws Exception {
+        startWithRecords();
+        run("topics create other -p 1").assertSuccess();
+        var restore =
+                "restore --dry-run --data %s --backup %s"
+                        .formatted(directory.resolve("new"), create(" --topic orders"));
+
+        assertThat(offline(restore).text())
+                .contains("has only 1 of the cluster's 2 topics", "The key is right")
+                .doesNotContain("\uFFFD");
+        assertFails(offline(restore + " --replication-factor 3"), "at most 1 broker");
+    }
+
+    @Test
     void rotatedKeyStillReadsEarlierBackups() throws Exception {
         startWithRecords();
         var first = create("");

@@ -58,7 +58,7 @@ final class BackupSweep {
 
     /// Ignores the size, so that a truncated object is kept for its repair.
     private static boolean isShared(StoredObject object, Map<String, Set<Piece>> live) {
-        var pieces = live.get(object.key().substring(0, object.key().lastIndexOf('/') + 1));
+        var pieces = live.get(BackupKeys.prefixOf(object));
         return pieces != null
                 && BackupKeys.parsePiece(object)
                         .map(BackupSweep::withoutSize)

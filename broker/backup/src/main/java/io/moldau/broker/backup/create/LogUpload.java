@@ -116,6 +116,7 @@ final class LogUpload {
             var kept = withoutSmallTail(earlier);
             var mark = base.getLastBatch();
             if (!cut.gapless()
+                    || !base.hasLastBatch()
                     || kept.isEmpty()
                     || !local(() -> reusePrefix(earlier, kept, mark))) {
                 kept.forEach(this::addCandidate);

@@ -17,6 +17,7 @@ import io.moldau.proto.backup.BackupState;
 import io.moldau.proto.backup.LogBackup;
 import io.moldau.proto.backup.LogList;
 import io.moldau.proto.backup.ObjectRef;
+import io.moldau.proto.backup.Piece;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -187,7 +188,34 @@ final class NodeUpload {
                 break; // The records are uploaded again.
             }
         }
-        return found;
+        return found.isEmpty() ? found : withoutLostPieces(found, store);
+    }
+
+    /// Every later backup would lack a piece that the store has lost. Without the mark of its last
+    /// batch, such a log is compared piece by piece.
+    private static Map<String, LogBackup> withoutLostPieces(
+            Map<String, LogBackup> logs, BackupStore store) throws IOException {
+        var stored = new HashMap<String, Set<Piece>>();
+        store.list(
+                store.keys().of(BackupKeys.RECORDS),
+                object -> {
+                    var prefix = BackupKeys.prefixOf(object);
+                    if (logs.containsKey(prefix)) {
+                        BackupKeys.parsePiece(object)
+                                .ifPresent(
+                                        stored.computeIfAbsent(prefix, _ -> new HashSet<>())::add);
+                    }
+                });
+        logs.replaceAll((prefix, log) -> {
+            var present =
+                    log.getPiecesList().stream()
+                            .filter(stored.getOrDefault(prefix, Set.of())::contains)
+                            .toList();
+            return present.size() == log.getPiecesCount()
+                    ? log
+                    : log.toBuilder().clearPieces().addAllPieces(present).clearLastBatch().build();
+        });
+        return logs;
     }
 
     private CompletableFuture<Boolean> stepInTurn(Job job) {

@@ -8,7 +8,8 @@ import java.io.IOException;
 /// cause and the remedy.
 public final class BackupException extends IOException {
     private static final long serialVersionUID = 1;
-    static final String REMEDY = "Put it back from a copy of the bucket, or use another backup.";
+    static final String REMEDY =
+            "Put it back from a copy of the bucket, or use another backup. If the cluster still runs, 'moldau backup create --full' uploads its local records again.";
 
     public BackupException(String message) {
         super(message);

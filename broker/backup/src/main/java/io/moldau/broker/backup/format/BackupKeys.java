@@ -76,6 +76,11 @@ public record BackupKeys(String clusterId) {
                         piece.getCrc());
     }
 
+    /// Returns the key up to its last slash, which for a piece names the partition.
+    public static String prefixOf(StoredObject object) {
+        return object.key().substring(0, object.key().lastIndexOf('/') + 1);
+    }
+
     /// Returns empty for an object that is not a piece.
     public static Optional<Piece> parsePiece(StoredObject object) {
         var parts = PIECE.matcher(object.key());

@@ -58,7 +58,7 @@ public record BackupSelector(
         var clusters = entries.stream().map(BackupCatalog.Entry::clusterId).distinct().toList();
         if (clusters.size() > 1) {
             throw new BackupException(
-                    "The store has backups of the clusters %s. Name a backup with --backup, or a cluster with --source-cluster."
+                    "The store has backups of the clusters %s. Select one with --source-cluster; 'moldau backup list --from URL' shows their backups."
                             .formatted(String.join(", ", clusters)));
         }
         return entries;

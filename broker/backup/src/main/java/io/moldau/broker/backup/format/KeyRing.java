@@ -87,7 +87,7 @@ public final class KeyRing {
         if (secrets.isEmpty()
                 || secrets.stream().anyMatch(secret -> secret.length() < SECRET_CHARS_MIN)) {
             throw new BackupException(
-                    "Each line must be a random key of at least %s characters. %s"
+                    "Each line must be a random key of at least %s characters, not wrapped. %s"
                             .formatted(SECRET_CHARS_MIN, CREATE));
         }
         return new KeyRing(secrets);

@@ -115,7 +115,11 @@ final class NodeRestore {
                     progress.update(
                             report -> report.setComplete(cause == null).setProblem(problem));
                     isRunning = false;
-                });
+                })
+                .exceptionallyCompose(cause ->
+                        failure == null
+                                ? CompletableFuture.failedFuture(cause)
+                                : CompletableFuture.completedFuture(null));
     }
 
     private boolean step(StagedReplica job) throws IOException {

@@ -226,8 +226,8 @@ public final class RestorePlanner {
                 ((CreateTopic) TopicPlacement.withAssignment(create, image, load)).assignment();
         if (assignment.isEmpty()) {
             throw new BackupException(
-                    "The %s partitions of '%s' cannot be placed on %s running brokers each. Start all brokers, or lower --replication-factor."
-                            .formatted(source.partitions().size(), name, replicas));
+                    "The replicas of '%s' cannot be placed on %s brokers, because too few are running. Start more, or lower --replication-factor."
+                            .formatted(name, replicas));
         }
         var partitions =
                 assignment.stream()
