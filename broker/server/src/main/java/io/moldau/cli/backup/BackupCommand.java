@@ -7,7 +7,7 @@ import picocli.CommandLine.Command;
         name = "backup",
         description = {
             "Back up a running cluster to its object store, check backups, and restore single topics.",
-            "moldau restore restores a whole cluster."
+            "To restore a whole cluster, use moldau restore."
         },
         subcommands = {
             CreateBackupCommand.class,

@@ -86,9 +86,10 @@ public final class RestoreCommand extends StartCommand {
             var out = session().out();
             if (target.stage() == RestoreStage.EMPTY) {
                 checkReplicationFactor(options, config);
-                out.print(
-                        new ContentsReport(BackupReports.contents(check(options, config, target)))
-                                .asText(session()));
+                var backup = check(options, config, target);
+                options.retentionWarnings(backup, config, System.currentTimeMillis())
+                        .forEach(warning -> printNotice("Warning: " + warning));
+                out.print(new ContentsReport(BackupReports.contents(backup)).asText(session()));
                 out.println();
                 out.println(
                         "The key is right, and the store lists all objects. Nothing was changed.");

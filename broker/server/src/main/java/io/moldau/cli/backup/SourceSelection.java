@@ -9,7 +9,11 @@ import picocli.CommandLine.Option;
 
 /// The options that both kinds of restore have.
 final class SourceSelection {
-    @Option(names = "--backup", paramLabel = "ID", description = "the backup (default: the latest)")
+    @Option(
+            names = "--backup",
+            paramLabel = "ID",
+            description =
+                    "the backup (default: the latest that is scheduled or has all topics, or that has the topic)")
     @Nullable String backupId;
 
     @Option(

@@ -231,6 +231,8 @@ class BackupCommandsTest {
         assertThat(offline(restore).text())
                 .contains("has only 1 of the cluster's 2 topics", "The key is right")
                 .doesNotContain("\uFFFD");
+        assertThat(offline(restore + " --topic-config retention.ms=1").text())
+                .contains("deletes them right after the restore");
         assertFails(offline(restore + " --replication-factor 3"), "at most 1 broker");
     }
 

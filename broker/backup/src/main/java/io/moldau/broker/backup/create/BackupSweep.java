@@ -1,9 +1,12 @@
 package io.moldau.broker.backup.create;
 
+import io.moldau.broker.backup.format.BackupException;
 import io.moldau.broker.backup.format.BackupKeys;
 import io.moldau.broker.backup.format.BackupStore;
 import io.moldau.broker.objectstore.StoredObject;
 import io.moldau.metadata.backup.Backups;
+import io.moldau.proto.backup.Backup;
+import io.moldau.proto.backup.LogBackup;
 import io.moldau.proto.backup.Piece;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -24,7 +27,7 @@ final class BackupSweep {
         var keys = store.keys();
         var live = new HashMap<String, Set<Piece>>();
         for (var backup : backups.byNumber().values()) {
-            for (var log : store.readLogs(backup)) {
+            for (var log : readLogs(store, backup)) {
                 live.computeIfAbsent(keys.pieces(log), _ -> new HashSet<>())
                         .addAll(
                                 log.getPiecesList().stream()
@@ -68,5 +71,16 @@ final class BackupSweep {
 
     private static Piece withoutSize(Piece piece) {
         return piece.toBuilder().clearSizeBytes().build();
+    }
+
+    private static List<LogBackup> readLogs(BackupStore store, Backup backup) throws IOException {
+        try {
+            return store.readLogs(backup);
+        } catch (BackupException e) {
+            throw new IOException(
+                    "The backup %1$s is damaged, so it is unknown which objects it needs. No space is freed until it is repaired, or removed with 'moldau backup delete %1$s'. %2$s"
+                            .formatted(BackupKeys.idOf(backup), e.getMessage()),
+                    e);
+        }
     }
 }

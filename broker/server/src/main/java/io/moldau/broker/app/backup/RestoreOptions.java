@@ -13,9 +13,12 @@ import io.moldau.broker.config.InvalidSettingException;
 import io.moldau.broker.objectstore.ObjectStores;
 import io.moldau.broker.objectstore.StoreConfig;
 import io.moldau.broker.objectstore.StoreStats;
+import io.moldau.proto.backup.Restore;
 import io.moldau.proto.backup.Source;
 import java.io.IOException;
+import java.util.List;
 import java.util.Map;
+import org.apache.kafka.common.config.ConfigResource;
 
 /// The options with which `moldau restore` starts a node.
 ///
@@ -48,6 +51,27 @@ public record RestoreOptions(
         try (var store = ObjectStores.open(source, new StoreStats())) {
             return RestorePlanner.open(store, selector, keys);
         }
+    }
+
+    /// Returns the warnings about retention that a restore of the backup would give now.
+    public List<String> retentionWarnings(StoredBackup backup, BrokerConfig config, long nowMs) {
+        var restore =
+                Restore.newBuilder()
+                        .setBegunMs(nowMs)
+                        .setSource(Source.newBuilder().setBackupId(backup.id()));
+        for (var topic : backup.topics()) {
+            restore.addTopicsBuilder()
+                    .setName(topic.name())
+                    .putAllConfigs(backup.manifest().getTopicDefaultsMap())
+                    .putAllConfigs(
+                            backup.metadata()
+                                    .image()
+                                    .configs(
+                                            new ConfigResource(
+                                                    ConfigResource.Type.TOPIC, topic.name())))
+                    .putAllConfigs(topicConfigs);
+        }
+        return RetentionWarnings.of(restore.build(), config);
     }
 
     RestoreRequest request(BrokerConfig config) {
