@@ -8,8 +8,10 @@ import java.io.IOException;
 /// cause and the remedy.
 public final class BackupException extends IOException {
     private static final long serialVersionUID = 1;
-    static final String REMEDY =
-            "Put it back from a copy of the bucket, or use another backup. If the cluster still runs, 'moldau backup create --full' uploads its local records again.";
+    static final String REMEDY = "Put it back from a copy of the bucket, or use another backup.";
+
+    private static final String UPLOAD_AGAIN =
+            " If the cluster still runs, 'moldau backup create --full' uploads its records again.";
 
     public BackupException(String message) {
         super(message);
@@ -20,7 +22,13 @@ public final class BackupException extends IOException {
     }
 
     static BackupException damaged(String key, String problem) {
-        return new BackupException("The object %s %s. %s".formatted(key, problem, REMEDY));
+        return new BackupException(
+                "The object %s %s. %s%s"
+                        .formatted(
+                                key,
+                                problem,
+                                REMEDY,
+                                key.endsWith(".records") ? UPLOAD_AGAIN : ""));
     }
 
     /// Returns true for this exception, and for a damaged object of tiered storage.
