@@ -22,6 +22,11 @@
       <groupId>io.moldau</groupId><artifactId>chaos-tests</artifactId>
       <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
     </dependency>
+    <!-- Lists and downloads the objects of backups. -->
+    <dependency>
+      <groupId>io.moldau</groupId><artifactId>broker-object-store</artifactId>
+      <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+    </dependency>
     <!-- GPL 2 with the class path exception: used only here and not distributed. -->
     <dependency><groupId>org.openjdk.jmh</groupId><artifactId>jmh-core</artifactId><version>${jmh.version}</version></dependency>
     <!-- The baseline of the log benchmarks: UnifiedLog, LogSegment and their indexes. -->
