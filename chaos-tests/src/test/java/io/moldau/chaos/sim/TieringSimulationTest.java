@@ -42,9 +42,10 @@ class TieringSimulationTest {
         assertThat(failuresOf(run(SimTiering::replacesLeader))).isEmpty();
     }
 
-    /// Each of these seeds once exposed a bug in a checker.
+    /// Each of these seeds once exposed a bug.
     @ParameterizedTest
-    @ValueSource(longs = {3962, 6353, 6811, 26258, 52760, 89155, 113753, 200001, 200227, 301128})
+    @ValueSource(
+            longs = {3962, 6353, 6811, 26258, 52760, 87303, 89155, 113753, 200001, 200227, 301128})
     void passesRegressionSeeds(long seed) {
         assertThat(
                         Simulation.run(Scenario.of(seed, Set.of()), MutationHooks.PRODUCTION, false)

@@ -152,11 +152,13 @@ final class SegmentUploader {
     }
 
     /// An upload can outlast the deletion of its topic's objects, after which nothing would list
-    /// them.
+    /// them. A commit that timed out may have taken effect, so a backup may need the object.
     private void deleteIfDropped(TieredLog log, long nonce) {
-        var logs = context.commands().metadata().image().tieredLogs();
+        var image = context.commands().metadata().image();
+        var logs = image.tieredLogs();
         var current = logs.log(partition.topicId(), log.getPartition());
         if (logs.state().getLastGeneration() >= log.getGeneration()
+                && !image.backups().pins(log.getGeneration())
                 && (current == null || current.getGeneration() != log.getGeneration())) {
             var reader = context.reader();
             var _ =
