@@ -4,7 +4,8 @@
 #
 # Exit status 7 means that no supported Java version was found. docs/commands.md lists the other statuses.
 #
-#   MOLDAU_JAVA_HOME     the Java installation to use; takes precedence over JAVA_HOME, PATH and the default directories
+#   MOLDAU_JAVA_HOME     the Java installation to use; takes precedence over the directory moldau-runtime beside this
+#                        file, JAVA_HOME, PATH and the default directories
 #   MOLDAU_JAVA_FOLDERS  directories to search for Java installations instead of the default ones
 #   MOLDAU_JVM_OPTS      additional JVM options, passed after the launcher's own
 #   KAFKA_OPTS           additional JVM options, passed before MOLDAU_JVM_OPTS; KAFKA_OPTS_FILE reads them from a file
@@ -48,7 +49,7 @@ try_path() {
 }
 
 find_java() {
-    for home in "$MOLDAU_JAVA_HOME" "$JAVA_HOME"; do
+    for home in "$MOLDAU_JAVA_HOME" "${self%/*}/moldau-runtime" "$JAVA_HOME"; do
         [ -n "$home" ] && try_java "$home" && return
     done
     try_path && return
@@ -284,6 +285,12 @@ jmx_options() {
 
 self=$0
 case $self in */*) ;; *) self=./$self ;; esac
+# A link with the name of one of Kafka's tools runs that tool.
+name=${self##*/}
+case ${name%.sh} in
+    kafka-topics | kafka-consumer-groups | kafka-groups | kafka-configs | kafka-console-producer | kafka-console-consumer)
+        set -- "$name" "$@" ;;
+esac
 [ -L "$self" ] && self=$(readlink -f "$self")
 find_java
 use_utf8_in_c_locale
@@ -316,7 +323,7 @@ collector=-XX:+UseSerialGC
 case "$command $2" in
     'start '*) broker_options; defer_compilation ;;
     '--train '*) broker_options; collector=-XX:+UseSerialGC ;;
-    'produce '* | 'consume '* | 'remote download' | 'backup verify') transfer_options ;;
+    'produce '* | 'consume '* | kafka-console-* | 'remote download' | 'backup verify') transfer_options ;;
     'chaos sim') simulation_options ;;
     'chaos fuzz') fuzz_options ;;
     *) tool_options ;;

@@ -440,6 +440,42 @@ class LauncherTest {
         assertThat(run.lines()).contains("-Dmoldau.executable=" + SCRIPT);
     }
 
+    @Test
+    void prefersTheRuntimeBesideItOnlyToJavaHome() throws Exception {
+        // given
+        fakeJava("lib/moldau-runtime", "25.0.3");
+        var script = Files.copy(SCRIPT, directory.resolve("lib/moldau"));
+        var link = Files.createSymbolicLink(directory.resolve("moldau"), script);
+        environment.put("JAVA_HOME", fakeJava("java-home", "25").toString());
+
+        // when
+        var bundled = execute(List.of("sh", link.toString(), "--version"));
+        environment.put("MOLDAU_JAVA_HOME", fakeJava("told", "25.0.3").toString());
+        var told = execute(List.of("sh", link.toString(), "--version"));
+
+        // then
+        assertThat(bundled.lines()).startsWith("lib/moldau-runtime");
+        assertThat(told.lines()).startsWith("told");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "kafka-topics, kafka-topics",
+        "kafka-console-consumer.sh, kafka-console-consumer.sh",
+        "kafka-broker, io.moldau.cli.Main"
+    })
+    void runsTheToolThatALinkIsNamedAfter(String name, String beforeArguments) throws Exception {
+        // given
+        fakeJava("jvm/jdk", "25.0.3");
+        var link = Files.createSymbolicLink(directory.resolve(name), SCRIPT);
+
+        // when
+        var run = execute(List.of(link.toString(), "--help"));
+
+        // then
+        assertThat(run.lines()).endsWith(beforeArguments, "--help");
+    }
+
     private record Run(int status, List<String> lines) {
         String valueOf(String variable) {
             return lines.stream()
