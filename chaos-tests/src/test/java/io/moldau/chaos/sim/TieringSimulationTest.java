@@ -45,7 +45,9 @@ class TieringSimulationTest {
     /// Each of these seeds once exposed a bug.
     @ParameterizedTest
     @ValueSource(
-            longs = {3962, 6353, 6811, 26258, 52760, 87303, 89155, 113753, 200001, 200227, 301128})
+            longs = {
+                3962, 6353, 6811, 26258, 52760, 87303, 89155, 113753, 119351, 200001, 200227, 301128
+            })
     void passesRegressionSeeds(long seed) {
         assertThat(
                         Simulation.run(Scenario.of(seed, Set.of()), MutationHooks.PRODUCTION, false)

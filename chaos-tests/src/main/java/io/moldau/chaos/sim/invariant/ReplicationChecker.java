@@ -117,11 +117,11 @@ public final class ReplicationChecker implements ReplicaView.Listener {
     @Override
     public void onBecomeLeader(ReplicaView replica) {
         var model = model(replica);
-        boolean isCurrentEpoch =
-                replica.hasCurrentTopicId()
-                        && replica.leaderEpoch()
-                                == layout.partition(latestImage, replica.partition()).leaderEpoch();
-        if (!isCurrentEpoch) {
+        if (!replica.hasCurrentTopicId()) {
+            return;
+        }
+        var current = layout.partition(latestImage, replica.partition());
+        if (replica.leaderEpoch() != current.leaderEpoch()) {
             return;
         }
         if (replica.mayHaveLostRecords() && scenario.allowsUncleanElections()) {
@@ -134,9 +134,11 @@ public final class ReplicationChecker implements ReplicaView.Listener {
                 // The leader uploads up to the high watermark that it had before.
                 model.commit(replica, replica.currentHighWatermark());
             }
-        } else if (scenario.hasTiering() && scenario.replicas() == 1) {
-            // A sole replica can open its log and commit records in the same step.
-            model.commit(replica, replica.currentHighWatermark());
+        } else if (scenario.hasTiering() && current.isr().size() == 1) {
+            // The only ISR member can open its log and commit records in the same step.
+            if (model.commit(replica, replica.currentHighWatermark())) {
+                checkElectable(latestImage);
+            }
         }
         model.checkLeaderCompleteness(replica);
         model.onTakeover(replica);
