@@ -416,6 +416,11 @@ public enum ReplicationMutant implements MutationHooks {
         }
 
         @Override
+        public long diskDelayMs() {
+            return log.diskDelayMs();
+        }
+
+        @Override
         public long logStartOffset() {
             return log.logStartOffset();
         }

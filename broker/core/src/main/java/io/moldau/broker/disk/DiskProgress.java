@@ -10,6 +10,7 @@ import java.util.concurrent.ConcurrentHashMap;
 public final class DiskProgress {
     private final Set<Operation> running = ConcurrentHashMap.newKeySet();
     private volatile long stalledMs;
+    private volatile long delayedMs;
     private volatile boolean blocked;
 
     /// An operation that has begun.
@@ -18,6 +19,7 @@ public final class DiskProgress {
         private long waitedMs = -1;
 
         private long excludedMs;
+        private long limitMs = Long.MAX_VALUE;
 
         private Operation() {}
 
@@ -29,6 +31,11 @@ public final class DiskProgress {
         /// thread that calls [#advance], before it does.
         public void exclude(long ms) {
             excludedMs += ms;
+        }
+
+        /// Limits the age that the operation reports. Must run on the thread that calls [#advance].
+        public void limit(long ms) {
+            limitMs = ms;
         }
 
         public boolean isRunning() {
@@ -49,14 +56,22 @@ public final class DiskProgress {
         long longestMs = 0;
         for (var operation : running) {
             operation.waitedMs = operation.waitedMs < 0 ? 0 : operation.waitedMs + elapsedMs;
-            longestMs = Math.max(longestMs, operation.waitedMs - operation.excludedMs);
+            long waitedMs = operation.waitedMs - operation.excludedMs;
+            longestMs = Math.max(longestMs, Math.min(waitedMs, operation.limitMs));
         }
         stalledMs = longestMs;
+        long totalMs = delayedMs + Math.min(elapsedMs, longestMs);
+        delayedMs = totalMs;
     }
 
     /// Returns the age of the oldest operation at the last [#advance], or 0 if there was none.
     public long stalledMs() {
         return stalledMs;
+    }
+
+    /// Returns the total time for which any operation has been waiting.
+    public long delayedMs() {
+        return delayedMs;
     }
 
     /// Returns true if the stall has lasted so long that nothing should wait for the directory.

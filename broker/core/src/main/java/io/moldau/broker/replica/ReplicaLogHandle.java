@@ -299,6 +299,11 @@ public final class ReplicaLogHandle {
         return directory == null ? logProvider.diskSpaceLevel(name) : directory.diskSpaceLevel();
     }
 
+    /// Returns the total time for which the log's directory has delayed its operations.
+    long diskDelayMs() {
+        return directory == null ? 0 : directory.progress().delayedMs();
+    }
+
     /// Returns the error message for produce requests that are rejected for lack of disk space.
     public String diskFullMessage() {
         return logProvider.directoryOf(name).problem();

@@ -55,4 +55,9 @@ record ReplicaLogView(ReplicaLogHandle logHandle) implements ReplicaLog {
     public EpochEnd endOffsetFor(int epoch) {
         return logHandle.log().endOffsetFor(epoch);
     }
+
+    @Override
+    public long diskDelayMs() {
+        return logHandle.diskDelayMs();
+    }
 }

@@ -127,6 +127,11 @@ final class FollowerProgress {
         }
     }
 
+    void excludeFromLag(long ms, long nowMs) {
+        lastCaughtUpMs = Math.min(nowMs, lastCaughtUpMs + ms);
+        markMs = Math.min(nowMs, markMs + ms);
+    }
+
     private void mark(long leaderEnd, long nowMs) {
         markOffset = leaderEnd;
         markMs = nowMs;

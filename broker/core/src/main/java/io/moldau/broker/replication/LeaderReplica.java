@@ -46,6 +46,7 @@ public class LeaderReplica {
     private FollowerProgress[] followers = {};
     private long highWatermark;
     private long lastEndOffset;
+    private long lastDiskDelayMs;
     private boolean resigned;
 
     public LeaderReplica(
@@ -67,6 +68,7 @@ public class LeaderReplica {
         epochStartOffset = Math.max(0, log.endOffsetFor(leaderEpoch - 1).endOffset());
         highWatermark = log.highWatermark();
         lastEndOffset = log.logEndOffset();
+        lastDiskDelayMs = log.diskDelayMs();
         isrTracker = new IsrTracker(nodeId, settings, image);
         followers = followersOf(image, new ArrayList<>());
     }
@@ -282,7 +284,21 @@ public class LeaderReplica {
     }
 
     private @Nullable ProposeIsr maybeProposeIsr(long nowMs) {
+        excludeOwnDelay(nowMs);
         return isrTracker.maybePropose(this, followers, nowMs);
+    }
+
+    /// A leader that waits for its disk neither sends records nor reads acknowledgements. If it
+    /// removed its followers for that, no replica could succeed it. Such time therefore counts only
+    /// a quarter as their lag, which still removes a follower that has stopped.
+    private void excludeOwnDelay(long nowMs) {
+        long delayMs = log.diskDelayMs() - lastDiskDelayMs;
+        lastDiskDelayMs += delayMs;
+        for (var follower : followers) {
+            if (delayMs > 0 && follower.inIsr()) {
+                follower.excludeFromLag(delayMs * 3 / 4, nowMs);
+            }
+        }
     }
 
     boolean staysInSync(FollowerProgress follower, long nowMs) {

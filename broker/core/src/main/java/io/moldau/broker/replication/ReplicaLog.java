@@ -34,4 +34,8 @@ public interface ReplicaLog {
     int epochBefore(long offset);
 
     EpochEnd endOffsetFor(int epoch);
+
+    /// Returns the total time for which the log's directory has delayed its operations. It can
+    /// decrease when the log moves to another directory.
+    long diskDelayMs();
 }

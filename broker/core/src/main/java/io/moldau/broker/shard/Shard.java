@@ -90,6 +90,12 @@ public final class Shard implements Executor, AutoCloseable {
         return loop == null ? 0 : loop.cpuNanos();
     }
 
+    /// Returns the time for which the thread has run or waited for a CPU, or -1 if the operating
+    /// system does not report it. Thread-safe.
+    public long runnableNanos() {
+        return loop == null ? -1 : loop.runnableNanos();
+    }
+
     /// Submits a task. Thread-safe.
     ///
     /// @throws RejectedExecutionException if the shard is closed

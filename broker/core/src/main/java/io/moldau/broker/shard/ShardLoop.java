@@ -27,6 +27,7 @@ final class ShardLoop extends SingleThreadIoEventLoop {
     private final BusyTime busy;
     private final IoContext context = new IoContext();
     private volatile long threadId;
+    private volatile SchedulerStatistics scheduler = SchedulerStatistics.UNAVAILABLE;
 
     ShardLoop(IoEventLoopGroup group, IoHandlerFactory io, Shard shard, String name, Clock clock) {
         super(group, threadNamed(name), io);
@@ -56,9 +57,14 @@ final class ShardLoop extends SingleThreadIoEventLoop {
         return threadId == 0 ? 0 : ManagementFactory.getThreadMXBean().getThreadCpuTime(threadId);
     }
 
+    long runnableNanos() {
+        return scheduler.runnableNanos();
+    }
+
     @Override
     protected void run() {
         threadId = Thread.currentThread().threadId();
+        scheduler = SchedulerStatistics.ofCurrentThread();
         ioHandler().initialize();
         busy.onBusy(clock.monotonicNanos());
         do {

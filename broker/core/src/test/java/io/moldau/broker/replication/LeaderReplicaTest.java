@@ -231,6 +231,23 @@ class LeaderReplicaTest {
     }
 
     @Test
+    void theTimeThatTheLeaderWaitsForItsDiskCountsAQuarterAsLag() {
+        LeaderTranscript.with(ListLog.of(""), 1, 2)
+                .check(
+                        """
+                        > open 2
+                          accept 2 from 0
+                        > ack 2 0
+                        > append 1
+                        > delayed 40000
+                        > wait 40000
+                        > wait 20000
+                        > wait 1
+                          propose [1] in 0
+                        """);
+    }
+
+    @Test
     void aFollowerThatKeepsUpWithASteadyLoadStaysInTheIsr() {
         LeaderTranscript.with(ListLog.of(""), 1, 2)
                 .check(

@@ -95,6 +95,7 @@ final class LeaderTranscript extends Transcript {
                 nowMs += arguments.nextLong();
                 step(LeaderEvent.Tick.EVENT);
             }
+            case "delayed" -> log.delay(arguments.nextLong());
             case "deposed" -> depose();
             default -> throw new IllegalArgumentException(command);
         }

@@ -14,6 +14,7 @@ final class ListLog implements ReplicaLog {
     private int startedEpoch = -1;
     private boolean flushesLater;
     private int batchRecords = 1;
+    private long diskDelayMs;
 
     /// Creates a log that starts at offset 0 from the epochs of its records, for example "1 1 1 2".
     static ListLog of(String epochs) {
@@ -24,6 +25,15 @@ final class ListLog implements ReplicaLog {
             }
         }
         return log;
+    }
+
+    void delay(long ms) {
+        diskDelayMs += ms;
+    }
+
+    @Override
+    public long diskDelayMs() {
+        return diskDelayMs;
     }
 
     ListLog startingAt(long offset) {

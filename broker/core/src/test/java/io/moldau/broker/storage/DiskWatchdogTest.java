@@ -15,7 +15,11 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.LongConsumer;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 class DiskWatchdogTest {
@@ -58,6 +62,44 @@ class DiskWatchdogTest {
             } finally {
                 released.complete(null);
             }
+        }
+    }
+
+    @Test
+    @EnabledOnOs(OS.LINUX)
+    void aQueueOfShortWaitsIsADelayButAQueueOfComputationsIsNot() {
+        // given
+        var directories = List.of(waiting, running);
+        var released = new CompletableFuture<Void>();
+        try (var shards = Shards.start(1, directories.size(), "shard", Clock.system())) {
+            for (int i = 0; i < 10_000; i++) {
+                shards.of(0, 0).execute(() -> takeTenMs(released, LockSupport::parkNanos));
+                shards.of(1, 0).execute(() -> takeTenMs(released, _ -> Thread.onSpinWait()));
+            }
+
+            // when
+            try (var _ =
+                    DiskWatchdog.start(
+                            directories,
+                            each -> shards.ofDirectory(directories.indexOf(each)),
+                            () -> false,
+                            2_500)) {
+                await().atMost(1, TimeUnit.MINUTES)
+                        .until(() -> waiting.progress().delayedMs() >= 1_200);
+
+                // then
+                assertThat(waiting.stalledMs()).isBetween(400L, 625L);
+                assertThat(running.stalledMs()).isLessThan(400);
+            } finally {
+                released.complete(null);
+            }
+        }
+    }
+
+    private static void takeTenMs(CompletableFuture<Void> released, LongConsumer pass) {
+        long endNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(10);
+        while (!released.isDone() && System.nanoTime() < endNanos) {
+            pass.accept(endNanos - System.nanoTime());
         }
     }
 
