@@ -22,6 +22,12 @@ import org.jspecify.annotations.Nullable;
 final class HttpTransport implements AutoCloseable {
     private static final long BYTES_PER_TIMEOUT = 4 * 1024 * 1024;
 
+    static {
+        // Each buffer passes from the client's selector thread to a worker, and the default is 16
+        // KiB.
+        System.getProperties().putIfAbsent("jdk.httpclient.bufsize", "262144");
+    }
+
     private final HttpClient client;
     private final long timeoutMs;
 
