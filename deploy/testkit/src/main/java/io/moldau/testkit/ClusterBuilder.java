@@ -80,7 +80,8 @@ public final class ClusterBuilder {
 
     /// Starts the cluster, and returns when its nodes serve requests and its topics exist.
     ///
-    /// @throws IllegalArgumentException if a setting or a topic is invalid
+    /// @throws IllegalArgumentException if a setting is misspelled or invalid, or a topic is
+    ///   invalid
     /// @throws IllegalStateException if the cluster cannot start
     public MoldauCluster start() {
         if (!ports.isEmpty() && ports.size() != nodes) {

@@ -48,6 +48,9 @@ class ClusterIT {
                         MoldauCluster.builder().setting("listeners", "PLAINTEXT://127.0.0.1:1")
                                 ::start)
                 .withMessageContaining("listeners cannot be set");
+        assertThatIllegalArgumentException()
+                .isThrownBy(MoldauCluster.builder().setting("num.partitons", 2)::start)
+                .withMessageContaining("the most similar one is num.partitions");
     }
 
     @Test

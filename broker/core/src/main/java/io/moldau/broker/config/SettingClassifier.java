@@ -13,6 +13,9 @@ import java.util.stream.Stream;
 /// This is where the rule is enforced that a setting that protects data or access is never ignored:
 /// if it cannot be applied as written, it is refused.
 final class SettingClassifier {
+    /// Starts the reason for a key that nothing defines.
+    static final String UNKNOWN = "is not a known setting and has no effect";
+
     /// The settings that restrict access. Ignoring one leaves the node less protected than
     /// intended.
     private static final Pattern RESTRICTS_ACCESS =
@@ -108,8 +111,7 @@ final class SettingClassifier {
             return SettingEffect.honored("is not a broker setting; it is passed to the plug-ins");
         }
         return SettingEffect.ignored(
-                "is not a known setting and has no effect"
-                        + nearest.map(name -> "; did you mean " + name + "?").orElse(""));
+                UNKNOWN + nearest.map(name -> "; did you mean " + name + "?").orElse(""));
     }
 
     private static SettingEffect misspelled(String intended) {

@@ -1,15 +1,16 @@
 package io.moldau.broker.config;
 
+import io.moldau.broker.config.definition.Setting;
 import io.moldau.broker.config.definition.SettingTable;
 import io.moldau.broker.config.definition.TopicSetting;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /// Recognizes keys in a broker's config that are not current broker settings: ZooKeeper settings,
 /// settings that Kafka has removed, client and topic settings, and misspelled names.
@@ -111,14 +112,26 @@ final class UnrecognizedSettings {
 
     /// Returns the broker setting with the most similar name, if its edit distance is at most 2.
     static Optional<String> nearest(String key) {
-        Map<String, Integer> distances = new HashMap<>();
-        SettingTable.broker().forEach(s -> distances.put(s.name(), editDistance(key, s.name())));
-        return distances.entrySet().stream()
-                .filter(entry -> entry.getValue() <= 2)
+        return Optional.of(mostSimilar(key, appliedNames()))
+                .filter(name -> editDistance(key, name) <= 2);
+    }
+
+    /// Returns the broker setting of Moldau or Kafka with the most similar name, at any distance.
+    static String mostSimilar(String key) {
+        return mostSimilar(key, Stream.concat(appliedNames(), UnsupportedKafkaSettings.names()));
+    }
+
+    private static String mostSimilar(String key, Stream<String> names) {
+        return names.map(name -> Map.entry(name, editDistance(key, name)))
                 .min(
                         Map.Entry.<String, Integer>comparingByValue()
                                 .thenComparing(Map.Entry.comparingByKey(Comparator.naturalOrder())))
-                .map(Map.Entry::getKey);
+                .orElseThrow()
+                .getKey();
+    }
+
+    private static Stream<String> appliedNames() {
+        return SettingTable.broker().stream().map(Setting::name);
     }
 
     /// Returns the number of insertions, deletions, substitutions and transpositions of adjacent

@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /// The Kafka broker settings that this broker does not apply: those that are harmless to ignore,
 /// each with the reason, and those that stop the startup if they are enabled.
@@ -221,6 +222,12 @@ final class UnsupportedKafkaSettings {
         return CHANGEABLE.contains(key)
                 ? Optional.empty()
                 : effect(key, "true").flatMap(effect -> effect.message(key));
+    }
+
+    /// Returns the names of the settings that are not applied, without the prefixes.
+    static Stream<String> names() {
+        return Stream.concat(IGNORED.keySet().stream(), REFUSED.keySet().stream())
+                .filter(name -> !name.endsWith(WILDCARD));
     }
 
     /// Returns the ignored names and prefixes, grouped by reason.

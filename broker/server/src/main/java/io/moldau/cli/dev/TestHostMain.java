@@ -100,6 +100,7 @@ public final class TestHostMain {
         var controlUrl = server.add(ClusterRoutes.of(cluster));
         clusters.put(id, new Hosted(cluster, controlUrl));
         try {
+            cluster.rejectMisspelledSettings();
             cluster.start();
         } catch (RuntimeException | InterruptedException failure) {
             delete(id);

@@ -1,7 +1,10 @@
 package io.moldau.cli.dev.cluster;
 
+import io.moldau.broker.config.InvalidSettingException;
+import io.moldau.broker.config.MisspelledSettings;
 import io.moldau.cli.common.CliErrors;
 import io.moldau.cli.common.CliException;
+import io.moldau.cli.common.ExitStatus;
 import io.moldau.cli.dev.fault.FaultRules;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -55,6 +58,15 @@ public final class TestCluster implements AutoCloseable {
             throw e;
         }
         client = new ControlClient(layout.controlClientSettings());
+    }
+
+    /// Fails for the misspelled settings about which the nodes would only warn.
+    public void rejectMisspelledSettings() {
+        try {
+            MisspelledSettings.reject(layout.nodes().getFirst().settings());
+        } catch (InvalidSettingException invalid) {
+            throw new CliException(ExitStatus.BAD_SETTING, invalid.getMessage());
+        }
     }
 
     /// Returns when every node serves requests and knows all others. The caller must close the
