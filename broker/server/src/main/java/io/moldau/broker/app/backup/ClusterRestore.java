@@ -157,7 +157,7 @@ public final class ClusterRestore {
 
     private void begin(BackupService backups, RestoreProgress progress)
             throws InterruptedException {
-        progress.onWaiting("the check of the backup");
+        progress.onWaiting("the object store, to check the backup");
         String obstacle;
         try {
             var planned = backups.plan(options.request(settings.current())).get();
