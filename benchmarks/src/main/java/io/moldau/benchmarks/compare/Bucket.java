@@ -21,16 +21,10 @@ import java.util.stream.IntStream;
 
 /// Lists and downloads the objects of a store without a node.
 record Bucket(ObjectStore store) {
-    private static final int PAGE_OBJECTS = 1_000;
 
     List<StoredObject> list() throws IOException {
         var objects = new ArrayList<StoredObject>();
-        for (boolean more = true; more; ) {
-            var page =
-                    store.list("", objects.isEmpty() ? "" : objects.getLast().key(), PAGE_OBJECTS);
-            objects.addAll(page.objects());
-            more = page.more();
-        }
+        store.forEach("", objects::add);
         return objects;
     }
 

@@ -1,29 +1,22 @@
 package io.moldau.chaos.store;
 
-import io.moldau.broker.objectstore.ObjectPage;
 import java.io.IOException;
+import java.util.LongSummaryStatistics;
 
 /// The segment objects in a bucket, including those of uploads that were never committed.
 public record StoredSegments(long objects, long bytes) {
-    private static final int PAGE_OBJECTS = 1_000;
 
     public static StoredSegments in(S3Server server, String prefix) throws IOException {
-        long objects = 0;
-        long bytes = 0;
+        var sizes = new LongSummaryStatistics();
         try (var store = server.open(prefix)) {
-            var afterKey = "";
-            ObjectPage page;
-            do {
-                page = store.list("", afterKey, PAGE_OBJECTS);
-                for (var object : page.objects()) {
-                    afterKey = object.key();
-                    if (afterKey.endsWith(".segment")) {
-                        objects++;
-                        bytes += object.sizeBytes();
-                    }
-                }
-            } while (page.more());
+            store.forEach(
+                    "",
+                    object -> {
+                        if (object.key().endsWith(".segment")) {
+                            sizes.accept(object.sizeBytes());
+                        }
+                    });
         }
-        return new StoredSegments(objects, bytes);
+        return new StoredSegments(sizes.getCount(), sizes.getSum());
     }
 }

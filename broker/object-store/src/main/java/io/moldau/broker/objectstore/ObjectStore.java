@@ -12,6 +12,17 @@ import java.nio.ByteBuffer;
 /// A failure of the store is a [StoreException]. A write that failed may still take effect, even
 /// after the call has returned.
 public interface ObjectStore extends AutoCloseable {
+    /// The largest page that S3 returns.
+    int PAGE_OBJECTS = 1_000;
+
+    interface Visitor {
+        void visit(StoredObject object) throws IOException;
+    }
+
+    interface Condition {
+        boolean test(StoredObject object) throws IOException;
+    }
+
     /// Writes or replaces an object. Readers see all of it or none, and it is durable on return.
     ///
     /// @throws IOException that of `content`, unchanged, or a [StoreException]
@@ -29,6 +40,31 @@ public interface ObjectStore extends AutoCloseable {
     ///
     /// @param afterKey the last key of the previous page, or "" for the first page
     ObjectPage list(String prefix, String afterKey, int limit) throws IOException;
+
+    /// Visits the objects whose keys start with `prefix`, in ascending order.
+    default void forEach(String prefix, Visitor visitor) throws IOException {
+        visitUntil(
+                prefix,
+                object -> {
+                    visitor.visit(object);
+                    return false;
+                });
+    }
+
+    /// Like [#forEach], but ends at the first object for which `isLast` returns true.
+    default void visitUntil(String prefix, Condition isLast) throws IOException {
+        var after = "";
+        for (boolean more = true; more; ) {
+            var page = list(prefix, after, PAGE_OBJECTS);
+            for (var object : page.objects()) {
+                if (isLast.test(object)) {
+                    return;
+                }
+                after = object.key();
+            }
+            more = page.more();
+        }
+    }
 
     @Override
     void close();

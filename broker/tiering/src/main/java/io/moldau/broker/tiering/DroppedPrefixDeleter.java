@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /// Deletes the objects of topics that are deleted or no longer tiered. The live broker with the
@@ -16,7 +17,6 @@ import org.jspecify.annotations.Nullable;
 /// An upload may have been in flight, so each prefix is emptied again after a delay. Only then is
 /// it removed from the metadata.
 final class DroppedPrefixDeleter {
-    private static final int PAGE_OBJECTS = 1_000;
 
     private final int nodeId;
     private final TieringContext context;
@@ -74,18 +74,14 @@ final class DroppedPrefixDeleter {
 
     private long deleteAll(String prefix) throws IOException {
         var store = context.reader().store();
-        long count = 0;
-        var after = "";
-        for (boolean more = true; more; ) {
-            var page = store.list(prefix, after, PAGE_OBJECTS);
-            for (var object : page.objects()) {
-                store.delete(object.key());
-                after = object.key();
-                count++;
-            }
-            more = page.more();
-        }
-        return count;
+        var count = new AtomicLong();
+        store.forEach(
+                prefix,
+                object -> {
+                    store.delete(object.key());
+                    count.incrementAndGet();
+                });
+        return count.get();
     }
 
     @Nullable TieringFailure failure() {

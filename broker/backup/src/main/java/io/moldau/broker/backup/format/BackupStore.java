@@ -21,12 +21,7 @@ import java.util.Map;
 /// Reads and writes the objects of one cluster's backups. Every byte that is read is compared with
 /// a checksum that the manifest leads to. Blocks. Thread-safe.
 public record BackupStore(ObjectStore store, BackupKeys keys) {
-    private static final int PAGE_OBJECTS = 1_000;
     private static final long INDEX_CACHE_BYTES = 4L << 20;
-
-    public interface Visitor {
-        void visit(StoredObject object) throws IOException;
-    }
 
     public BackupStore(ObjectStore store, String clusterId) {
         this(store, new BackupKeys(clusterId));
@@ -38,16 +33,8 @@ public record BackupStore(ObjectStore store, BackupKeys keys) {
                 store, keys.clusterId(), INDEX_CACHE_BYTES, BackupException.REMEDY);
     }
 
-    public void list(String prefix, Visitor visitor) throws IOException {
-        var after = "";
-        for (boolean more = true; more; ) {
-            var page = store.list(prefix, after, PAGE_OBJECTS);
-            for (var object : page.objects()) {
-                visitor.visit(object);
-                after = object.key();
-            }
-            more = page.more();
-        }
+    public void list(String prefix, ObjectStore.Visitor visitor) throws IOException {
+        store.forEach(prefix, visitor);
     }
 
     /// Returns the sizes of the objects under a prefix, by key.

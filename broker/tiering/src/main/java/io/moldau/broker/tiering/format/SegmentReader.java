@@ -19,7 +19,6 @@ import org.jspecify.annotations.Nullable;
 /// Finds and reads the segments of one cluster. Every byte is compared with a checksum that the
 /// metadata or an already verified index has. Blocks. Thread-safe.
 public final class SegmentReader {
-    private static final int PAGE_OBJECTS = 1_000;
 
     /// Receives segments in order, and returns true to stop.
     public interface SegmentVisitor {
@@ -250,17 +249,11 @@ public final class SegmentReader {
     /// Lists the segments under the log's prefix, whether they were committed or not.
     public void list(TieredLog log, KeyVisitor visitor) throws IOException {
         var prefix = KeyPrefixes.ofLog(clusterId, log);
-        var after = "";
-        for (boolean more = true; more; ) {
-            var page = store.list(prefix, after, PAGE_OBJECTS);
-            for (var object : page.objects()) {
-                var key = SegmentKey.parse(object.key().substring(prefix.length()));
-                if (key.isPresent() && visitor.visit(key.get(), object)) {
-                    return;
-                }
-                after = object.key();
-            }
-            more = page.more();
-        }
+        store.visitUntil(
+                prefix,
+                object -> {
+                    var key = SegmentKey.parse(object.key().substring(prefix.length()));
+                    return key.isPresent() && visitor.visit(key.get(), object);
+                });
     }
 }

@@ -20,7 +20,6 @@ import org.jspecify.annotations.Nullable;
 /// Finds the partitions of all clusters in a store; see [KeyPrefixes]. It skips the rest of a
 /// partition's keys after each page, so it needs at most about one request per partition.
 public final class StoreCatalog {
-    private static final int PAGE_OBJECTS = 1_000;
     private static final Pattern KEY =
             Pattern.compile("([\\w=-]+)/topics/([\\w-]+)/(\\d{1,18})/(\\d{1,9})/([^/]+)");
 
@@ -44,7 +43,7 @@ public final class StoreCatalog {
         var prefix = clusterId == null ? "" : KeyPrefixes.ofTopics(clusterId);
         var after = "";
         for (boolean more = true; more; ) {
-            var page = store.list(prefix, after, PAGE_OBJECTS);
+            var page = store.list(prefix, after, ObjectStore.PAGE_OBJECTS);
             for (var object : page.objects()) {
                 after = catalog.add(object);
             }
