@@ -42,7 +42,7 @@
     <!-- Test classes run side by side in this many JVMs. -->
     <forkCount>2</forkCount>
     <!-- Many unit tests wait for a timer or an election, so they use more JVMs than the integration tests. -->
-    <test.unit.forks>3</test.unit.forks>
+    <test.unit.forks>4</test.unit.forks>
     <!-- Test processes live for seconds, and the optimizing compiler would use a third of their CPU time. -->
     <test.jit>-XX:TieredStopAtLevel=1</test.jit>
     <maven.build.timestamp.format>yyyyMMddHHmmss</maven.build.timestamp.format>
