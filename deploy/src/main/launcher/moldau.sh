@@ -206,11 +206,12 @@ record_training() {
     return 1
 }
 
-# Writes the file $2 from the training $1.
+# Writes the file $2 from the training $1. It has no machine code, because JDK 25 would run that code even on a
+# processor that lacks its instructions.
 create_cache() {
     # shellcheck disable=SC2086
     "$java_bin" $common $options -XX:AOTMode=create "-XX:AOTConfiguration=$work_dir/$1.config" "-XX:AOTCache=$2" \
-        -Xlog:disable -cp "$self"
+        -XX:-AOTAdapterCaching -Xlog:disable -cp "$self"
 }
 
 # Creates the cache of nodes, $1, and that of the other processes beside it. Writing a cache uses only one processor.
