@@ -2,12 +2,10 @@ package io.moldau.chaos.clients;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.moldau.broker.app.BrokerNode;
-import io.moldau.broker.app.InProcessNodes;
-import io.moldau.broker.net.BoundListener;
 import io.moldau.broker.security.TestKerberosRealm;
-import io.moldau.broker.security.TestUsers;
 import io.moldau.chaos.run.AcceptanceSupport;
+import io.moldau.chaos.run.BrokerProcess;
+import io.moldau.chaos.run.BrokerProcess.Launch;
 import io.moldau.testing.Prerequisites;
 import io.moldau.testing.Tier;
 import java.io.IOException;
@@ -44,7 +42,8 @@ class SaslMatrixIT {
     private static final String KRB5_CONF_PROPERTY = "java.security.krb5.conf";
 
     @TempDir static Path directory;
-    private static BrokerNode node;
+    private static final Map<String, Integer> PORTS = new HashMap<>();
+    private static BrokerProcess node;
     private static TestKerberosRealm realm;
     private static Path userKeytab;
 
@@ -74,7 +73,14 @@ class SaslMatrixIT {
                 Files.readString(directory.resolve("key.pem"))
                         + Files.readString(directory.resolve("ca.pem")));
         var settings = new HashMap<String, String>();
-        settings.put("listeners", "SASL_SSL://127.0.0.1:0,SASL_PLAINTEXT://127.0.0.1:0");
+        PROTOCOLS.forEach(protocol -> PORTS.put(protocol, AcceptanceSupport.freePort()));
+        settings.put(
+                "listeners",
+                PROTOCOLS.stream()
+                        .map(protocol -> protocol + "://" + address(protocol))
+                        .collect(Collectors.joining(",")));
+        settings.put("cluster.listen", "127.0.0.1:0");
+        settings.put("admin.listen", "none");
         settings.put("ssl.keystore.type", "PEM");
         settings.put("ssl.keystore.location", directory.resolve("node.pem").toString());
         settings.put("sasl.enabled.mechanisms", String.join(",", PASSWORD_MECHANISMS));
@@ -90,12 +96,37 @@ class SaslMatrixIT {
                             + " user_shop=secret;");
         }
         settings.put("log.dir", directory.resolve("data").toString());
-        node = InProcessNodes.startNode(settings, List.of(TestUsers.scram("shop", "secret")));
+        node = BrokerProcess.start(launch(settings));
+    }
+
+    private static Launch launch(Map<String, String> settings) {
+        var launch =
+                Launch.bare(
+                        AcceptanceSupport.executable(),
+                        directory,
+                        PORTS.get("SASL_PLAINTEXT"),
+                        realm == null
+                                ? Map.of()
+                                : Map.of(
+                                        "KAFKA_OPTS",
+                                        "-D%s=%s"
+                                                .formatted(
+                                                        KRB5_CONF_PROPERTY,
+                                                        realm.configuration())));
+        for (var setting : settings.entrySet()) {
+            launch = launch.withOverrides(setting.getKey() + "=" + setting.getValue());
+        }
+        return launch.withArguments(
+                "--add-scram=SCRAM-SHA-256=[name=shop,password=secret]",
+                "--add-scram=SCRAM-SHA-512=[name=shop,password=secret]");
+    }
+
+    private static String address(String protocol) {
+        return "127.0.0.1:" + PORTS.get(protocol);
     }
 
     private static void enableKerberos(Map<String, String> settings) throws Exception {
         realm = new TestKerberosRealm(directory.resolve("realm"));
-        System.setProperty(KRB5_CONF_PROPERTY, realm.configuration().toString());
         userKeytab = realm.keytab("shop");
         // Some clients use the advertised address in the service principal; Java uses the host name
         // that it resolves to.
@@ -119,26 +150,25 @@ class SaslMatrixIT {
         if (realm != null) {
             realm.close();
         }
-        System.clearProperty(KRB5_CONF_PROPERTY);
     }
 
     private static List<SaslCase> saslCases(List<String> mechanisms) {
-        return node.listeners().stream()
-                .flatMap(listener ->
-                        mechanisms.stream().map(mechanism -> saslCase(listener, mechanism)))
+        return PROTOCOLS.stream()
+                .flatMap(protocol ->
+                        mechanisms.stream().map(mechanism -> saslCase(protocol, mechanism)))
                 .toList();
     }
 
-    private static SaslCase saslCase(BoundListener listener, String mechanism) {
-        var address = "127.0.0.1:" + listener.port();
+    private static SaslCase saslCase(String protocol, String mechanism) {
+        var address = address(protocol);
         return KERBEROS_MECHANISMS.contains(mechanism)
                 ? new SaslCase(
-                        listener.name(),
+                        protocol,
                         address,
                         mechanism,
                         TestKerberosRealm.qualified("shop"),
                         userKeytab.toString())
-                : new SaslCase(listener.name(), address, mechanism, "shop", "secret");
+                : new SaslCase(protocol, address, mechanism, "shop", "secret");
     }
 
     @Test
