@@ -15,6 +15,10 @@
     <!-- The compression level of the executable, from 1 (fastest) to 9 (smallest). -->
     <moldau.compression>6</moldau.compression>
     <moldau.aot.skip>false</moldau.aot.skip>
+    <moldau.packages.skip>true</moldau.packages.skip>
+    <!-- The AOT caches of the packages: train, none, or the path of an earlier archive that has them. -->
+    <moldau.packages.caches>train</moldau.packages.caches>
+    <moldau.archive.tests.skip>true</moldau.archive.tests.skip>
   </properties>
 
   <dependencies>
@@ -205,6 +209,62 @@
               <skip>${moldau.aot.skip}</skip>
             </configuration>
           </execution>
+          <!-- The Java runtime of the packages. -->
+          <execution>
+            <id>runtime</id>
+            <phase>package</phase>
+            <goals><goal>exec</goal></goals>
+            <configuration>
+              <executable>${java.command}</executable>
+              <arguments>
+                <argument>-XX:TieredStopAtLevel=1</argument>
+                <argument>-XX:+UseSerialGC</argument>
+                <argument>${project.basedir}/src/main/packaging/LinkRuntime.java</argument>
+                <argument>${project.build.directory}/runtime</argument>
+              </arguments>
+              <skip>${moldau.packages.skip}</skip>
+            </configuration>
+          </execution>
+          <!-- The software bill of materials of the executable and the runtime. -->
+          <execution>
+            <id>sbom</id>
+            <phase>package</phase>
+            <goals><goal>exec</goal></goals>
+            <configuration>
+              <executable>${java.command}</executable>
+              <arguments>
+                <argument>-XX:TieredStopAtLevel=1</argument>
+                <argument>-XX:+UseSerialGC</argument>
+                <argument>${project.basedir}/src/main/packaging/WriteSbom.java</argument>
+                <argument>${project.version}</argument>
+                <argument>${moldau.executable}</argument>
+                <argument>${project.build.directory}/runtime</argument>
+                <argument>${settings.localRepository}</argument>
+                <classpath/>
+                <argument>${project.build.directory}/moldau.cdx.json</argument>
+              </arguments>
+              <skip>${moldau.packages.skip}</skip>
+            </configuration>
+          </execution>
+          <!-- The archive, the Debian package and the checksums. -->
+          <execution>
+            <id>packages</id>
+            <phase>package</phase>
+            <goals><goal>exec</goal></goals>
+            <configuration>
+              <executable>${project.basedir}/src/main/packaging/build-packages</executable>
+              <workingDirectory>${project.basedir}/..</workingDirectory>
+              <arguments>
+                <argument>${project.version}</argument>
+                <argument>${moldau.executable}</argument>
+                <argument>${project.build.directory}/runtime</argument>
+                <argument>${project.build.directory}/moldau.cdx.json</argument>
+                <argument>${moldau.packages.caches}</argument>
+                <argument>${project.build.directory}/packages</argument>
+              </arguments>
+              <skip>${moldau.packages.skip}</skip>
+            </configuration>
+          </execution>
           <execution>
             <id>list-skipped-tests</id>
             <phase>post-integration-test</phase>
@@ -245,6 +305,75 @@
   </build>
 
   <profiles>
+    <!-- Also builds the packages with a runtime, in target/packages. The longer tiers build and test them. -->
+    <profile>
+      <id>packages</id>
+      <properties><moldau.packages.skip>false</moldau.packages.skip></properties>
+    </profile>
+    <profile>
+      <id>full</id>
+      <properties>
+        <moldau.packages.skip>false</moldau.packages.skip>
+        <moldau.archive.tests.skip>false</moldau.archive.tests.skip>
+      </properties>
+    </profile>
+    <profile>
+      <id>night</id>
+      <properties>
+        <moldau.packages.skip>false</moldau.packages.skip>
+        <moldau.archive.tests.skip>false</moldau.archive.tests.skip>
+      </properties>
+    </profile>
+    <!-- Repeats, with the unpacked archive, the tests that load parts of the runtime by name. Inactive if tests are selected. -->
+    <profile>
+      <id>archive-tests</id>
+      <activation><property><name>!it.test</name></property></activation>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.codehaus.mojo</groupId>
+            <artifactId>exec-maven-plugin</artifactId>
+            <executions>
+              <!-- Into another directory than the one in which the caches were trained. -->
+              <execution>
+                <id>unpack-archive</id>
+                <phase>pre-integration-test</phase>
+                <goals><goal>exec</goal></goals>
+                <configuration>
+                  <executable>sh</executable>
+                  <workingDirectory>${project.build.directory}</workingDirectory>
+                  <arguments>
+                    <argument>-c</argument>
+                    <argument>rm -rf unpacked; mkdir unpacked; tar -xzf packages/*.tar.gz -C unpacked --strip-components=1</argument>
+                  </arguments>
+                  <skip>${moldau.archive.tests.skip}</skip>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-failsafe-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>archive</id>
+                <goals><goal>integration-test</goal><goal>verify</goal></goals>
+                <configuration>
+                  <test>SaslMatrixIT,AuthenticationPluginsIT,JmxIT,AotCacheIT</test>
+                  <skip>${moldau.archive.tests.skip}</skip>
+                  <reportsDirectory>${project.build.directory}/archive-reports</reportsDirectory>
+                  <summaryFile>${project.build.directory}/archive-reports/failsafe-summary.xml</summaryFile>
+                  <systemPropertyVariables>
+                    <moldau.executable>${project.build.directory}/unpacked/lib/moldau</moldau.executable>
+                    <moldau.work>${project.build.directory}/acceptance/archive</moldau.work>
+                  </systemPropertyVariables>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
     <!-- Inactive in the quick build, which has no tests. -->
     <profile>
       <id>tests</id>

@@ -1,13 +1,19 @@
-# The image of one Moldau node. Build it from the repository root after `./mvnw package`:
+# The image of one Moldau node. Build it from the repository root after `./mvnw package -Ppackages -DskipTests`:
 #   docker build -f deploy/container/Dockerfile -t moldau .
-FROM eclipse-temurin:25-jre
+FROM debian:13-slim
 
 # The data directory is Kafka's default, so that the volumes of a Compose file written for Kafka still apply.
 RUN useradd --uid 1001 --no-create-home moldau && mkdir /tmp/kafka-logs && chown moldau /tmp/kafka-logs
 
-COPY deploy/target/moldau /usr/local/bin/moldau
-COPY deploy/target/moldau.aot /usr/local/bin/moldau.aot
-COPY deploy/target/moldau-tools.aot /usr/local/bin/moldau-tools.aot
+# Unpacking keeps the executable's modification time, without which the JVM ignores the AOT caches.
+ADD deploy/target/packages/moldau-*.tar.gz /opt/
+# Scripts for the apache/kafka and Bitnami images call the tools by their absolute paths.
+RUN ln -s /opt/moldau-* /opt/moldau \
+    && ln -s /opt/moldau/bin/* /usr/local/bin/ \
+    && for tool in jcmd jfr keytool; do ln -s /opt/moldau/lib/moldau-runtime/bin/$tool /usr/local/bin/; done \
+    && mkdir -p /opt/kafka /opt/bitnami/kafka \
+    && ln -s /opt/moldau/bin /opt/kafka/bin \
+    && ln -s /opt/moldau/bin /opt/bitnami/kafka/bin
 COPY deploy/container/entrypoint /usr/local/bin/moldau-entrypoint
 # The start script of the apache/kafka image, which Testcontainers runs.
 COPY deploy/container/kafka-run /etc/kafka/docker/run

@@ -95,9 +95,11 @@ class KafkaContainerIT {
                         CHECKOUT.resolve(words[1]),
                         inImage(words[2]),
                         StandardCopyOption.COPY_ATTRIBUTES);
-            } else if (line.startsWith("COPY deploy/target/moldau ")) {
+            } else if (line.startsWith("ADD deploy/target/packages/")) {
+                // ContainerImageIT unpacks the archive.
                 Files.createSymbolicLink(
-                        inImage(words[2]), Path.of(System.getProperty("moldau.executable")));
+                        inImage("/usr/local/bin/moldau"),
+                        Path.of(System.getProperty("moldau.executable")));
             } else if (line.startsWith("ENTRYPOINT ")) {
                 entryPoint =
                         inImage("/usr/local/bin/" + words[1].replaceAll("[\\[\\]\"]", ""))
