@@ -2,6 +2,7 @@ package io.moldau.cli;
 
 import io.moldau.broker.logging.Logging;
 import io.moldau.cli.admin.AclsCommand;
+import io.moldau.cli.admin.ApplyCommand;
 import io.moldau.cli.admin.ClientsCommand;
 import io.moldau.cli.admin.ClusterCommand;
 import io.moldau.cli.admin.ConfigsCommand;
@@ -93,6 +94,7 @@ public final class Main implements Callable<Integer>, CliSessionProvider {
                     "top",
                     "users",
                     "acls",
+                    "apply",
                     "link",
                     "strays",
                     "remote",
@@ -156,6 +158,7 @@ public final class Main implements Callable<Integer>, CliSessionProvider {
             case "top" -> new TopCommand();
             case "users" -> new UsersCommand();
             case "acls" -> new AclsCommand();
+            case "apply" -> new ApplyCommand();
             case "check" -> new ConfigCheckCommand();
             case "import" -> new KafkaImportCommand();
             case "recover" -> new RecoverCommand();

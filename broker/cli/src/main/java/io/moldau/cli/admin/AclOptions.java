@@ -74,7 +74,7 @@ final class AclOptions {
             return resources;
         }
 
-        private static void add(List<Resource> resources, ResourceType type, String name) {
+        static void add(List<Resource> resources, ResourceType type, String name) {
             if (name != null) {
                 resources.add(new Resource(type, name));
             }
@@ -185,7 +185,7 @@ final class AclOptions {
         return name.indexOf(':') < 0 ? "User:" + name : name;
     }
 
-    private static AclOperation operation(String name) {
+    static AclOperation operation(String name) {
         return Arrays.stream(AclOperation.values())
                 .filter(operation -> operation.code() > AclOperation.ANY.code())
                 .filter(operation ->

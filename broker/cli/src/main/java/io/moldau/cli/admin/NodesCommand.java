@@ -32,7 +32,8 @@ import picocli.CommandLine.Parameters;
             NodesCommand.Add.class,
             NodesCommand.Remove.class,
             NodesCommand.Drain.class,
-            NodesCommand.Replace.class
+            NodesCommand.Replace.class,
+            CheckRemovalCommand.class
         })
 public final class NodesCommand extends CommandGroup {
     private static final int REMOVAL_ATTEMPTS_MAX = 20;

@@ -34,7 +34,7 @@ import picocli.CommandLine.Parameters;
         })
 public final class UsersCommand extends CommandGroup {
     /// A new user gets both mechanisms, so that any SCRAM client can authenticate.
-    private static final List<ScramMechanism> ALL_MECHANISMS =
+    static final List<ScramMechanism> ALL_MECHANISMS =
             List.of(ScramMechanism.SCRAM_SHA_256, ScramMechanism.SCRAM_SHA_512);
 
     /// Returns an empty list if the user does not exist.
@@ -46,7 +46,7 @@ public final class UsersCommand extends CommandGroup {
                 .toList();
     }
 
-    private static void upsertCredentials(
+    static void upsertCredentials(
             String name, String password, List<ScramMechanism> mechanisms, Admin admin)
             throws Exception {
         var alterations = new ArrayList<UserScramCredentialAlteration>();

@@ -21,6 +21,7 @@ final class SslEngineSettings {
 
     private static final String KEY = "ssl.keystore.key";
     private static final String LOCATION = "ssl.keystore.location";
+    private static final String KEY_LOCATION = "ssl.keystore.key.location";
     private static final ConfigDef TYPES = new ConfigDef().withClientSslSupport();
 
     private final Map<String, String> text;
@@ -54,7 +55,7 @@ final class SslEngineSettings {
     }
 
     List<Path> files() {
-        return Stream.of(LOCATION, "ssl.truststore.location")
+        return Stream.of(LOCATION, KEY_LOCATION, "ssl.truststore.location")
                 .filter(text::containsKey)
                 .map(name -> Path.of(text.get(name).strip()))
                 .toList();
@@ -77,7 +78,14 @@ final class SslEngineSettings {
             typed.put(KEY, new Password(PemKeys.toPkcs8(text.get(KEY))));
         } else if (typed.get(LOCATION) instanceof String file) {
             var pem = Files.readString(Path.of(file), StandardCharsets.ISO_8859_1);
-            var converted = PemKeys.toPkcs8(pem);
+            var keyFile = text.get(KEY_LOCATION);
+            var key =
+                    keyFile == null
+                            ? ""
+                            : "\n"
+                                    + Files.readString(
+                                            Path.of(keyFile.strip()), StandardCharsets.ISO_8859_1);
+            var converted = PemKeys.toPkcs8(pem + key);
             if (!converted.equals(pem)) {
                 typed.remove(LOCATION);
                 typed.put(KEY, new Password(converted));

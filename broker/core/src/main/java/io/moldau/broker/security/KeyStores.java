@@ -23,6 +23,8 @@ import org.jspecify.annotations.Nullable;
 
 /// Prepares and checks the key stores that Kafka's `ssl.*` settings describe.
 public final class KeyStores {
+    static final String KEY_LOCATION = "ssl.keystore.key.location";
+
     private static final String KEY = "ssl.keystore.key";
     private static final String CHAIN = "ssl.keystore.certificate.chain";
     private static final String KEY_PASSWORD = "ssl.key.password";
@@ -44,7 +46,12 @@ public final class KeyStores {
             throws IOException, GeneralSecurityException {
         var result = new HashMap<>(settings);
         if ("PEM".equals(settings.get("ssl.keystore.type"))) {
-            inlineFile(result, "ssl.keystore.location", KEY, CHAIN);
+            if (result.get(KEY_LOCATION) instanceof String file && !file.isBlank()) {
+                inlineFile(result, KEY_LOCATION, KEY);
+                inlineFile(result, "ssl.keystore.location", CHAIN);
+            } else {
+                inlineFile(result, "ssl.keystore.location", KEY, CHAIN);
+            }
             normalizeCertificates(result, CHAIN);
             if (result.get(KEY) instanceof Password text) {
                 var password =

@@ -35,7 +35,7 @@ public final class ListenerTls implements AutoCloseable {
     private static final Logger LOGGER = LoggerFactory.getLogger(ListenerTls.class);
 
     private static final List<String> FILES =
-            List.of("ssl.keystore.location", "ssl.truststore.location");
+            List.of("ssl.keystore.location", KeyStores.KEY_LOCATION, "ssl.truststore.location");
 
     /// @param certificates those of the private keys; empty if a plug-in does not expose them
     private record Loaded(SslEngineFactory factory, List<X509Certificate> certificates) {}

@@ -63,14 +63,46 @@ class ListenerTlsTest {
                 .isEqualTo(1); // It was issued moments ago for two days.
     }
 
+    @Test
+    void reloadsACertificateWhoseKeyIsInItsOwnFile(@TempDir Path directory) throws Exception {
+        // given
+        var authority = new TestCertificateAuthority(directory);
+        authority.pem("node");
+        var key = directory.resolve("node.key");
+        var tls =
+                tls(
+                        Map.of(
+                                "listeners",
+                                "SSL://:0",
+                                "ssl.keystore.type",
+                                "PEM",
+                                "ssl.keystore.location",
+                                directory.resolve("node.crt").toString(),
+                                "ssl.keystore.key.location",
+                                key.toString()));
+
+        // when
+        authority.pem("node", 9);
+        Files.setLastModifiedTime(key, FileTime.fromMillis(1));
+        tls.refresh();
+
+        // then
+        assertThat(tls.validity().orElseThrow().daysLeft()).isEqualTo(8);
+    }
+
     private static ListenerTls tls(Path file) {
-        var config =
-                BrokerConfig.load(
-                        SettingSources.of(
-                                Map.of(
-                                        "listeners", "SSL://:0",
-                                        "ssl.keystore.type", "PEM",
-                                        "ssl.keystore.location", file.toString())));
+        return tls(
+                Map.of(
+                        "listeners",
+                        "SSL://:0",
+                        "ssl.keystore.type",
+                        "PEM",
+                        "ssl.keystore.location",
+                        file.toString()));
+    }
+
+    private static ListenerTls tls(Map<String, String> settings) {
+        var config = BrokerConfig.load(SettingSources.of(settings));
         var listener =
                 ListenerSecurity.of(
                         config.listeners().getFirst(),

@@ -22,6 +22,10 @@ public final class TlsSettings {
                                             + " key. If the file changes, new connections use it within"
                                             + " a second.")
                             .perBroker(),
+                    optionalString(
+                                    "ssl.keystore.key.location",
+                                    "The PEM file with the private key, if the PEM file of ssl.keystore.location has only the certificates, as with tls.key and tls.crt of a Kubernetes secret. Both are reloaded. Kafka does not have this setting.")
+                            .perBroker(),
                     ofString(
                                     "ssl.keystore.type",
                                     "JKS",

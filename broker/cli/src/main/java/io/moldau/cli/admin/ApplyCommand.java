@@ -1,0 +1,233 @@
+package io.moldau.cli.admin;
+
+import io.moldau.broker.config.SettingUnits;
+import io.moldau.cli.admin.ClusterResources.Topic;
+import io.moldau.cli.common.AlterConfigOps;
+import io.moldau.cli.common.CliErrors;
+import io.moldau.cli.common.CliException;
+import io.moldau.cli.common.ClientOptions;
+import io.moldau.cli.common.DurationConverter;
+import io.moldau.cli.common.ExitStatus;
+import io.moldau.cli.common.Lookups;
+import io.moldau.cli.common.MoldauCommand;
+import io.moldau.cli.common.PasswordSource;
+import io.moldau.cli.text.Words;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.clients.admin.NewPartitions;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.admin.TopicDescription;
+import org.apache.kafka.common.acl.AccessControlEntryFilter;
+import org.apache.kafka.common.acl.AclBinding;
+import org.apache.kafka.common.acl.AclBindingFilter;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.acl.AclPermissionType;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.errors.InvalidReplicationFactorException;
+import org.apache.kafka.common.errors.RetriableException;
+import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
+import org.apache.kafka.common.resource.ResourcePatternFilter;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/// Makes a cluster match a [ClusterResources] file. Every step may be repeated, and none deletes
+/// records.
+@Command(
+        name = "apply",
+        description = {
+            "Create or update the topics, users and ACLs that a JSON file lists.",
+            "Topics and users that it does not list are not changed."
+        })
+public final class ApplyCommand extends MoldauCommand {
+    private static final Duration RETRY_BACKOFF = Duration.ofSeconds(1);
+
+    @Parameters(paramLabel = "FILE", description = "the topics and users")
+    private Path file;
+
+    @Option(
+            names = "--wait",
+            paramLabel = "SECONDS",
+            description =
+                    "retry for up to this long while the cluster is unreachable or has too few brokers",
+            converter = DurationConverter.Seconds.class)
+    private double waitSeconds;
+
+    @Mixin private ClientOptions client;
+
+    private List<Topic> topics;
+    private final Map<String, String> passwordsByUser = new LinkedHashMap<>();
+    private final Map<String, List<AclBinding>> aclsByPrincipal = new LinkedHashMap<>();
+
+    @Override
+    protected int run() throws Exception {
+        load(ClusterResources.read(file));
+        long deadlineNanos =
+                System.nanoTime() + TimeUnit.MILLISECONDS.toNanos((long) (waitSeconds * 1000));
+        var reported = "";
+        while (true) {
+            try (var admin = client.admin()) {
+                apply(admin);
+                return ExitStatus.OK;
+            } catch (CliException | ExecutionException failure) {
+                if (!isTemporary(failure) || deadlineNanos - System.nanoTime() <= 0) {
+                    throw failure;
+                }
+                var reason = CliErrors.toCliException(failure).getMessage();
+                if (!reason.equals(reported)) {
+                    printNotice("Waiting. " + reason);
+                    reported = reason;
+                }
+                Thread.sleep(RETRY_BACKOFF);
+            }
+        }
+    }
+
+    /// Only the check of the connection throws a [CliException] with the status `FAILURE`.
+    private static boolean isTemporary(Exception failure) {
+        return failure instanceof CliException checked
+                ? checked.exitStatus() == ExitStatus.FAILURE
+                : failure.getCause() instanceof RetriableException
+                        || failure.getCause() instanceof InvalidReplicationFactorException;
+    }
+
+    /// Reads and checks everything that needs no cluster, before the first change.
+    private void load(ClusterResources resources) {
+        topics = resources.topics();
+        for (var topic : topics) {
+            var _ = newTopic(topic);
+        }
+        for (var user : resources.users()) {
+            if (user.passwordFile() != null) {
+                var source =
+                        new PasswordSource(
+                                file.resolveSibling(user.passwordFile()), "", "passwordFile");
+                passwordsByUser.put(user.name(), source.readNew(user.name(), Map.of()));
+            }
+            if (user.acls() != null) {
+                var acls =
+                        user.acls().stream()
+                                .flatMap(acl -> acl.bindings(user.principal()).stream());
+                aclsByPrincipal.put(user.principal(), acls.distinct().toList());
+            }
+        }
+    }
+
+    private static NewTopic newTopic(Topic topic) {
+        var factor =
+                Optional.ofNullable(topic.replicationFactor())
+                        .map(count -> (short) Math.clamp(count, 0, Short.MAX_VALUE));
+        return new NewTopic(topic.name(), Optional.ofNullable(topic.partitions()), factor)
+                .configs(SettingUnits.toPlain(topic.config()));
+    }
+
+    private void apply(Admin admin) throws Exception {
+        for (var topic : topics) {
+            var wanted = newTopic(topic);
+            var existing =
+                    Lookups.find(
+                            Lookups.topic(admin, topic.name()),
+                            UnknownTopicOrPartitionException.class);
+            if (existing.isEmpty()) {
+                admin.createTopics(List.of(wanted)).all().get();
+                report("Created the topic %s.".formatted(topic.name()));
+            } else {
+                resize(admin, existing.get(), wanted);
+                configure(admin, wanted);
+            }
+        }
+        for (var acls : aclsByPrincipal.entrySet()) {
+            replaceAcls(admin, acls.getKey(), acls.getValue());
+        }
+        for (var user : passwordsByUser.entrySet()) {
+            UsersCommand.upsertCredentials(
+                    user.getKey(), user.getValue(), UsersCommand.ALL_MECHANISMS, admin);
+            report("Set the password of %s.".formatted(user.getKey()));
+        }
+    }
+
+    private void resize(Admin admin, TopicDescription existing, NewTopic wanted) throws Exception {
+        var name = wanted.name();
+        int partitions = existing.partitions().size();
+        if (wanted.numPartitions() > partitions) {
+            admin.createPartitions(Map.of(name, NewPartitions.increaseTo(wanted.numPartitions())))
+                    .all()
+                    .get();
+            report(
+                    "Added %s to %s."
+                            .formatted(
+                                    Words.count(wanted.numPartitions() - partitions, "partition"),
+                                    name));
+        } else if (wanted.numPartitions() > 0 && wanted.numPartitions() < partitions) {
+            printNotice(
+                    "moldau: %s keeps its %s partitions, because partitions cannot be removed."
+                            .formatted(name, partitions));
+        }
+        int factor = wanted.replicationFactor();
+        if (factor > 0
+                && existing.partitions().stream()
+                        .noneMatch(partition -> partition.replicas().size() == factor)) {
+            printNotice(
+                    "moldau: %s keeps its replication factor; change it with: moldau topics alter %s --replication-factor %s"
+                            .formatted(name, name, factor));
+        }
+    }
+
+    private void configure(Admin admin, NewTopic wanted) throws Exception {
+        var current = Lookups.config(admin, ConfigResource.Type.TOPIC, wanted.name()).get();
+        var changed = new LinkedHashMap<>(wanted.configs());
+        for (var entry : current.entries()) {
+            if (entry.source() == ConfigEntry.ConfigSource.DYNAMIC_TOPIC_CONFIG) {
+                changed.remove(entry.name(), entry.value());
+            }
+        }
+        if (!changed.isEmpty()) {
+            var topic = new ConfigResource(ConfigResource.Type.TOPIC, wanted.name());
+            admin.incrementalAlterConfigs(Map.of(topic, AlterConfigOps.of(changed, List.of())))
+                    .all()
+                    .get();
+            report("Set %s of %s.".formatted(String.join(", ", changed.keySet()), wanted.name()));
+        }
+    }
+
+    /// Adds before it removes, so that a user keeps the access that both lists give.
+    private void replaceAcls(Admin admin, String principal, List<AclBinding> wanted)
+            throws Exception {
+        var entries =
+                new AccessControlEntryFilter(
+                        principal, null, AclOperation.ANY, AclPermissionType.ANY);
+        var existing =
+                admin.describeAcls(new AclBindingFilter(ResourcePatternFilter.ANY, entries))
+                        .values()
+                        .get();
+        var missing = new ArrayList<>(wanted);
+        missing.removeAll(existing);
+        if (!missing.isEmpty()) {
+            admin.createAcls(missing).all().get();
+            report("Added %s for %s.".formatted(Words.count(missing.size(), "ACL"), principal));
+        }
+        var surplus =
+                existing.stream()
+                        .filter(acl -> !wanted.contains(acl))
+                        .map(AclBinding::toFilter)
+                        .toList();
+        if (!surplus.isEmpty()) {
+            admin.deleteAcls(surplus).all().get();
+            report("Removed %s for %s.".formatted(Words.count(surplus.size(), "ACL"), principal));
+        }
+    }
+
+    private void report(String line) {
+        session().out().println(line);
+    }
+}

@@ -1,0 +1,139 @@
+package io.moldau.cli.admin;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.moldau.broker.app.BrokerNode;
+import io.moldau.broker.app.InProcessNodes;
+import io.moldau.cli.CommandResult;
+import io.moldau.cli.common.ExitStatus;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class ApplyCommandTest {
+    @TempDir static Path directory;
+    private static BrokerNode node;
+
+    @BeforeAll
+    static void start() throws IOException {
+        Files.writeString(directory.resolve("password"), "secret\n");
+        node =
+                InProcessNodes.startNode(
+                        Map.of(
+                                "log.dir", directory.resolve("data").toString(),
+                                "authorizer.class.name",
+                                        "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
+                                "super.users", "User:ANONYMOUS"));
+    }
+
+    @AfterAll
+    static void stop() {
+        node.close();
+    }
+
+    private static CommandResult run(String line) {
+        return CommandResult.of(line + " -b 127.0.0.1:" + node.listeners().getFirst().port());
+    }
+
+    private static Path file(String json) throws IOException {
+        return Files.writeString(directory.resolve("resources.json"), json.replace('\'', '"'));
+    }
+
+    private static CommandResult apply(String json) throws IOException {
+        return run("apply " + file(json));
+    }
+
+    @Test
+    void createsATopicOnce() throws IOException {
+        var json =
+                "{'topics': [{'name': 'once', 'partitions': 2, 'config': {'retention.ms': '1h'}}]}";
+
+        assertThat(apply(json).assertSuccess()).isEqualTo("Created the topic once.\n");
+        assertThat(apply(json).assertSuccess()).isEmpty();
+        assertThat(run("topics describe once").text()).contains("retention.ms=3600000");
+    }
+
+    @Test
+    void addsPartitionsAndSettingsAndKeepsTheOtherSettings() throws IOException {
+        run("topics create grown -p 1 -c retention.ms=5 -c segment.ms=60000").assertSuccess();
+
+        apply("{'topics': [{'name': 'grown', 'partitions': 3, 'config': {'retention.ms': 7}}]}")
+                .assertSuccess();
+
+        assertThat(run("topics describe grown").text())
+                .contains("retention.ms=7", "segment.ms=60000");
+        assertThat(run("topics list").text()).containsPattern("grown +3 ");
+    }
+
+    @Test
+    void reportsTheChangesThatItDoesNotMake() throws IOException {
+        run("topics create kept -p 2").assertSuccess();
+
+        var result =
+                apply("{'topics': [{'name': 'kept', 'partitions': 1, 'replicationFactor': 2}]}");
+
+        assertThat(result.assertSuccess())
+                .contains("keeps its 2 partitions", "topics alter kept --replication-factor 2");
+    }
+
+    @Test
+    void replacesTheAclsOfOnlyTheUsersThatListAcls() throws IOException {
+        run("acls allow --principal shop --operation Read,Write --topic orders").assertSuccess();
+        run("acls allow --principal audit --operation Write --topic orders").assertSuccess();
+
+        apply(
+                        """
+                        {'users': [
+                          {'name': 'audit', 'passwordFile': 'password'},
+                          {'name': 'shop', 'acls': [
+                            {'topic': 'orders', 'operations': ['Read']},
+                            {'group': 'x-', 'prefixed': true, 'deny': true, 'host': '127.0.0.2', 'operations': ['All']}]}]}
+                        """)
+                .assertSuccess();
+
+        assertThat(run("acls list --principal shop").text())
+                .containsPattern("orders +Literal +User:shop +Allow +Read")
+                .containsPattern("x- +Prefixed +User:shop +Deny +All +127.0.0.2")
+                .doesNotContain("Write");
+        assertThat(run("acls list --principal audit").text()).contains("Write");
+        assertThat(run("users list").text()).contains("audit").doesNotContain("shop");
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            quoteCharacter = '"',
+            textBlock =
+                    """
+                    {'name': 'a', 'acl': []}                                     | There is no field 'acl'
+                    {'name': 'a'}, {'name': 'a'}                                 | listed twice
+                    {'name': 'a', 'passwordFile': 'missing'}                     | There is no file
+                    {'name': 'a', 'acls': [{'operations': ['Read']}]}            | exactly one of
+                    {'name': 'a', 'acls': [{'topic': 't', 'operations': ['X']}]} | Unknown operation X
+                    """)
+    void anInvalidFileChangesNothing(String users, String message) throws IOException {
+        var result = apply("{'topics': [{'name': 'unwanted'}], 'users': [" + users + "]}");
+
+        assertThat(result.status()).isEqualTo(ExitStatus.USAGE);
+        assertThat(result.text()).contains(message);
+        assertThat(run("topics list").text()).doesNotContain("unwanted");
+    }
+
+    @Test
+    void waitsForEnoughBrokersUntilTheDeadline() throws IOException {
+        var result =
+                run(
+                        "apply --wait 1 "
+                                + file("{'topics': [{'name': 'wide', 'replicationFactor': 3}]}"));
+
+        assertThat(result.status()).isEqualTo(ExitStatus.FAILURE);
+        assertThat(result.text()).startsWith("Waiting. ").contains("\nmoldau: ");
+    }
+}
