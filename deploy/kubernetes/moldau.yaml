@@ -1,13 +1,46 @@
-# Three nodes as a StatefulSet. Clients use moldau:9092, or moldau.NAMESPACE.svc:9092 from other namespaces.
+# Generated from deploy/helm/moldau; CONTRIBUTING.md has the command. See docs/kubernetes.md.
+#
+# Three nodes without TLS or users. Clients use moldau:9092, or moldau.NAMESPACE.svc:9092 from other namespaces.
+# Set `image`, and create the secret before the first start, so that no other pod can join the cluster:
+#   kubectl create secret generic moldau --from-literal=cluster-secret=$(openssl rand -hex 32)
 #   kubectl apply -f deploy/kubernetes/moldau.yaml
-# The first three pods bootstrap the cluster. Increase `replicas` to add nodes.
+# Increase `replicas` to add nodes. Drain the nodes before you lower it: nothing in this file checks that.
+---
+apiVersion: policy/v1
+kind: PodDisruptionBudget
+metadata:
+  name: moldau
+  labels:
+    app: "moldau"
+    app.kubernetes.io/name: moldau
+    app.kubernetes.io/instance: "moldau"
+spec:
+  maxUnavailable: 1
+  selector:
+    matchLabels:
+      app: "moldau"
+---
+apiVersion: v1
+kind: ServiceAccount
+metadata:
+  name: moldau
+  labels:
+    app: "moldau"
+    app.kubernetes.io/name: moldau
+    app.kubernetes.io/instance: "moldau"
+automountServiceAccountToken: false
+---
 apiVersion: v1
 kind: Service
 metadata:
   name: moldau
-  labels: {app: moldau}
+  labels:
+    app: "moldau"
+    app.kubernetes.io/name: moldau
+    app.kubernetes.io/instance: "moldau"
 spec:
-  selector: {app: moldau}
+  selector:
+    app: "moldau"
   ports:
     - {name: kafka, port: 9092}
 ---
@@ -16,74 +49,104 @@ apiVersion: v1
 kind: Service
 metadata:
   name: moldau-nodes
-  labels: {app: moldau}
+  labels:
+    app: "moldau"
+    app.kubernetes.io/name: moldau
+    app.kubernetes.io/instance: "moldau"
 spec:
   clusterIP: None
   publishNotReadyAddresses: true
-  selector: {app: moldau}
+  selector:
+    app: "moldau"
   ports:
     - {name: kafka, port: 9092}
     - {name: cluster, port: 9094}
----
-apiVersion: policy/v1
-kind: PodDisruptionBudget
-metadata:
-  name: moldau
-spec:
-  maxUnavailable: 1
-  selector:
-    matchLabels: {app: moldau}
 ---
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
   name: moldau
+  labels:
+    app: "moldau"
+    app.kubernetes.io/name: moldau
+    app.kubernetes.io/instance: "moldau"
 spec:
   serviceName: moldau-nodes
   replicas: 3
   # The nodes bootstrap the cluster together, so they must start in parallel.
   podManagementPolicy: Parallel
+  persistentVolumeClaimRetentionPolicy: {whenDeleted: Retain, whenScaled: Retain}
   selector:
-    matchLabels: {app: moldau}
+    matchLabels:
+      app: "moldau"
   template:
     metadata:
-      labels: {app: moldau}
-      # For Prometheus's annotation-based pod discovery. `moldau generate alerts` and `… grafana` work with its targets.
-      annotations: {prometheus.io/scrape: "true", prometheus.io/port: "9644"}
+      labels:
+        app: "moldau"
+        app.kubernetes.io/name: moldau
+        app.kubernetes.io/instance: "moldau"
+      annotations:
+        prometheus.io/port: "9644"
+        prometheus.io/scrape: "true"
     spec:
-      # Up to 300 s for the preStop hook, then 60 s for the shutdown.
+      serviceAccountName: moldau
+      # The limit of the preStop hook, and 60 s for the shutdown.
       terminationGracePeriodSeconds: 360
       # The MOLDAU_* variables that Kubernetes injects for the service would be read as settings.
       enableServiceLinks: false
-      securityContext: {runAsUser: 1001, runAsGroup: 1001, fsGroup: 1001}
+      automountServiceAccountToken: false
+      securityContext:
+        fsGroup: 1001
+        fsGroupChangePolicy: OnRootMismatch
+        runAsGroup: 1001
+        runAsNonRoot: true
+        runAsUser: 1001
+        seccompProfile:
+          type: RuntimeDefault
       topologySpreadConstraints:
         - maxSkew: 1
           topologyKey: kubernetes.io/hostname
           whenUnsatisfiable: ScheduleAnyway
           labelSelector:
-            matchLabels: {app: moldau}
+            matchLabels:
+              app: "moldau"
       containers:
         - name: moldau
-          image: moldau
+          image: "moldau"
+          securityContext:
+            allowPrivilegeEscalation: false
+            capabilities:
+              drop:
+              - ALL
+            readOnlyRootFilesystem: true
+          terminationMessagePolicy: FallbackToLogsOnError
+          args:
+            - start
+            - --log-format=json
           env:
             - name: POD_NAME
               valueFrom: {fieldRef: {fieldPath: metadata.name}}
             - name: POD_NAMESPACE
               valueFrom: {fieldRef: {fieldPath: metadata.namespace}}
-            - {name: KAFKA_LOG_DIRS, value: /var/lib/moldau}
-            - {name: KAFKA_LISTENERS, value: "PLAINTEXT://:9092"}
             - {name: KAFKA_ADVERTISED_LISTENERS, value: "PLAINTEXT://$(POD_NAME).moldau-nodes.$(POD_NAMESPACE).svc:9092"}
             - {name: KAFKA_DEFAULT_REPLICATION_FACTOR, value: "3"}
+            - {name: KAFKA_LISTENERS, value: "PLAINTEXT://:9092"}
+            - {name: KAFKA_LOG_DIRS, value: "/var/lib/moldau"}
             - {name: KAFKA_MIN_INSYNC_REPLICAS, value: "2"}
             - {name: KAFKA_OFFSETS_TOPIC_REPLICATION_FACTOR, value: "3"}
             - {name: MOLDAU_CLUSTER_LISTEN, value: ":9094"}
+            # It stays the same when nodes are added.
             - {name: MOLDAU_JOIN, value: "moldau-0.moldau-nodes,moldau-1.moldau-nodes,moldau-2.moldau-nodes"}
-            # Create the secret before the first start, so that no other pod can join the cluster and read its data:
-            #   kubectl create secret generic moldau --from-literal=cluster-secret=$(openssl rand -hex 32)
             - name: MOLDAU_CLUSTER_SECRET
-              valueFrom: {secretKeyRef: {name: moldau, key: cluster-secret, optional: true}}
+              valueFrom:
+                secretKeyRef:
+                  name: "moldau"
+                  key: cluster-secret
+                  optional: true
             # The kubelet probes from outside the pod.
             - {name: MOLDAU_ADMIN_LISTEN, value: ":9644"}
+            # For the commands that `kubectl exec` runs.
+            - {name: MOLDAU_BOOTSTRAP, value: "moldau.$(POD_NAMESPACE).svc:9092"}
           ports:
             - {name: kafka, containerPort: 9092}
             - {name: cluster, containerPort: 9094}
@@ -118,10 +181,17 @@ spec:
             httpGet: {path: /readyz, port: admin}
             periodSeconds: 5
           resources:
-            requests: {cpu: 500m, memory: 1Gi}
-            limits: {memory: 2Gi}
+            limits:
+              memory: 2Gi
+            requests:
+              cpu: 500m
+              memory: 1Gi
           volumeMounts:
             - {name: data, mountPath: /var/lib/moldau}
+            # The JVM unpacks the native libraries there.
+            - {name: tmp, mountPath: /tmp}
+      volumes:
+        - {name: tmp, emptyDir: {}}
   volumeClaimTemplates:
     - metadata:
         name: data

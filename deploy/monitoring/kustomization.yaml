@@ -1,6 +1,7 @@
 # Monitors the nodes of deploy/kubernetes/moldau.yaml with the Prometheus Operator and Grafana, as installed by the
 # kube-prometheus-stack chart:
 #   kubectl apply -k deploy/monitoring
+# With Moldau's Helm chart, use its `monitoring` values instead.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 # The chart's release name. The Prometheus Operator selects only resources with this label.

@@ -3,6 +3,7 @@ package io.moldau.chaos.watch;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.moldau.chaos.run.NetworkNamespace;
 import io.moldau.testing.Prerequisites;
 import io.moldau.testing.Tier;
 import java.nio.file.Files;

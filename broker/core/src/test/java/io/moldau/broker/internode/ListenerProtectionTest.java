@@ -343,6 +343,16 @@ public class ListenerProtectionTest {
     }
 
     @Test
+    void theKeyOfAListenerMayBeInItsOwnFile() {
+        var separate =
+                certificate("one").replace("one.pem", "one.crt")
+                        + "ssl.keystore.key.location="
+                        + keys.resolve("one.key");
+
+        assertAccepted(node(MUTUAL, separate), serve(node(MUTUAL, separate)));
+    }
+
+    @Test
     void tlsWithoutClientAuthenticationNeedsACertificateOnlyIfClientsAuthenticate() {
         var withoutCertificate = node(explicit("foreign.crt", "foreign.key"));
         var saslClients = "listeners=INTERNAL://:9092,OUT://:9095\n" + internal("SSL,OUT:SASL_SSL");

@@ -10,7 +10,8 @@ import java.nio.file.Path;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
-/// The files in `deploy/monitoring` match the output of `moldau generate`.
+/// The files in `deploy/monitoring`, and their copies in the Helm chart, match the output of
+/// `moldau generate`.
 class DeployedMonitoringFilesTest {
     private static final Path DIRECTORY = Checkout.path("deploy", "monitoring");
     private static final String RULES =
@@ -49,6 +50,16 @@ class DeployedMonitoringFilesTest {
         assertDeployed(
                 "rules.yaml",
                 RULES + MonitoredNodeFixture.outputOf("generate", "alerts").indent(2));
+    }
+
+    @Test
+    void theFilesOfTheHelmChartAreCurrent() throws IOException {
+        assertDeployed(
+                "../helm/moldau/files/alerts.yml",
+                MonitoredNodeFixture.outputOf("generate", "alerts"));
+        assertDeployed(
+                "../helm/moldau/files/dashboard.json",
+                MonitoredNodeFixture.outputOf("generate", "grafana"));
     }
 
     @Test

@@ -1,4 +1,4 @@
-package io.moldau.chaos.watch;
+package io.moldau.chaos.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 
 /// A network namespace without a connection to the machine's network. It belongs to a new user
 /// namespace, so it needs no root privileges, and exists until it is closed.
-final class NetworkNamespace implements AutoCloseable {
+public final class NetworkNamespace implements AutoCloseable {
     private static final List<String> HOLD =
             List.of("sh", "-c", "ip link set lo up && echo ready && exec cat");
 
@@ -22,7 +22,7 @@ final class NetworkNamespace implements AutoCloseable {
     private final Path directory;
     private final List<Process> started = new ArrayList<>();
 
-    record Result(int status, String output) {}
+    public record Result(int status, String output) {}
 
     private NetworkNamespace(List<String> prefix, Path directory) throws IOException {
         this.directory = directory;
@@ -37,12 +37,12 @@ final class NetworkNamespace implements AutoCloseable {
     }
 
     /// @param directory receives the output of the commands
-    static NetworkNamespace create(Path directory) throws IOException {
+    public static NetworkNamespace create(Path directory) throws IOException {
         return new NetworkNamespace(List.of("unshare", "-rn"), directory);
     }
 
     /// Creates a second namespace, and connects the two with a virtual cable.
-    NetworkNamespace connect(String ownAddress, String otherAddress) throws Exception {
+    public NetworkNamespace connect(String ownAddress, String otherAddress) throws Exception {
         var other = new NetworkNamespace(inside(List.of("unshare", "-n")), directory);
         started.add(other.holder);
         var link =
@@ -64,6 +64,37 @@ final class NetworkNamespace implements AutoCloseable {
                 link.status() == 0, "the kernel must support veth devices: " + link.output());
         configure(ownAddress);
         other.configure(otherAddress);
+        return other;
+    }
+
+    /// Gives this namespace an address on a bridge, for [#attach].
+    public void addBridge(String address) throws Exception {
+        var result =
+                run(
+                        Map.of(),
+                        List.of(
+                                "sh",
+                                "-c",
+                                "ip link add lan type bridge && ip address add %s/24 dev lan && ip link set lan up"
+                                        .formatted(address)));
+        Prerequisites.require(
+                result.status() == 0, "the kernel must support bridges: " + result.output());
+    }
+
+    /// Creates a namespace on this one's bridge. The caller closes it.
+    public NetworkNamespace attach(String address) throws Exception {
+        var other = new NetworkNamespace(inside(List.of("unshare", "-n")), directory);
+        long pid = other.holder.pid();
+        var link =
+                run(
+                        Map.of(),
+                        List.of(
+                                "sh",
+                                "-c",
+                                "ip link add v%s type veth peer name cable netns %s && ip link set v%s master lan up"
+                                        .formatted(pid, pid, pid)));
+        assertThat(link.status()).as(link.output()).isZero();
+        other.configure(address);
         return other;
     }
 
@@ -93,7 +124,7 @@ final class NetworkNamespace implements AutoCloseable {
     }
 
     /// Starts a process, which is killed when the namespace is closed.
-    Process start(Map<String, String> environment, List<String> command, Path output)
+    public Process start(Map<String, String> environment, List<String> command, Path output)
             throws IOException {
         var builder =
                 new ProcessBuilder(inside(command))
@@ -105,7 +136,7 @@ final class NetworkNamespace implements AutoCloseable {
         return started.getLast();
     }
 
-    Result run(Map<String, String> environment, List<String> command) throws Exception {
+    public Result run(Map<String, String> environment, List<String> command) throws Exception {
         var output = Files.createTempFile(directory, "command", ".log");
         var process = start(environment, command, output);
         assertThat(process.waitFor(2, TimeUnit.MINUTES)).as("%s ends", command).isTrue();

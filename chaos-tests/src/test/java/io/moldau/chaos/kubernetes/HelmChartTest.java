@@ -1,0 +1,155 @@
+package io.moldau.chaos.kubernetes;
+
+import static io.moldau.chaos.kubernetes.Tool.CHART;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.moldau.chaos.run.AcceptanceSupport;
+import io.moldau.testing.Tier;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/// Renders the chart without an API server.
+class HelmChartTest {
+    private static final String HEADER =
+            """
+            # Generated from deploy/helm/moldau; CONTRIBUTING.md has the command. See docs/kubernetes.md.
+            #
+            # Three nodes without TLS or users. Clients use moldau:9092, or moldau.NAMESPACE.svc:9092 from other namespaces.
+            # Set `image`, and create the secret before the first start, so that no other pod can join the cluster:
+            #   kubectl create secret generic moldau --from-literal=cluster-secret=$(openssl rand -hex 32)
+            #   kubectl apply -f deploy/kubernetes/moldau.yaml
+            # Increase `replicas` to add nodes. Drain the nodes before you lower it: nothing in this file checks that.
+            """;
+
+    private Tool helm;
+
+    @BeforeEach
+    void findHelm(@TempDir Path directory) {
+        helm = Tool.helm(directory);
+    }
+
+    private Tool.Result secured(String options) throws Exception {
+        return helm.run(
+                "template moldau",
+                CHART,
+                "-f",
+                Tool.example("secured"),
+                "--set image=moldau " + options);
+    }
+
+    @Test
+    void theChartPassesLint() throws Exception {
+        for (var values :
+                new Path[] {
+                    CHART.resolve("values.yaml"),
+                    Tool.example("secured"),
+                    Tool.example("single-node")
+                }) {
+            var result =
+                    helm.run(
+                            "lint --strict --kube-version 1.35.0 --set image=moldau",
+                            CHART,
+                            "-f",
+                            values);
+
+            // Lint only logs a failed check of the templates.
+            assertThat(result.assertSuccess() + result.err())
+                    .doesNotContainIgnoringCase("fail:")
+                    .doesNotContain("WARN", "funcMap");
+        }
+    }
+
+    /// The secret stays optional in the manifest, because clusters of its earlier versions may have
+    /// none. `-Dmoldau.docs.write` regenerates it.
+    @Test
+    void thePlainManifestIsCurrent() throws Exception {
+        var rendered =
+                helm.run(
+                                "template moldau --no-hooks --set image=moldau,cluster.secretOptional=true",
+                                CHART)
+                        .assertSuccess();
+        var expected = HEADER + rendered.replaceAll("(?m)^(# Source: .*)?\n", "");
+        var manifest = AcceptanceSupport.checkout().resolve("deploy/kubernetes/moldau.yaml");
+        if (System.getProperty("moldau.docs.write") != null) {
+            Files.writeString(manifest, expected);
+        }
+
+        assertThat(manifest).content().isEqualTo(expected);
+    }
+
+    @Test
+    void theChartHasTheVersionOfMoldau() throws Exception {
+        var pom = Files.readString(AcceptanceSupport.checkout().resolve("pom.xml"));
+        var version =
+                Pattern.compile("<version>(.*)</version>")
+                        .matcher(pom)
+                        .results()
+                        .findFirst()
+                        .orElseThrow();
+
+        assertThat(CHART.resolve("Chart.yaml"))
+                .content()
+                .contains("\nversion: " + version.group(1) + "\n");
+    }
+
+    @Test
+    void everyMetricOfTheRulesIsRestrictedToTheRelease() throws Exception {
+        var rules = secured("-n prod -s templates/monitoring.yaml").assertSuccess();
+        var expressions =
+                Pattern.compile("(?s)expr:(.*?)\n +(for|labels):")
+                        .matcher(rules)
+                        .results()
+                        .map(found -> found.group(1))
+                        .toList();
+
+        assertThat(expressions)
+                .hasSizeGreaterThan(20)
+                .allSatisfy(expression -> {
+                    assertThat(expression).contains("{job=\"prod/moldau\"").doesNotContain("}{");
+                    assertThat(expression.replaceAll("\\w+\\{job=\"prod/moldau\"[^}]*}", ""))
+                            .doesNotContain("_", "job=");
+                });
+    }
+
+    @Tag(Tier.FULL)
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+                    image=                                                 | image is not set
+                    replica=5                                              | replica
+                    tls.secrets=x                                          | secrets
+                    storage.size=10                                        | size
+                    users[0].name=a,users[0].acls[0].group=g               | acls
+                    podLabels.app=x                                        | invalid propertyName
+                    nameOverride=A.b                                       | set nameOverride
+                    replicas=2                                             | lower than cluster.initialNodes
+                    scaleDown.from=3                                       | earlier scale-down
+                    settings.listeners=x                                   | settings has listeners
+                    settings.admin\\.tls=true                              | settings has admin.tls
+                    auth.adminSecret=                                      | without authentication
+                    users[0].name=admin                                    | has the admin user
+                    topics[0].name=t,topics[0].replicationFactor=4         | more replicas than
+                    objectStore.url=                                       | is tiered
+                    tls.secret=                                            | open to anyone
+                    external.host=kafka.example.com                        | its own advertised host
+                    external.host=,external.hosts={a,b}                    | one host for each pod
+                    external.type=NodePort,external.sourceRanges={10.0.0.0/8} | would not restrict
+                    rack.topologyKey=example.com/row                       | would have no rack
+                    backup.keySecret=                                      | need a key
+                    backup.restore.id=x                                    | a restore needs
+                    monitoring.podMonitor=false                            | set monitoring.podMonitor
+                    networkPolicy.admin=null                               | would block Prometheus
+                    """)
+    void invalidValuesAreRejected(String values, String message) throws Exception {
+        assertThat(secured("--set " + values).assertFailure()).contains(message);
+    }
+}

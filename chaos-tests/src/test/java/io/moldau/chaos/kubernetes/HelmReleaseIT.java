@@ -1,0 +1,227 @@
+package io.moldau.chaos.kubernetes;
+
+import static io.moldau.chaos.kubernetes.Tool.CHART;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.moldau.chaos.run.AcceptanceSupport;
+import io.moldau.testing.Tier;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.awaitility.core.ThrowingRunnable;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/// Installs and upgrades the chart against a real API server. No pod runs, so the test sets the
+/// result of each job's pod; [ChartPodsIT] runs their commands.
+@Tag(Tier.FULL)
+@Timeout(600)
+class HelmReleaseIT {
+    /// The API server lacks the Prometheus Operator's resource types, and is older than 1.35.
+    private static final String SECURED =
+            "-n secured --set image=moldau,monitoring.podMonitor=false,monitoring.rules=false,rack.podLabel=topology.kubernetes.io/zone";
+
+    private static final String UNCONFIRMED = "would stop nodes that can hold records";
+
+    private static Path directory;
+    private static ControlPlane controlPlane;
+    private static Tool helm;
+    private static Tool kubectl;
+
+    private final List<String> jobs = new ArrayList<>();
+
+    @BeforeAll
+    static void start() throws Exception {
+        directory =
+                Files.createDirectories(
+                        AcceptanceSupport.cleanDirectory(
+                                AcceptanceSupport.workDirectory().resolve("helm-release")));
+        controlPlane = new ControlPlane(directory);
+        helm = Tool.helm(directory);
+        kubectl = Tool.kubernetes("kubectl", directory);
+        controlPlane.start();
+    }
+
+    @AfterAll
+    static void stop() {
+        controlPlane.close();
+    }
+
+    @Test
+    void aReleaseGrowsWithoutRestartsAndShrinksOnlyWhenConfirmedAndChecked() throws Exception {
+        kubectl.run("create namespace secured").assertSuccess();
+        kubectl.run("label namespace secured pod-security.kubernetes.io/enforce=restricted")
+                .assertSuccess();
+        eventually(() ->
+                assertThat(kubectl.run("run plain --image=moldau -n secured").assertFailure())
+                        .contains("violates PodSecurity"));
+
+        assertThat(upgrade("replicas=3", "Succeeded").assertSuccess())
+                .contains("security.protocol=SASL_SSL");
+        assertThat(jobs).containsExactly("apply");
+        awaitPods(3);
+        var revision = statefulSet("secured", ".status.updateRevision");
+        assertThatAPodGetsTheZoneOfItsMachine();
+
+        upgrade("replicas=4", "Succeeded").assertSuccess();
+        assertThat(jobs).containsExactly("check-scale-down", "apply");
+        awaitPods(4);
+        assertThat(statefulSet("secured", ".status.updateRevision")).isEqualTo(revision);
+
+        // With lookup; without it; without Helm; and by the job.
+        assertThat(upgrade("replicas=3", "Succeeded").assertFailure())
+                .contains(UNCONFIRMED, "scaleDown.from=4");
+        var rendered =
+                helm.run(
+                                "template moldau -s templates/statefulset.yaml",
+                                CHART,
+                                "-f",
+                                Tool.example("secured"),
+                                SECURED)
+                        .assertSuccess();
+        assertThat(
+                        kubectl.run(
+                                        "apply -n secured -f",
+                                        Files.writeString(
+                                                directory.resolve("three.yaml"), rendered))
+                                .assertFailure())
+                .contains(UNCONFIRMED);
+        assertThat(kubectl.run("scale statefulset moldau -n secured --replicas=0").assertFailure())
+                .contains(UNCONFIRMED);
+        assertThat(upgrade("replicas=3,scaleDown.from=4", "Failed").assertFailure())
+                .contains("check-scale-down");
+        assertThat(finishJobs(helm.start("rollback moldau 1 -n secured"), "Failed").assertFailure())
+                .contains("check-scale-down");
+        assertThat(statefulSet("secured", ".spec.replicas")).isEqualTo("4");
+        // Helm leaves a refused rollback pending, until a rollback to the running revision.
+        finishJobs(helm.start("rollback moldau 2 -n secured"), "Succeeded").assertSuccess();
+
+        upgrade("replicas=3,scaleDown.from=4,settings.num\\.partitions=2", "Succeeded")
+                .assertSuccess();
+        awaitPods(3);
+        assertThat(statefulSet("secured", ".status.updateRevision")).isNotEqualTo(revision);
+
+        // The volume of the fourth pod outlasts the scale-down and the release.
+        helm.run("uninstall moldau -n secured").assertSuccess();
+        assertThat(upgrade("replicas=3", "Succeeded").assertFailure())
+                .contains("the volume claim data-moldau-3");
+    }
+
+    @Test
+    void theEarlierManifestIsReplacedByTheCurrentOneAndThenByTheChart() throws Exception {
+        var earlier =
+                AcceptanceSupport.checkout()
+                        .resolve("chaos-tests/src/test/resources/kubernetes/moldau-0.2.0.yaml");
+        kubectl.run("create namespace plain").assertSuccess();
+        kubectl.run("apply -n plain -f", earlier).assertSuccess();
+        var variables = variables();
+        var identity = identity();
+
+        kubectl.run("apply -n plain -f", CHART.resolve("../../kubernetes/moldau.yaml"))
+                .assertSuccess();
+        assertThat(variables()).containsAll(variables);
+        assertThat(identity()).isEqualTo(identity);
+
+        helm.run(
+                        "install moldau -n plain --take-ownership --force-conflicts --set image=moldau",
+                        CHART)
+                .assertSuccess();
+        assertThat(identity()).isEqualTo(identity);
+
+        // The documented way to larger volumes keeps the pods.
+        var enlarge = "upgrade moldau -n plain --no-hooks --set image=moldau,storage.size=20Gi";
+        var pods = "get pods -n plain -o jsonpath={..metadata.uid}";
+        eventually(() -> assertThat(kubectl.run(pods).out().split(" ", -1)).hasSize(3));
+        assertThat(helm.run(enlarge, CHART).assertFailure()).contains("Forbidden");
+        var before = kubectl.run(pods).assertSuccess();
+        kubectl.run("delete statefulset moldau -n plain --cascade=orphan").assertSuccess();
+        helm.run(enlarge, CHART).assertSuccess();
+        assertThat(kubectl.run(pods).assertSuccess()).isEqualTo(before);
+    }
+
+    private static List<String> variables() throws Exception {
+        return List.of(
+                statefulSet("plain", ".spec.template.spec.containers[0].env[*]").split(" ", -1));
+    }
+
+    private static String identity() throws Exception {
+        return statefulSet(
+                "plain",
+                ".metadata.uid}{.spec.volumeClaimTemplates}{..volumeMounts[?(@.name==\"data\")]");
+    }
+
+    private static void assertThatAPodGetsTheZoneOfItsMachine() throws Exception {
+        var node =
+                """
+                {"apiVersion": "v1", "kind": "Node", "metadata": {"name": "machine", "labels": {"topology.kubernetes.io/zone": "north"}}}
+                """;
+        var binding =
+                """
+                {"apiVersion": "v1", "kind": "Binding", "metadata": {"name": "moldau-0"}, "target": {"kind": "Node", "name": "machine"}}
+                """;
+        kubectl.run("create -f", Files.writeString(directory.resolve("node.json"), node))
+                .assertSuccess();
+        kubectl.run(
+                        "create --raw /api/v1/namespaces/secured/pods/moldau-0/binding -f",
+                        Files.writeString(directory.resolve("binding.json"), binding))
+                .assertSuccess();
+        assertThat(kubectl.run("get pod moldau-0 -n secured --show-labels").out())
+                .contains("topology.kubernetes.io/zone=north");
+    }
+
+    private Tool.Result upgrade(String values, String phaseOfJobs) throws Exception {
+        var started =
+                helm.start(
+                        "upgrade --install moldau",
+                        CHART,
+                        "-f",
+                        Tool.example("secured"),
+                        SECURED,
+                        "--set " + values);
+        return finishJobs(started, phaseOfJobs);
+    }
+
+    /// Gives the pods of the hooks a final phase until Helm exits, and lists them in [#jobs].
+    private Tool.Result finishJobs(Tool.Started started, String phase) throws Exception {
+        jobs.clear();
+        eventually(() -> {
+            var pending =
+                    kubectl.run(
+                            "get pods -l app=moldau-job --field-selector status.phase=Pending -o name -n secured");
+            for (var pod : pending.assertSuccess().lines().toList()) {
+                kubectl.run(
+                                "patch %s -n secured --subresource status --type merge -p {\"status\":{\"phase\":\"%s\"}}"
+                                        .formatted(pod, phase))
+                        .assertSuccess();
+                jobs.add(pod.replaceAll("pod/moldau-|-\\w+$", ""));
+            }
+            assertThat(started.process().isAlive()).as("Helm is running").isFalse();
+        });
+        return started.await();
+    }
+
+    private static void awaitPods(int count) {
+        eventually(() ->
+                assertThat(kubectl.run("get pods -l app=moldau -o name -n secured").out())
+                        .hasLineCount(count));
+    }
+
+    private static String statefulSet(String namespace, String path) throws Exception {
+        return kubectl.run(
+                        "get statefulset moldau -n %s -o jsonpath={%s}".formatted(namespace, path))
+                .assertSuccess();
+    }
+
+    private static void eventually(ThrowingRunnable assertion) {
+        await().atMost(Duration.ofMinutes(2))
+                .pollDelay(Duration.ZERO)
+                .pollInterval(Duration.ofMillis(500))
+                .untilAsserted(assertion);
+    }
+}

@@ -1,0 +1,132 @@
+# Three nodes as a StatefulSet. Clients use moldau:9092, or moldau.NAMESPACE.svc:9092 from other namespaces.
+#   kubectl apply -f deploy/kubernetes/moldau.yaml
+# The first three pods bootstrap the cluster. Increase `replicas` to add nodes.
+apiVersion: v1
+kind: Service
+metadata:
+  name: moldau
+  labels: {app: moldau}
+spec:
+  selector: {app: moldau}
+  ports:
+    - {name: kafka, port: 9092}
+---
+# Per-pod DNS names, published before the pods are ready because the nodes must reach each other to become ready.
+apiVersion: v1
+kind: Service
+metadata:
+  name: moldau-nodes
+  labels: {app: moldau}
+spec:
+  clusterIP: None
+  publishNotReadyAddresses: true
+  selector: {app: moldau}
+  ports:
+    - {name: kafka, port: 9092}
+    - {name: cluster, port: 9094}
+---
+apiVersion: policy/v1
+kind: PodDisruptionBudget
+metadata:
+  name: moldau
+spec:
+  maxUnavailable: 1
+  selector:
+    matchLabels: {app: moldau}
+---
+apiVersion: apps/v1
+kind: StatefulSet
+metadata:
+  name: moldau
+spec:
+  serviceName: moldau-nodes
+  replicas: 3
+  # The nodes bootstrap the cluster together, so they must start in parallel.
+  podManagementPolicy: Parallel
+  selector:
+    matchLabels: {app: moldau}
+  template:
+    metadata:
+      labels: {app: moldau}
+      # For Prometheus's annotation-based pod discovery. `moldau generate alerts` and `… grafana` work with its targets.
+      annotations: {prometheus.io/scrape: "true", prometheus.io/port: "9644"}
+    spec:
+      # Up to 300 s for the preStop hook, then 60 s for the shutdown.
+      terminationGracePeriodSeconds: 360
+      # The MOLDAU_* variables that Kubernetes injects for the service would be read as settings.
+      enableServiceLinks: false
+      securityContext: {runAsUser: 1001, runAsGroup: 1001, fsGroup: 1001}
+      topologySpreadConstraints:
+        - maxSkew: 1
+          topologyKey: kubernetes.io/hostname
+          whenUnsatisfiable: ScheduleAnyway
+          labelSelector:
+            matchLabels: {app: moldau}
+      containers:
+        - name: moldau
+          image: moldau
+          env:
+            - name: POD_NAME
+              valueFrom: {fieldRef: {fieldPath: metadata.name}}
+            - name: POD_NAMESPACE
+              valueFrom: {fieldRef: {fieldPath: metadata.namespace}}
+            - {name: KAFKA_LOG_DIRS, value: /var/lib/moldau}
+            - {name: KAFKA_LISTENERS, value: "PLAINTEXT://:9092"}
+            - {name: KAFKA_ADVERTISED_LISTENERS, value: "PLAINTEXT://$(POD_NAME).moldau-nodes.$(POD_NAMESPACE).svc:9092"}
+            - {name: KAFKA_DEFAULT_REPLICATION_FACTOR, value: "3"}
+            - {name: KAFKA_MIN_INSYNC_REPLICAS, value: "2"}
+            - {name: KAFKA_OFFSETS_TOPIC_REPLICATION_FACTOR, value: "3"}
+            - {name: MOLDAU_CLUSTER_LISTEN, value: ":9094"}
+            - {name: MOLDAU_JOIN, value: "moldau-0.moldau-nodes,moldau-1.moldau-nodes,moldau-2.moldau-nodes"}
+            # Create the secret before the first start, so that no other pod can join the cluster and read its data:
+            #   kubectl create secret generic moldau --from-literal=cluster-secret=$(openssl rand -hex 32)
+            - name: MOLDAU_CLUSTER_SECRET
+              valueFrom: {secretKeyRef: {name: moldau, key: cluster-secret, optional: true}}
+            # The kubelet probes from outside the pod.
+            - {name: MOLDAU_ADMIN_LISTEN, value: ":9644"}
+          ports:
+            - {name: kafka, containerPort: 9092}
+            - {name: cluster, containerPort: 9094}
+            - {name: admin, containerPort: 9644}
+          lifecycle:
+            # A pod is ready before its replicas have caught up, so a rolling update must not stop the next one until
+            # /safe-to-stop agrees. A node that is starting or does not respond stops at once. The wait is limited because
+            # a partition with a single replica is never safe to stop. The arguments are the admin port and that limit.
+            preStop:
+              exec:
+                command:
+                  - bash
+                  - -c
+                  - |
+                    unsafe() {
+                      exec 3<>"/dev/tcp/127.0.0.1/$1" || return 1
+                      printf 'GET /safe-to-stop HTTP/1.0\r\n\r\n' >&3
+                      timeout 10 cat <&3 | grep -q '"safe": *false'
+                    }
+                    while [ "$SECONDS" -lt "$2" ] && unsafe "$1"; do sleep 1; done
+                  - wait-until-safe
+                  - "9644"
+                  - "300"
+          startupProbe:
+            httpGet: {path: /livez, port: admin}
+            periodSeconds: 1
+            failureThreshold: 300
+          livenessProbe:
+            httpGet: {path: /livez, port: admin}
+            periodSeconds: 10
+          readinessProbe:
+            httpGet: {path: /readyz, port: admin}
+            periodSeconds: 5
+          resources:
+            requests: {cpu: 500m, memory: 1Gi}
+            limits: {memory: 2Gi}
+          volumeMounts:
+            - {name: data, mountPath: /var/lib/moldau}
+  volumeClaimTemplates:
+    - metadata:
+        name: data
+      spec:
+        accessModes: [ReadWriteOnce]
+        resources:
+          requests:
+            storage: 10Gi

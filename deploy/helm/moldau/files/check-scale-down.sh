@@ -1,0 +1,13 @@
+# The first argument is the DNS name of the first pod that would be removed. The others are those of moldau.
+pod=$1
+shift
+moldau "$@"
+status=$?
+case $status in 0 | 12) exit $status ;; esac
+# 2 means that the name was not found.
+getent hosts "$pod" >/dev/null
+if [ $? != 2 ]; then
+    echo "The pod $pod would be removed, but the cluster could not be asked whether it is drained. Keep the number of replicas." >&2
+    exit 1
+fi
+echo "The cluster could not be asked, but there is no pod $pod, so this is not a scale-down."

@@ -1,0 +1,91 @@
+{{- define "moldau.name" -}}
+{{ .Values.nameOverride | default .Release.Name }}
+{{- end }}
+
+{{- /* Selectors are immutable, so this is the only label that they use. */}}
+{{- define "moldau.selector" -}}
+app: {{ include "moldau.name" . | quote }}
+{{- end }}
+
+{{- /* No label has a version, which would restart the pods at every upgrade of the chart. */}}
+{{- define "moldau.labels" -}}
+{{ include "moldau.selector" . }}
+app.kubernetes.io/name: moldau
+app.kubernetes.io/instance: {{ .Release.Name | quote }}
+{{- end }}
+
+{{- /* The security protocol of both listeners, and the name of the internal one. */}}
+{{- define "moldau.protocol" -}}
+{{ if .Values.auth.adminSecret }}SASL_{{ end }}{{ if .Values.tls.secret }}SSL{{ else }}PLAINTEXT{{ end }}
+{{- end }}
+
+{{- /* The job label of the targets of the PodMonitor. */}}
+{{- define "moldau.prometheusJob" -}}
+{{ .Release.Namespace }}/{{ include "moldau.name" . }}
+{{- end }}
+
+{{- /* A value as a string. Helm reads numbers as floats, which toString would print with an exponent. */}}
+{{- define "moldau.text" -}}
+{{ if kindIs "string" . }}{{ . }}{{ else }}{{ toJson . }}{{ end }}
+{{- end }}
+
+{{- /* The fields that the pods of the nodes and of the jobs share. */}}
+{{- define "moldau.podFields" -}}
+# The MOLDAU_* variables that Kubernetes injects for the service would be read as settings.
+enableServiceLinks: false
+automountServiceAccountToken: false
+{{- range $field, $value := dict "securityContext" .Values.podSecurityContext | merge (pick .Values "imagePullSecrets" "nodeSelector" "tolerations" "priorityClassName") }}
+{{- if $value }}
+{{ toYaml (dict $field $value) }}
+{{- end }}
+{{- end }}
+{{- end }}
+
+{{- define "moldau.containerFields" -}}
+image: {{ .Values.image | quote }}
+{{- with .Values.imagePullPolicy }}
+imagePullPolicy: {{ . }}
+{{- end }}
+{{- with .Values.securityContext }}
+securityContext: {{- toYaml . | nindent 2 }}
+{{- end }}
+terminationMessagePolicy: FallbackToLogsOnError
+{{- end }}
+
+{{- /* The variables with which a moldau command connects as the admin user. They follow POD_NAMESPACE. */}}
+{{- define "moldau.commandEnv" -}}
+- {name: MOLDAU_BOOTSTRAP, value: "{{ include "moldau.name" . }}.$(POD_NAMESPACE).svc:9092"}
+{{- if .Values.tls.secret }}
+- {name: MOLDAU_TRUST, value: "/etc/moldau/tls/{{ .Values.tls.caKey }}"}
+{{- end }}
+{{- if .Values.auth.adminSecret }}
+- {name: MOLDAU_USER, value: {{ .Values.auth.adminUser | quote }}}
+- {name: MOLDAU_USER_PASSWORD_FILE, value: /etc/moldau/admin/password}
+{{- end }}
+{{- end }}
+
+{{- /* The secrets of a node as YAML, by their directory in /etc/moldau. A name is empty if the secret is not used. */}}
+{{- define "moldau.secrets" -}}
+admin: {{ .Values.auth.adminSecret | quote }}
+backup: {{ .Values.backup.keySecret | quote }}
+cluster-tls: {{ .Values.cluster.tlsSecret | quote }}
+external-tls: {{ .Values.external.tlsSecret | quote }}
+store-ca: {{ .Values.objectStore.caSecret | quote }}
+store-credentials: {{ .Values.objectStore.credentialsSecret | quote }}
+tls: {{ .Values.tls.secret | quote }}
+{{- end }}
+
+{{- /*
+The external address of a pod, or only its port if the host is that of the pod's machine. The argument is a list of the
+root context and the pod's ordinal.
+*/}}
+{{- define "moldau.externalAddress" -}}
+{{- $root := first . }}
+{{- $ordinal := last . }}
+{{- with $root.Values.external }}
+{{- $host := replace "{pod}" (printf "%s-%d" (include "moldau.name" $root) $ordinal) .host }}
+{{- if lt $ordinal (len .hosts) }}{{ $host = index .hosts $ordinal }}{{ end }}
+{{- with $host }}{{ . }}:{{ end }}
+{{- if eq .type "NodePort" }}{{ add .firstNodePort $ordinal }}{{ else }}{{ int .port }}{{ end }}
+{{- end }}
+{{- end }}

@@ -1,0 +1,69 @@
+{{- /*
+A hook that runs a command as the admin user. The argument has root, name, hooks, retries and args, and optionally
+files, the sources of the directory /etc/moldau/job. With beforeRelease, the hook needs nothing that may not exist yet.
+*/}}
+{{- define "moldau.job" -}}
+{{- $v := .root.Values }}
+{{- $name := include "moldau.name" .root -}}
+apiVersion: batch/v1
+kind: Job
+metadata:
+  name: {{ $name }}-{{ .name }}
+  labels: {{- include "moldau.labels" .root | nindent 4 }}
+  annotations:
+    helm.sh/hook: {{ .hooks }}
+    helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
+    helm.sh/hook-output-log-policy: hook-failed
+spec:
+  backoffLimit: {{ .retries }}
+  template:
+    metadata:
+      # The services and the disruption budget must not select this pod.
+      labels:
+        app: {{ $name }}-job
+    spec:
+      restartPolicy: Never
+      {{- include "moldau.podFields" .root | nindent 6 }}
+      containers:
+        - name: {{ .name }}
+          {{- include "moldau.containerFields" .root | nindent 10 }}
+          args: {{- toYaml .args | nindent 12 }}
+          env:
+            - name: POD_NAMESPACE
+              valueFrom: {fieldRef: {fieldPath: metadata.namespace}}
+            {{- include "moldau.commandEnv" .root | nindent 12 }}
+          {{- with $v.jobs.resources }}
+          resources: {{- toYaml . | nindent 12 }}
+          {{- end }}
+          volumeMounts:
+            - {name: tmp, mountPath: /tmp}
+            {{- if $v.tls.secret }}
+            - {name: tls, mountPath: /etc/moldau/tls, readOnly: true}
+            {{- end }}
+            {{- if $v.auth.adminSecret }}
+            - {name: admin, mountPath: /etc/moldau/admin, readOnly: true}
+            {{- end }}
+            {{- if .files }}
+            - {name: files, mountPath: /etc/moldau/job, readOnly: true}
+            {{- end }}
+      volumes:
+        - {name: tmp, emptyDir: {}}
+        {{- if $v.tls.secret }}
+        - name: tls
+          secret:
+            secretName: {{ quote $v.tls.secret }}
+            items: [{key: {{ quote $v.tls.caKey }}, path: {{ quote $v.tls.caKey }}}]
+            optional: {{ .beforeRelease | default false }}
+        {{- end }}
+        {{- if $v.auth.adminSecret }}
+        - name: admin
+          secret:
+            secretName: {{ quote $v.auth.adminSecret }}
+            optional: {{ .beforeRelease | default false }}
+        {{- end }}
+        {{- with .files }}
+        - name: files
+          projected:
+            sources: {{- toYaml . | nindent 14 }}
+        {{- end }}
+{{- end }}

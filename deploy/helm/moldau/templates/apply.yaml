@@ -1,0 +1,26 @@
+{{- if or .Values.topics .Values.users }}
+{{- $name := include "moldau.name" . }}
+{{- $files := list (dict "configMap" (dict "name" (printf "%s-apply" $name))) }}
+{{- $users := list }}
+{{- range $index, $user := .Values.users }}
+{{- /* A user without acls loses its ACLs, so that deleting the last one from the values revokes it. */}}
+{{- $entry := dict "name" .name "acls" (.acls | default list) }}
+{{- if .passwordSecret }}
+{{- $file := printf "password-%d" $index }}
+{{- $_ := set $entry "passwordFile" $file }}
+{{- $item := dict "key" (.passwordKey | default "password") "path" $file }}
+{{- $files = append $files (dict "secret" (dict "name" .passwordSecret "items" (list $item))) }}
+{{- end }}
+{{- $users = append $users $entry }}
+{{- end -}}
+apiVersion: v1
+kind: ConfigMap
+metadata:
+  name: {{ $name }}-apply
+  labels: {{- include "moldau.labels" . | nindent 4 }}
+data:
+  resources.json: | {{- dict "topics" .Values.topics "users" $users | toPrettyJson | nindent 4 }}
+---
+{{- $args := list "apply" "/etc/moldau/job/resources.json" (printf "--wait=%d" (int .Values.jobs.waitSeconds)) }}
+{{ include "moldau.job" (dict "root" . "name" "apply" "hooks" "post-install,post-upgrade,post-rollback" "retries" 2 "args" $args "files" $files) }}
+{{- end }}

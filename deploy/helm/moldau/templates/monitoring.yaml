@@ -1,0 +1,54 @@
+{{- $name := include "moldau.name" . }}
+{{- $monitoring := .Values.monitoring }}
+{{- $labels := merge (include "moldau.labels" . | fromYaml) ($monitoring.labels | default dict) }}
+{{- if $monitoring.podMonitor }}
+---
+apiVersion: monitoring.coreos.com/v1
+kind: PodMonitor
+metadata:
+  name: {{ $name }}
+  labels: {{- toYaml $labels | nindent 4 }}
+spec:
+  selector:
+    matchLabels: {{- include "moldau.selector" . | nindent 6 }}
+  podMetricsEndpoints:
+    - port: admin
+      interval: {{ $monitoring.interval }}
+      relabelings:
+        - {targetLabel: job, replacement: {{ include "moldau.prometheusJob" . | quote }}}
+        # A pod's address changes at each restart.
+        - {targetLabel: instance, sourceLabels: [__meta_kubernetes_pod_name]}
+{{- end }}
+{{- if $monitoring.rules }}
+{{- /* Several rules add up all nodes, so every metric is restricted to this release's job. */}}
+{{- $job := include "moldau.prometheusJob" . }}
+{{- $alerts := .Files.Get "files/alerts.yml" | fromYaml }}
+{{- range $alerts.groups }}
+{{- range .rules }}
+{{- $expr := replace `{job="moldau"}` "" .expr }}
+{{- $expr = regexReplaceAll `\b(up|(?:kafka|moldau|process)_\w+)\b` $expr (printf `${1}{job="%s"}` $job) }}
+{{- $_ := set . "expr" (replace "}{" "," $expr) }}
+{{- $_ := set .labels "job" $job }}
+{{- $_ := set .labels "namespace" $.Release.Namespace }}
+{{- end }}
+{{- end }}
+---
+apiVersion: monitoring.coreos.com/v1
+kind: PrometheusRule
+metadata:
+  name: {{ $name }}
+  labels: {{- toYaml $labels | nindent 4 }}
+spec: {{- toYaml $alerts | nindent 2 }}
+{{- end }}
+{{- if $monitoring.dashboard }}
+---
+apiVersion: v1
+kind: ConfigMap
+metadata:
+  name: {{ $name }}-dashboard
+  labels:
+    {{- include "moldau.labels" . | nindent 4 }}
+    grafana_dashboard: "1"
+data:
+  moldau.json: {{ .Files.Get "files/dashboard.json" | quote }}
+{{- end }}

@@ -1,0 +1,24 @@
+{{- $name := include "moldau.name" . -}}
+apiVersion: v1
+kind: Service
+metadata:
+  name: {{ $name }}
+  labels: {{- include "moldau.labels" . | nindent 4 }}
+spec:
+  selector: {{- include "moldau.selector" . | nindent 4 }}
+  ports:
+    - {name: kafka, port: 9092}
+---
+# Per-pod DNS names, published before the pods are ready because the nodes must reach each other to become ready.
+apiVersion: v1
+kind: Service
+metadata:
+  name: {{ $name }}-nodes
+  labels: {{- include "moldau.labels" . | nindent 4 }}
+spec:
+  clusterIP: None
+  publishNotReadyAddresses: true
+  selector: {{- include "moldau.selector" . | nindent 4 }}
+  ports:
+    - {name: kafka, port: 9092}
+    - {name: cluster, port: 9094}

@@ -1,0 +1,177 @@
+# docs/kubernetes.md in Moldau's repository explains these values. The chart creates no secret: every value that ends
+# in "secret" names an existing one in the release's namespace.
+
+# The name of the StatefulSet and the prefix of all other names; by default the release's name. It cannot be changed.
+nameOverride: ""
+
+# Required: the image that you built and pushed, with its tag or digest.
+image: ""
+imagePullPolicy: ""
+imagePullSecrets: []
+
+# The number of nodes. Lowering it needs drained nodes and scaleDown.from.
+replicas: 3
+
+cluster:
+  # The pods that bootstrap the cluster and that later pods contact: 3, or 1 for development. It also determines the
+  # default replication factor and min.insync.replicas.
+  initialNodes: 3
+  # Its key cluster-secret authenticates the nodes to each other. By default, it has the StatefulSet's name.
+  secret: ""
+  # Start without that secret if it does not exist. Any pod can then join the cluster and read its data.
+  secretOptional: false
+  # Its keys tls.crt, tls.key and ca.crt encrypt the traffic between nodes.
+  tlsSecret: ""
+
+scaleDown:
+  # The current number of nodes, to confirm that the pods above `replicas` are drained.
+  from: 0
+  # Let the API server reject every unconfirmed scale-down, also by kubectl. Installing it needs cluster-wide rights.
+  admissionPolicy: false
+
+# Each pod's volume. Kubernetes rejects a change for an existing StatefulSet.
+storage:
+  size: 10Gi
+  className: ""
+
+# Broker settings with plain numbers, such as `log.retention.hours: 72`. Put secret ones into extraEnv.
+settings: {}
+
+tls:
+  # Its keys tls.crt and tls.key enable TLS for clients.
+  secret: ""
+  # The key in that secret with the certificates that the chart's jobs and the commands in the pods trust.
+  caKey: ca.crt
+
+auth:
+  # Its key password is the first password of the admin user. It enables SCRAM and ACLs.
+  adminSecret: ""
+  adminUser: admin
+
+# A job creates or updates these after each installation and upgrade. It deletes no topic and no user.
+#   - {name: orders, partitions: 6, config: {retention.ms: 7d}}
+topics: []
+#   - name: shop
+#     passwordSecret: shop-password   # with the key password
+#     acls: [{topic: orders, operations: [Read, Write]}]
+users: []
+
+# A second listener with one service for each pod, for clients outside Kubernetes. In `host` and in the annotations,
+# {pod} stands for the pod's name.
+external:
+  # NodePort or LoadBalancer; empty for none.
+  type: ""
+  # The advertised host, such as "{pod}.kafka.example.com". With NodePort, the default is the IP address of the pod's machine.
+  host: ""
+  # Instead of `host`: one host for each pod.
+  hosts: []
+  # The port of the load balancers.
+  port: 9095
+  # The node port of the first pod. Each further pod has the next one.
+  firstNodePort: 30092
+  annotations: {}
+  # Local preserves the clients' addresses, which ACLs with a host need.
+  trafficPolicy: Cluster
+  # The CIDR ranges that load balancers and the network policy accept; by default all.
+  sourceRanges: []
+  # Another certificate for this listener than that of tls.secret.
+  tlsSecret: ""
+  # Allow this listener without TLS or without authentication.
+  allowInsecure: false
+
+rack:
+  # Spread the pods over the values of topologyKey, and use each pod's value as its broker.rack.
+  enabled: false
+  topologyKey: topology.kubernetes.io/zone
+  # The label of the pod that has the value. By default it is topologyKey, which Kubernetes 1.35 and later copy from
+  # the machine for the zone and the region.
+  podLabel: ""
+
+# For tiered storage and backups.
+objectStore:
+  # s3://BUCKET/PREFIX, or file:///DIRECTORY on a shared volume of extraVolumes.
+  url: ""
+  region: ""
+  endpoint: ""
+  # Its key credentials is a file like ~/.aws/credentials. For a role, use serviceAccount.annotations instead.
+  credentialsSecret: ""
+  # Its key ca.crt signs the server's certificate.
+  caSecret: ""
+
+backup:
+  # Its key keys has the keys that encrypt the metadata, one on each line. It enables backups.
+  keySecret: ""
+  # The time between scheduled backups; 0 for none.
+  intervalMinutes: 0
+  retentionDays: 7
+  # Start a new cluster from a backup. Remove these values when the restore has ended.
+  restore:
+    # The objectStore.url of the cluster that was backed up.
+    from: ""
+    id: ""
+    sourceCluster: ""
+
+monitoring:
+  # A PodMonitor and a PrometheusRule for the Prometheus Operator.
+  podMonitor: false
+  rules: false
+  interval: 15s
+  # The labels by which Prometheus selects both, such as `release: kube-prometheus-stack`.
+  labels: {}
+  # A ConfigMap for Grafana's dashboard sidecar. One dashboard shows all releases.
+  dashboard: false
+
+networkPolicy:
+  enabled: false
+  # The peers that may reach the client port; by default the pods of this namespace.
+  clients:
+    - podSelector: {}
+  # The peers that may reach the admin endpoint, such as Prometheus.
+  admin: []
+
+podDisruptionBudget:
+  enabled: true
+
+# How long a pod that is to stop waits until the cluster can do without it. A single node should not wait.
+safeToStopSeconds: 300
+# How long the start of the admin endpoint may take.
+startupSeconds: 300
+
+resources:
+  requests: {cpu: 500m, memory: 1Gi}
+  limits: {memory: 2Gi}
+
+jobs:
+  # How long the job for topics and users waits for the cluster.
+  waitSeconds: 600
+  resources:
+    requests: {cpu: 100m, memory: 256Mi}
+    limits: {memory: 768Mi}
+
+serviceAccount:
+  annotations: {}
+
+# These apply to the nodes and the jobs.
+podSecurityContext:
+  runAsNonRoot: true
+  runAsUser: 1001
+  runAsGroup: 1001
+  fsGroup: 1001
+  # The default would change the mode of every file at each start.
+  fsGroupChangePolicy: OnRootMismatch
+  seccompProfile: {type: RuntimeDefault}
+securityContext:
+  allowPrivilegeEscalation: false
+  readOnlyRootFilesystem: true
+  capabilities: {drop: [ALL]}
+nodeSelector: {}
+tolerations: []
+priorityClassName: ""
+
+# These apply to the nodes only.
+podLabels: {}
+podAnnotations: {}
+affinity: {}
+extraEnv: []
+extraVolumes: []
+extraVolumeMounts: []
