@@ -28,7 +28,7 @@ class CodecsTest {
         var notADirectory = Files.writeString(root.resolve("file"), "");
 
         // when
-        var output = run(notADirectory);
+        var output = run(notADirectory, Program.class);
 
         // then
         assertThat(output)
@@ -40,11 +40,28 @@ class CodecsTest {
     }
 
     @Test
+    void aKilledProcessLeavesNoExtractedLibrary() throws Exception {
+        var directory = Files.createDirectory(root.resolve("tmp"));
+
+        assertThat(run(directory, Halting.class)).containsExactly("[]");
+
+        assertThat(directory).isEmptyDirectory();
+    }
+
+    static final class Halting {
+        public static void main(String[] args) {
+            System.out.println(Codecs.problems());
+            Runtime.getRuntime().halt(0);
+        }
+    }
+
+    @Test
     void reportsNoProblemsIfAllCodecsLoad() {
         assertThat(Codecs.problems()).isEmpty();
     }
 
-    private List<String> run(Path snappyTempDirectory) throws IOException, InterruptedException {
+    private List<String> run(Path snappyTempDirectory, Class<?> program)
+            throws IOException, InterruptedException {
         var process =
                 new ProcessBuilder(
                                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
@@ -52,7 +69,7 @@ class CodecsTest {
                                 "-Dorg.xerial.snappy.tempdir=" + snappyTempDirectory,
                                 "-cp",
                                 System.getProperty("java.class.path"),
-                                Program.class.getName(),
+                                program.getName(),
                                 root.resolve("data").toString())
                         .redirectError(ProcessBuilder.Redirect.DISCARD)
                         .start();

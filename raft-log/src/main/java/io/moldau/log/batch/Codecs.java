@@ -1,5 +1,6 @@
 package io.moldau.log.batch;
 
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,17 +22,18 @@ import org.jspecify.annotations.Nullable;
 public final class Codecs {
     private static final Pattern FILE_NAMES = Pattern.compile("^(/\\S+: )+");
 
+    private static final String SNAPPY_DIRECTORY = "org.xerial.snappy.tempdir";
+
     private Codecs() {}
 
     /// A holder class, so that the library is loaded once, on first use.
     private static final class Snappy {
-        static final @Nullable String PROBLEM =
-                tryLoad(Compression.snappy().build(), "org.xerial.snappy.tempdir");
+        static final @Nullable String PROBLEM = loadSnappy();
     }
 
     private static final class Zstd {
         static final @Nullable String PROBLEM =
-                tryLoad(Compression.zstd().build(), "ZstdTempFolder");
+                tryLoad(Compression.zstd().build(), directoryIn("ZstdTempFolder"));
     }
 
     /// Loads the native codecs if necessary, and returns a message for the operator for each one
@@ -52,10 +54,34 @@ public final class Codecs {
         }
     }
 
-    /// @param directoryProperty the library's system property for its extraction directory
+    /// Snappy deletes its extracted library only at a normal exit. It therefore gets a directory of
+    /// its own, which is deleted as soon as the library is loaded.
+    private static @Nullable String loadSnappy() {
+        var codec = Compression.snappy().build();
+        var directory = directoryIn(SNAPPY_DIRECTORY);
+        File own;
+        try {
+            own = Files.createTempDirectory(Path.of(directory), "snappy").toFile();
+        } catch (IOException _) {
+            return tryLoad(codec, directory);
+        }
+        System.setProperty(SNAPPY_DIRECTORY, own.getPath());
+        try {
+            return tryLoad(codec, directory);
+        } finally {
+            System.setProperty(SNAPPY_DIRECTORY, directory);
+            Stream.ofNullable(own.listFiles()).flatMap(Stream::of).forEach(File::delete);
+            own.delete();
+        }
+    }
+
+    /// @param property the library's system property for its extraction directory
+    private static String directoryIn(String property) {
+        return System.getProperty(property, System.getProperty("java.io.tmpdir"));
+    }
+
     @SuppressWarnings("CatchingUnchecked") // A load failure is an Error, possibly wrapped.
-    private static @Nullable String tryLoad(Compression codec, String directoryProperty) {
-        var directory = System.getProperty(directoryProperty, System.getProperty("java.io.tmpdir"));
+    private static @Nullable String tryLoad(Compression codec, String directory) {
         // Check the directory first, because the library may print a stack trace if it fails.
         if (!isUsable(Path.of(directory))) {
             return errorMessage(codec, directory, "the directory is not writable");
