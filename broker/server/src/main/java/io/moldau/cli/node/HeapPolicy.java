@@ -20,6 +20,7 @@ final class HeapPolicy {
 
     private final long roomBytes;
     private Sizing sizing = IDLE;
+    private long previousBytes;
     private int quietSamples = QUIET_SAMPLES_BEFORE_SHRINKING;
 
     HeapPolicy(long heapBytesMax) {
@@ -29,7 +30,10 @@ final class HeapPolicy {
     /// @param allocatedBytes the bytes that were allocated since the previous sample
     /// @param retainedBytes the size of the old generation
     Sizing onSample(long allocatedBytes, long retainedBytes) {
-        if (allocatedBytes >= BUSY_BYTES_PER_SAMPLE) {
+        // A single sample can be a scrape of the metrics, which must not keep the heap large.
+        boolean isBusy = Math.min(previousBytes, allocatedBytes) >= BUSY_BYTES_PER_SAMPLE;
+        previousBytes = allocatedBytes;
+        if (isBusy) {
             quietSamples = 0;
             sizing =
                     new Sizing(

@@ -14,12 +14,12 @@ class HeapPolicyTest {
 
     @Test
     void aBusyNodeWithLittleStateKeepsMostOfItsHeapFree() {
-        assertThat(policy.onSample(100 * MIB, 16 * MIB)).isEqualTo(new Sizing(80, 92, false));
+        assertThat(busyWith(16 * MIB)).isEqualTo(new Sizing(80, 92, false));
     }
 
     @Test
     void aBusyNodeWithMuchStateGetsNoMoreRoom() {
-        assertThat(policy.onSample(100 * MIB, 1024 * MIB)).isEqualTo(HeapPolicy.IDLE);
+        assertThat(busyWith(1024 * MIB)).isEqualTo(HeapPolicy.IDLE);
     }
 
     @Test
@@ -29,11 +29,28 @@ class HeapPolicyTest {
 
     @Test
     void keepsTheRoomDuringAPauseAndThenShrinksOnce() {
-        var busy = policy.onSample(100 * MIB, 16 * MIB);
+        var busy = busyWith(16 * MIB);
 
         assertThat(quietSamples(HeapPolicy.QUIET_SAMPLES_BEFORE_SHRINKING - 1)).containsOnly(busy);
         assertThat(quietSamples(1)).containsExactly(new Sizing(20, 40, true));
         assertThat(quietSamples(100)).containsOnly(HeapPolicy.IDLE);
+    }
+
+    @Test
+    void shrinksAlthoughTheMetricsAreScraped() {
+        busyWith(16 * MIB);
+
+        for (int scrape = 0; scrape < 4; scrape++) {
+            quietSamples(4);
+            policy.onSample(22 * MIB, 16 * MIB);
+        }
+
+        assertThat(quietSamples(1)).containsExactly(HeapPolicy.IDLE);
+    }
+
+    private Sizing busyWith(long retainedBytes) {
+        policy.onSample(100 * MIB, retainedBytes);
+        return policy.onSample(100 * MIB, retainedBytes);
     }
 
     private List<Sizing> quietSamples(int count) {
