@@ -16,6 +16,8 @@
 #   MOLDAU_AOT=off       neither use nor create the caches that shorten startup and warm-up
 
 java_min_version=25
+# The build replaces this with 16 digits of the jar's checksum.
+build_id=0000000000000000
 processors=''
 
 # Sets java_bin and java_id and succeeds if directory $1 contains a supported Java version.
@@ -164,6 +166,15 @@ fuzz_options() {
     limit_inlining
 }
 
+# Succeeds if the cache $1 is complete and was created from this build. JDK 25 does not check that, and would run the
+# classes of another version.
+is_own_cache() {
+    [ -r "$1" ] || return 1
+    { [ "$(tail -c ${#build_id} "$1")" = "$build_id" ]; } 2>/dev/null && return
+    ignored_property=-Dmoldau.cache.ignored=$1
+    return 1
+}
+
 # Sets sharing to the options that select a cache of classes for a process of kind $1, node or tools. If this JVM and
 # executable have no AOT cache yet, MOLDAU_AOT_FILE is the path at which the process may create one for later starts.
 # If $2 is "archive", it may also write an archive of its classes.
@@ -177,10 +188,12 @@ find_cache() {
     cache=${XDG_CACHE_HOME:-$HOME/.cache}/moldau/$(printf '%s' "$java_id-$stamp" | tr -cd 'A-Za-z0-9.+_-')
     # A locally created cache matches this JVM and executable. The one next to the executable matches only the JVM and
     # executable that it was packaged with.
-    [ -r "$cache.aot" ] || export MOLDAU_AOT_FILE="$cache.aot"
     for base in "$cache" "${self%/*}/moldau"; do
-        [ -r "$base.aot" ] || continue
-        [ "$1" = tools ] && [ -r "$base-tools.aot" ] && base=$base-tools
+        is_own_cache "$base.aot" || {
+            export MOLDAU_AOT_FILE="$cache.aot"
+            continue
+        }
+        [ "$1" = tools ] && is_own_cache "$base-tools.aot" && base=$base-tools
         cache_option=-XX:AOTCache=$base.aot cache_property=-Dmoldau.aot=$base.aot
         return
     done
@@ -190,10 +203,10 @@ find_cache() {
         *-XX:AOTMode=* | *-XX:AOTCache* | *-agentlib:* | *-agentpath:* | *-Xrun*) return ;;
         *--patch-module* | *--limit-modules* | *--upgrade-module-path*) return ;;
     esac
-    if [ -r "$cache.jsa" ]; then
+    if is_own_cache "$cache.jsa"; then
         sharing='' cache_option=-XX:SharedArchiveFile=$cache.jsa
     elif [ "$2" = archive ] && [ -z "$CLASSPATH" ] && [ -r "${java_bin%/bin/java}/lib/server/classes_coh.jsa" ]; then
-        sharing=-XX:+RecordDynamicDumpInfo cache_property=-Dmoldau.archive=$cache.jsa
+        sharing="-XX:+RecordDynamicDumpInfo -Dmoldau.build=$build_id" cache_property=-Dmoldau.archive=$cache.jsa
     fi
 }
 
@@ -211,7 +224,7 @@ record_training() {
 create_cache() {
     # shellcheck disable=SC2086
     "$java_bin" $common $options -XX:AOTMode=create "-XX:AOTConfiguration=$work_dir/$1.config" "-XX:AOTCache=$2" \
-        -XX:-AOTAdapterCaching -Xlog:disable -cp "$self"
+        -XX:-AOTAdapterCaching -Xlog:disable -cp "$self" && chmod u+w "$2" && printf %s "$build_id" >>"$2"
 }
 
 # Creates the cache of nodes, $1, and that of the other processes beside it. Writing a cache uses only one processor.
@@ -223,6 +236,14 @@ train() {
     record_training tools && create_cache tools "${1%.aot}-tools.aot"
     status=$?
     wait $! && return $status
+}
+
+# Kills process $1 and its descendants.
+# shellcheck disable=SC2317 # A trap calls it.
+kill_tree() {
+    kill -STOP "$1" 2>/dev/null
+    for child in $(cat "/proc/$1/task/$1/children" 2>/dev/null || pgrep -P "$1"); do kill_tree "$child"; done
+    kill -9 "$1" 2>/dev/null
 }
 
 # Java decodes arguments, environment variables and file names with the locale's charset. In the C locale, which is also
@@ -348,7 +369,9 @@ if [ "$1" = --train ]; then
         exit 2
     }
     work_dir=$(mktemp -d) || exit 1
-    train "${2:-moldau.aot}"
+    trap 'kill_tree $!' INT TERM HUP
+    train "${2:-moldau.aot}" &
+    wait $!
     status=$?
     rm -rf "$work_dir"
     exit $status
@@ -357,7 +380,7 @@ fi
 case $all_options in *-javaagent:* | *-Dcom.sun.management.*) MOLDAU_AOT=off ;; esac
 # Method profiles serve the C2 compiler. Without it, they would only cause more compilation at the start.
 case $all_options in *-XX:TieredStopAtLevel=1*) common="$common -XX:-AOTReplayTraining" ;; esac
-cache_option='' cache_property=''
+cache_option='' cache_property='' ignored_property=''
 case $command in
     start) find_cache node archive ;;
     --test-node) find_cache node ;;
@@ -366,6 +389,6 @@ case $command in
 esac
 # shellcheck disable=SC2086
 exec "$java_bin" $common $options $sharing ${cache_option:+"$cache_option"} ${cache_property:+"$cache_property"} -Xlog:disable \
-    "-Dmoldau.executable=$self" "-Dmoldau.terminal=$terminal" $jmx $kafka_opts $MOLDAU_JVM_OPTS \
+    ${ignored_property:+"$ignored_property"} "-Dmoldau.executable=$self" "-Dmoldau.terminal=$terminal" $jmx $kafka_opts $MOLDAU_JVM_OPTS \
     -cp "$self${CLASSPATH:+:$CLASSPATH}" io.moldau.cli.Main "$@"
 exit 1

@@ -1,4 +1,5 @@
 import static java.nio.charset.StandardCharsets.US_ASCII;
+import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.IOException;
 import java.io.OutputStream;
@@ -12,7 +13,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
 import java.util.Collections;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -33,10 +37,12 @@ import java.util.zip.ZipOutputStream;
 class Assemble {
     private static final int OLDEST_WITH_STACK_MAPS = ClassFile.JAVA_6_VERSION;
     private static final int FORMAT = ClassFile.JAVA_8_VERSION;
+    private static final String NO_BUILD_ID = "build_id=0000000000000000";
     private static final List<String> DESCRIBE_COMMIT =
             List.of("git", "describe", "--always", "--dirty", "--abbrev=8", "--exclude=*");
 
-    static void main(String[] args) throws IOException, InterruptedException {
+    static void main(String[] args)
+            throws IOException, InterruptedException, NoSuchAlgorithmException {
         var executable = Path.of(args[2]);
         var temporary = executable.resolveSibling(executable.getFileName() + ".new");
         var additions = new TreeMap<String, byte[]>();
@@ -45,7 +51,7 @@ class Assemble {
                 .ifPresent(id -> additions.put("io/moldau/env/commit.txt", id.getBytes(US_ASCII)));
         try (var jar = new ZipFile(args[1]);
                 var out = Files.newOutputStream(temporary)) {
-            Files.copy(Path.of(args[0]), out);
+            out.write(withBuildId(Path.of(args[0]), Path.of(args[1])));
             copy(jar, out, Integer.parseInt(args[3]), additions);
         }
         Files.setPosixFilePermissions(temporary, PosixFilePermissions.fromString("rwxr-xr-x"));
@@ -55,6 +61,18 @@ class Assemble {
                 executable,
                 StandardCopyOption.ATOMIC_MOVE,
                 StandardCopyOption.REPLACE_EXISTING);
+    }
+
+    /// The launcher uses a cache of classes only if it ends with this id.
+    private static byte[] withBuildId(Path launcher, Path jar)
+            throws IOException, NoSuchAlgorithmException {
+        var script = Files.readString(launcher);
+        if (!script.contains(NO_BUILD_ID)) {
+            throw new IOException(launcher + " lacks the line " + NO_BUILD_ID);
+        }
+        byte[] checksum = MessageDigest.getInstance("SHA-256").digest(Files.readAllBytes(jar));
+        return script.replace(NO_BUILD_ID, "build_id=" + HexFormat.of().formatHex(checksum, 0, 8))
+                .getBytes(UTF_8);
     }
 
     /// Returns empty if the sources are not a Git checkout, or Git is not installed.

@@ -1,6 +1,7 @@
 package io.moldau.chaos.launcher;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -345,7 +346,7 @@ class LauncherTest {
 
         // when
         Files.createDirectories(cacheFile.getParent());
-        Files.createFile(cacheFile);
+        createCache(cacheFile);
         var withCache = run("start");
 
         // then
@@ -356,14 +357,58 @@ class LauncherTest {
         assertThat(withCache.valueOf("MOLDAU_AOT_FILE")).isEmpty();
     }
 
+    /// JDK 25 would run the classes in a cache of another version.
+    @ParameterizedTest
+    @ValueSource(strings = {"classes0123456789abcdef", "classes\0\0\0", ""})
+    void ignoresACacheThatIsIncompleteOrOfAnotherBuild(String content) throws Exception {
+        fakeJava("jvm/jdk", "25.0.3");
+        var cache = run("start").valueOf("MOLDAU_AOT_FILE");
+        Files.createDirectories(Path.of(cache).getParent());
+        Files.writeString(Path.of(cache), content);
+        var archive = Files.writeString(Path.of(cache.replace(".aot", ".jsa")), content);
+
+        var result = run("start");
+
+        assertThat(result.valueOf("-XX:AOTCache")).isEmpty();
+        assertThat(result.valueOf("-XX:SharedArchiveFile")).isEmpty();
+        assertThat(result.valueOf("-Dmoldau.cache.ignored")).isEqualTo(archive.toString());
+        assertThat(result.valueOf("MOLDAU_AOT_FILE")).isEqualTo(cache);
+    }
+
+    @Test
+    void anInterruptedTrainingLeavesNoProcessAndNoFile() throws Exception {
+        var pidFile = directory.resolve("pid");
+        Files.writeString(
+                fakeJava("jvm/jdk", "25.0.3").resolve("bin/java"),
+                "#!/bin/sh\necho $$ > %s\nexec sleep 600\n".formatted(pidFile));
+        var temporary = Files.createDirectory(directory.resolve("tmp"));
+        var command =
+                new ProcessBuilder("sh", SCRIPT.toString(), "--train", directory + "/moldau.aot");
+        command.environment().putAll(environment);
+        command.environment().put("TMPDIR", temporary.toString());
+        var training = command.start();
+        await().until(() -> Files.exists(pidFile) && Files.size(pidFile) > 0);
+        var jvm = ProcessHandle.of(Long.parseLong(Files.readString(pidFile).strip())).orElseThrow();
+
+        training.destroy();
+
+        assertThat(training.waitFor()).isEqualTo(143);
+        await().until(() -> !jvm.isAlive());
+        assertThat(temporary).isEmptyDirectory();
+    }
+
+    /// The file ends with the id that the script has before the build.
+    private static Path createCache(Path file) throws IOException {
+        return Files.writeString(file, "classes" + "0".repeat(16));
+    }
+
     @Test
     void commandsUseTheirOwnAotCache() throws Exception {
         fakeJava("jvm/jdk", "25.0.3");
         var nodeCache = Path.of(run("start").valueOf("MOLDAU_AOT_FILE"));
         Files.createDirectories(nodeCache.getParent());
-        Files.createFile(nodeCache);
-        var toolsCache =
-                Files.createFile(Path.of(nodeCache.toString().replace(".aot", "-tools.aot")));
+        createCache(nodeCache);
+        var toolsCache = createCache(Path.of(nodeCache.toString().replace(".aot", "-tools.aot")));
 
         assertThat(run("topics").lines()).contains("-XX:AOTCache=" + toolsCache);
         assertThat(run("start").lines()).contains("-XX:AOTCache=" + nodeCache);
@@ -377,9 +422,9 @@ class LauncherTest {
         var archive = Path.of(first.valueOf("-Dmoldau.archive"));
         Files.createDirectories(archive.getParent());
 
-        Files.createFile(archive);
+        createCache(archive);
         var second = run("start");
-        Files.createFile(Path.of(first.valueOf("MOLDAU_AOT_FILE")));
+        createCache(Path.of(first.valueOf("MOLDAU_AOT_FILE")));
         var third = run("start");
 
         assertThat(second.valueOf("-XX:SharedArchiveFile")).isEqualTo(archive.toString());
@@ -409,7 +454,7 @@ class LauncherTest {
 
         var first = run("start");
         Files.createDirectories(archive.getParent());
-        Files.createFile(archive);
+        createCache(archive);
         var second = run("start");
 
         assertThat(first.lines()).contains(option).doesNotContain("-XX:+RecordDynamicDumpInfo");

@@ -33,21 +33,29 @@ final class AotCacheBuilder {
                 done
                 kill -9 "$1" 2>/dev/null
             }
-            export TMPDIR="$1.work"
+            export TMPDIR="$3"
+            rm -rf "$TMPDIR"
             mkdir -p "$TMPDIR"
-            nice -n 19 "$0" --train "$1.new" &
+            nice -n 19 "$0" --train "$TMPDIR/new.aot" &
             while kill -0 $! 2>/dev/null; do
                 kill -0 "$2" 2>/dev/null || end $!
                 sleep 1
             done
-            wait $! && mv -f "$1.new-tools.aot" "${1%.aot}-tools.aot" && mv -f "$1.new" "$1"
-            rm -rf "$TMPDIR" "$1.new"* "$1.lock"
+            wait $! && mv -f "$TMPDIR/new-tools.aot" "${1%.aot}-tools.aot" && mv -f "$TMPDIR/new.aot" "$1"
+            rm -rf "$TMPDIR"
             """;
 
     private AotCacheBuilder() {}
 
     /// Starts the build after a delay, so that it does not slow the node's first requests.
     static void scheduleBuild() {
+        var ignored = System.getProperty("moldau.cache.ignored");
+        if (ignored != null) {
+            LOGGER.atWarn()
+                    .addKeyValue("file", ignored)
+                    .log(
+                            "ignoring a cache that is incomplete or of another build; delete it, or replace it with the one of this executable");
+        }
         if (isMissing() && Long.getLong("moldau.memory", MEMORY_MB_MIN) >= MEMORY_MB_MIN) {
             Executor newThread = Thread.ofPlatform().daemon().name("start-up-cache")::start;
             CompletableFuture.delayedExecutor(
@@ -59,16 +67,28 @@ final class AotCacheBuilder {
     private static void build() {
         var file = Path.of(System.getenv("MOLDAU_AOT_FILE"));
         try {
-            if (CacheDirectory.tryLock(file)) {
-                build(System.getProperty("moldau.executable"), file, ProcessHandle.current().pid());
+            var lock = CacheDirectory.tryLock(file);
+            if (lock.isPresent()) {
+                try (var _ = lock.get()) {
+                    LOGGER.atInfo()
+                            .addKeyValue("file", file)
+                            .log(
+                                    "creating the AOT cache in the background, to shorten the next start");
+                    build(
+                                    System.getProperty("moldau.executable"),
+                                    file,
+                                    ProcessHandle.current().pid())
+                            .onExit()
+                            .join();
+                }
             }
         } catch (IOException e) {
             // With a read-only home directory, for example, the node works but starts without a
             // cache.
-            LOGGER.atDebug()
+            LOGGER.atInfo()
                     .addKeyValue("file", file)
-                    .setCause(e)
-                    .log("could not build the AOT cache");
+                    .addKeyValue("reason", e.toString())
+                    .log("cannot create the AOT cache; the next start is as slow as this one");
         }
     }
 
@@ -82,7 +102,8 @@ final class AotCacheBuilder {
                         BUILD_SCRIPT,
                         executable,
                         file.toString(),
-                        Long.toString(brokerPid))
+                        Long.toString(brokerPid),
+                        CacheDirectory.workPathOf(file).toString())
                 .redirectInput(ProcessBuilder.Redirect.from(Path.of("/dev/null").toFile()))
                 .redirectOutput(ProcessBuilder.Redirect.DISCARD)
                 .redirectError(ProcessBuilder.Redirect.DISCARD)

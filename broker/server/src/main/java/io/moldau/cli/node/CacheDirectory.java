@@ -1,46 +1,63 @@
 package io.moldau.cli.node;
 
+import static java.nio.file.StandardOpenOption.CREATE;
+import static java.nio.file.StandardOpenOption.WRITE;
+
+import java.io.Closeable;
 import java.io.File;
 import java.io.IOException;
-import java.nio.file.FileAlreadyExistsException;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
-import java.time.Instant;
 import java.util.Comparator;
+import java.util.Optional;
 import java.util.stream.Collectors;
 
 /// The directory with the class caches of all executables and JVMs of a user.
 final class CacheDirectory {
-    private static final Duration STALE_LOCK_AGE = Duration.ofMinutes(10);
+    private static final long FREE_BYTES_MIN = 500_000_000;
 
     /// Each file has up to 100 MB, and each build of Moldau has up to three.
     static final int FILES_MAX = 9;
 
     private CacheDirectory() {}
 
-    /// Prepares the creation of a cache file, and deletes the oldest ones to make room. The caller
-    /// deletes [#lockOf] afterwards.
+    /// Prepares the creation of a cache file, and deletes the oldest ones to make room. The
+    /// operating system releases the lock if the process is killed.
     ///
-    /// @return false if another process is creating the file
-    static boolean tryLock(Path file) throws IOException {
-        Files.createDirectories(file.getParent());
-        var lock = lockOf(file);
+    /// @return the lock, or empty if another process is creating a file of the same kind
+    /// @throws IOException also if the disk is nearly full, because the JVM exits if it cannot
+    ///   write an archive
+    static Optional<Closeable> tryLock(Path file) throws IOException {
+        var directory = Files.createDirectories(file.getParent());
+        var lock = FileChannel.open(sibling(file, "lock"), CREATE, WRITE);
         try {
-            Files.createFile(lock);
-        } catch (FileAlreadyExistsException held) {
-            var lockedAt = Files.getLastModifiedTime(lock).toInstant();
-            if (lockedAt.isBefore(Instant.now().minus(STALE_LOCK_AGE))) {
-                Files.deleteIfExists(lock); // The lock's owner was killed; the next start retries.
+            if (lock.tryLock() == null) {
+                lock.close();
+                return Optional.empty();
             }
-            return false;
+            deleteOldest(directory);
+            if (Files.getFileStore(directory).getUsableSpace() < FREE_BYTES_MIN) {
+                throw new IOException(
+                        "%s has less than %s MB free"
+                                .formatted(directory, FREE_BYTES_MIN / 1_000_000));
+            }
+            return Optional.of(lock);
+        } catch (IOException e) {
+            lock.close();
+            throw e;
         }
-        deleteOldest(file.getParent());
-        return true;
     }
 
-    static Path lockOf(Path file) {
-        return file.resolveSibling(file.getFileName() + ".lock");
+    /// Returns the path of incomplete files. It belongs to the holder of the lock, and is the same
+    /// for all versions, so that a later one replaces what a killed process has left.
+    static Path workPathOf(Path file) {
+        return sibling(file, "work");
+    }
+
+    private static Path sibling(Path file, String suffix) {
+        var name = file.getFileName().toString();
+        return file.resolveSibling(name.substring(name.lastIndexOf('.') + 1) + "." + suffix);
     }
 
     /// A process that uses a deleted cache keeps its mapping.

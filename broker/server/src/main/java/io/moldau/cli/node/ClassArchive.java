@@ -1,10 +1,13 @@
 package io.moldau.cli.node;
 
 import java.io.IOException;
+import java.io.RandomAccessFile;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermissions;
 import javax.management.JMException;
 import javax.management.ObjectName;
 import org.slf4j.Logger;
@@ -25,13 +28,18 @@ public final class ClassArchive {
     public static void writeIfMissing() {
         var archive = System.getProperty("moldau.archive");
         var aotCache = System.getenv("MOLDAU_AOT_FILE");
-        if (archive == null || aotCache == null || Files.exists(Path.of(aotCache))) {
+        if (archive == null || aotCache == null || isComplete(Path.of(aotCache))) {
             return;
         }
         var file = Path.of(archive);
         try {
-            if (Files.notExists(file) && CacheDirectory.tryLock(file)) {
-                write(file);
+            var lock = CacheDirectory.tryLock(file);
+            if (lock.isPresent()) {
+                try (var _ = lock.get()) {
+                    if (!isComplete(file)) {
+                        write(file);
+                    }
+                }
             }
         } catch (IOException | JMException | RuntimeException e) {
             // With a read-only home directory, for example, the next start is as slow as this one.
@@ -42,11 +50,27 @@ public final class ClassArchive {
         }
     }
 
+    /// Another process may have created the file since the start.
+    private static boolean isComplete(Path file) {
+        try (var in = new RandomAccessFile(file.toFile(), "r")) {
+            var buildId = buildId();
+            in.seek(in.length() - buildId.length());
+            return buildId.equals(in.readLine());
+        } catch (IOException _) {
+            return false;
+        }
+    }
+
+    /// The launcher uses a cache only if it ends with this text.
+    private static String buildId() {
+        return System.getProperty("moldau.build");
+    }
+
     private static void write(Path file) throws IOException, JMException {
         LOGGER.atInfo()
                 .addKeyValue("file", file)
                 .log("archiving the classes to shorten the next start");
-        var incomplete = file.resolveSibling(file.getFileName() + ".new");
+        var incomplete = CacheDirectory.workPathOf(file);
         try {
             ManagementFactory.getPlatformMBeanServer()
                     .invoke(
@@ -54,10 +78,11 @@ public final class ClassArchive {
                             "vmCds",
                             new Object[] {new String[] {"dynamic_dump", "\"" + incomplete + "\""}},
                             new String[] {String[].class.getName()});
+            Files.setPosixFilePermissions(incomplete, PosixFilePermissions.fromString("rw-r--r--"));
+            Files.writeString(incomplete, buildId(), StandardOpenOption.APPEND);
             Files.move(incomplete, file, StandardCopyOption.ATOMIC_MOVE);
         } finally {
             Files.deleteIfExists(incomplete);
-            Files.deleteIfExists(CacheDirectory.lockOf(file));
         }
     }
 }

@@ -41,7 +41,7 @@ class AotCacheBuilderTest {
     @Test
     void publishesTheCacheFileWhenItIsComplete() throws Exception {
         // given
-        var training = executable("echo whole > \"$2\"; echo tools > \"$2-tools.aot\"");
+        var training = executable("echo whole > \"$2\"; echo tools > \"${2%.aot}-tools.aot\"");
 
         // when
         AotCacheBuilder.build(training, directory.resolve("aot"), ProcessHandle.current().pid())

@@ -13,11 +13,33 @@ class CacheDirectoryTest {
     @TempDir Path directory;
 
     @Test
-    void onlyOneProcessCreatesACache() throws IOException {
+    void onlyOneLivingProcessCreatesACache() throws Exception {
         var file = directory.resolve("moldau/new.aot");
+        var holder =
+                new ProcessBuilder(
+                                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                                "-cp",
+                                System.getProperty("java.class.path"),
+                                Holder.class.getName(),
+                                file.toString())
+                        .start();
+        try {
+            assertThat(holder.inputReader().readLine()).isEqualTo("locked");
+            assertThat(CacheDirectory.tryLock(file)).isEmpty();
+        } finally {
+            holder.destroyForcibly().waitFor();
+        }
 
-        assertThat(CacheDirectory.tryLock(file)).isTrue();
-        assertThat(CacheDirectory.tryLock(file)).isFalse();
+        assertThat(CacheDirectory.tryLock(file)).isPresent();
+    }
+
+    static final class Holder {
+        public static void main(String[] args) throws IOException {
+            try (var _ = CacheDirectory.tryLock(Path.of(args[0])).orElseThrow()) {
+                System.out.println("locked");
+                System.in.transferTo(System.out);
+            }
+        }
     }
 
     @Test
@@ -27,7 +49,7 @@ class CacheDirectoryTest {
             create(i + (i % 2 == 0 ? ".aot" : ".jsa"), i * 1000L);
         }
 
-        CacheDirectory.tryLock(directory.resolve("new.aot"));
+        CacheDirectory.tryLock(directory.resolve("new.aot")).orElseThrow().close();
 
         assertThat(directory.toFile().list())
                 .contains("notes.txt", "2.aot", "3.jsa")
