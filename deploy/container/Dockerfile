@@ -5,7 +5,7 @@ FROM debian:13-slim
 # The data directory is Kafka's default, so that the volumes of a Compose file written for Kafka still apply.
 RUN useradd --uid 1001 --no-create-home moldau && mkdir /tmp/kafka-logs && chown moldau /tmp/kafka-logs
 
-# Unpacking keeps the executable's modification time, without which the JVM ignores the AOT caches.
+# Unpacking keeps the executable's modification time, which a JVM may compare with that in the AOT caches.
 ADD deploy/target/packages/moldau-*.tar.gz /opt/
 # Scripts for the apache/kafka and Bitnami images call the tools by their absolute paths.
 RUN ln -s /opt/moldau-* /opt/moldau \
