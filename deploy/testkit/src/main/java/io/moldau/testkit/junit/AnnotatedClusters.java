@@ -1,30 +1,46 @@
 package io.moldau.testkit.junit;
 
 import io.moldau.testkit.MoldauCluster;
+import java.util.Arrays;
 import java.util.function.BiConsumer;
+import java.util.function.UnaryOperator;
 
 /// Starts the cluster that a [MoldauTest] describes, for the integrations with test frameworks.
 public final class AnnotatedClusters {
     private AnnotatedClusters() {}
 
     public static MoldauCluster start(MoldauTest annotation) {
+        return start(annotation, UnaryOperator.identity());
+    }
+
+    /// @param placeholders replaces the placeholders in a topic, a setting or a user
+    public static MoldauCluster start(MoldauTest annotation, UnaryOperator<String> placeholders) {
         var builder =
                 MoldauCluster.builder()
                         .nodes(annotation.nodes())
                         .ports(annotation.ports())
                         .faults(annotation.faults());
         forEachPair(
-                annotation.settings(),
+                resolve(annotation.settings(), placeholders),
                 "setting of @MoldauTest must have the form name=value",
                 builder::setting);
         forEachPair(
-                annotation.users(),
+                resolve(annotation.users(), placeholders),
                 "user of @MoldauTest must have the form name=password",
                 builder::user);
-        for (var topic : annotation.topics()) {
+        for (var topic : resolve(annotation.topics(), placeholders)) {
+            if (topic.contains("${")) {
+                throw new IllegalArgumentException(
+                        "The topic %s of @MoldauTest has a placeholder without a value. Only a Spring test resolves placeholders: define the property in application.properties or with @TestPropertySource."
+                                .formatted(topic));
+            }
             builder.topic(topic, annotation.partitions());
         }
         return builder.start();
+    }
+
+    private static String[] resolve(String[] texts, UnaryOperator<String> placeholders) {
+        return Arrays.stream(texts).map(placeholders).toArray(String[]::new);
     }
 
     private static void forEachPair(

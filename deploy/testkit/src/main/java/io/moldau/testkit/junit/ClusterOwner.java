@@ -5,53 +5,87 @@ import static org.junit.platform.commons.support.AnnotationSupport.findAnnotatio
 import io.moldau.testkit.MoldauCluster;
 import io.moldau.testkit.junit.MoldauTest.Scope;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.extension.ExtensionConfigurationException;
 import org.junit.jupiter.api.extension.ExtensionContext;
+import org.junit.jupiter.api.extension.ExtensionContext.Namespace;
 
 /// The annotation that applies to a test, and the context whose end closes its cluster.
 ///
 /// @param isSpring whether the cluster belongs to Spring's application context instead
 record ClusterOwner(
         MoldauTest annotation, Scope scope, ExtensionContext context, boolean isSpring) {
-    /// Not in JUnit's store, because the versions of JUnit differ in how they close its values.
-    private static final Map<Object, LazyCluster> CLUSTERS = new ConcurrentHashMap<>();
+    private static final Namespace NAMESPACE = Namespace.create(ClusterOwner.class);
+
+    /// The clusters of [Scope#RUN], which end with the JVM.
+    private static final Map<MoldauTest, LazyCluster> SHARED = new ConcurrentHashMap<>();
 
     /// Starts a cluster once, without blocking the start of others.
-    private static final class LazyCluster {
+    ///
+    /// JUnit closes the values of a context's store after all callbacks, even if a constructor has
+    /// failed. Before 5.13, it recognizes only `CloseableResource`.
+    @SuppressWarnings("deprecation")
+    private static final class LazyCluster
+            implements AutoCloseable, ExtensionContext.Store.CloseableResource {
         private MoldauCluster cluster;
 
-        synchronized MoldauCluster get(MoldauTest annotation) {
+        synchronized MoldauCluster get(Supplier<MoldauCluster> start) {
             if (cluster == null) {
-                cluster = AnnotatedClusters.start(annotation);
+                cluster = start.get();
             }
             return cluster;
         }
 
-        synchronized void close() {
+        @Override
+        public synchronized void close() {
             if (cluster != null) {
                 cluster.close();
             }
         }
     }
 
-    /// Finds the nearest annotation: of the method, of its class, or of an enclosing class.
     static ClusterOwner of(ExtensionContext test) {
+        return find(test)
+                .orElseThrow(() ->
+                        new ExtensionConfigurationException(
+                                "The test has no @MoldauTest annotation."));
+    }
+
+    /// Finds the nearest annotation: of the method, of its class, or of an enclosing class.
+    static Optional<ClusterOwner> find(ExtensionContext test) {
         for (var context = test; context != null; context = context.getParent().orElse(null)) {
             var found = findAnnotation(context.getElement(), MoldauTest.class);
-            if (found.isEmpty()) {
-                continue;
+            if (found.isPresent() && !isInvocationOfTemplate(context)) {
+                return Optional.of(resolve(found.get(), context, test));
             }
-            var annotation = found.get();
-            if (context.getTestMethod().isPresent()) {
-                return new ClusterOwner(annotation, Scope.TEST, test, /* isSpring= */ false);
-            }
-            var owner = annotation.scope() == Scope.TEST ? test : context;
-            boolean isSpring = SpringTests.isSpringTest(test);
-            return new ClusterOwner(
-                    annotation, annotation.scope(), isSpring ? test : owner, isSpring);
         }
-        throw new ExtensionConfigurationException("The test has no @MoldauTest annotation.");
+        return Optional.empty();
+    }
+
+    /// Each invocation of a `@ParameterizedClass`, for example, has the element of its parent.
+    private static boolean isInvocationOfTemplate(ExtensionContext context) {
+        return context.getParent()
+                .flatMap(ExtensionContext::getElement)
+                .equals(context.getElement());
+    }
+
+    private static ClusterOwner resolve(
+            MoldauTest annotation, ExtensionContext annotated, ExtensionContext test) {
+        if (annotated.getTestMethod().isPresent()) {
+            return new ClusterOwner(annotation, Scope.TEST, test, /* isSpring= */ false);
+        }
+        var scope = annotation.scope();
+        if (SpringTests.hasClusterBean(test)) {
+            return new ClusterOwner(annotation, scope, test, /* isSpring= */ true);
+        }
+        // A nested class may override Spring's configuration, and then has no cluster of its own.
+        return new ClusterOwner(
+                annotation,
+                scope,
+                scope == Scope.TEST ? test : annotated,
+                SpringTests.hasClusterBean(annotated));
     }
 
     /// Returns false outside of a test method if each test has its own cluster.
@@ -59,7 +93,7 @@ record ClusterOwner(
         return scope != Scope.TEST || context.getTestMethod().isPresent();
     }
 
-    /// Returns the cluster, which is started on first use.
+    /// Returns the cluster, which is started on first use. Spring may replace it at any callback.
     MoldauCluster cluster() {
         if (!isAvailable()) {
             throw new ExtensionConfigurationException(
@@ -68,20 +102,21 @@ record ClusterOwner(
         if (isSpring) {
             return SpringTests.Beans.cluster(context);
         }
-        return CLUSTERS.computeIfAbsent(key(), key -> new LazyCluster()).get(annotation);
+        // A store also returns the values of its parents, so the key names the context.
+        var cluster =
+                scope == Scope.RUN
+                        ? SHARED.computeIfAbsent(annotation, key -> new LazyCluster())
+                        : context.getStore(NAMESPACE)
+                                .getOrComputeIfAbsent(
+                                        context.getUniqueId(),
+                                        key -> new LazyCluster(),
+                                        LazyCluster.class);
+        return cluster.get(this::start);
     }
 
-    /// Closes the cluster if it belongs to `ended`. One of [Scope#RUN] ends with the JVM.
-    void closeIfOwnedBy(ExtensionContext ended) {
-        if (scope != Scope.RUN && context.getUniqueId().equals(ended.getUniqueId())) {
-            var cluster = CLUSTERS.remove(key());
-            if (cluster != null) {
-                cluster.close();
-            }
-        }
-    }
-
-    private Object key() {
-        return scope == Scope.RUN ? annotation : context.getUniqueId();
+    private MoldauCluster start() {
+        return SpringTests.isSpringTest(context)
+                ? AnnotatedClusters.start(annotation, SpringTests.Beans.placeholders(context))
+                : AnnotatedClusters.start(annotation);
     }
 }

@@ -15,6 +15,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 /// each test, the faults of a shared cluster are reset.
 ///
 /// On a Spring test, the cluster belongs to the application context and is a bean of it.
+/// Placeholders in [#topics()], [#settings()] and [#users()] are resolved from its environment.
 @Documented
 @Inherited
 @Retention(RetentionPolicy.RUNTIME)
@@ -30,7 +31,7 @@ public @interface MoldauTest {
     /// The number of partitions of each of the [#topics()].
     int partitions() default 1;
 
-    /// Broker settings, as `name=value`.
+    /// Broker settings, as `name=value`. A misspelled name fails the test.
     String[] settings() default {};
 
     /// SCRAM users, as `name=password`. If there are any, clients must authenticate.
@@ -49,7 +50,7 @@ public @interface MoldauTest {
     enum Scope {
         /// One cluster for all classes of this JVM that have an equal annotation.
         RUN,
-        /// One cluster for the class.
+        /// One cluster for the class, even if it is a `@ParameterizedClass`.
         CLASS,
         /// A new cluster for each test.
         TEST

@@ -5,6 +5,7 @@ import io.moldau.testkit.junit.AnnotatedClusters;
 import io.moldau.testkit.junit.MoldauTest;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.function.UnaryOperator;
 import org.springframework.beans.factory.support.DefaultSingletonBeanRegistry;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.core.env.MapPropertySource;
@@ -28,12 +29,13 @@ record MoldauContextCustomizer(MoldauTest annotation) implements ContextCustomiz
         if (parent != null && parent.containsBean(CLUSTER_BEAN)) {
             cluster = parent.getBean(CLUSTER_BEAN, MoldauCluster.class);
         } else {
-            cluster = AnnotatedClusters.start(annotation);
+            UnaryOperator<String> placeholders = context.getEnvironment()::resolvePlaceholders;
+            cluster = AnnotatedClusters.start(annotation, placeholders);
             beans.registerSingleton(CLUSTER_BEAN, cluster);
             // Registered first, so it is destroyed after the application's clients.
             beans.registerDisposableBean(CLUSTER_BEAN, cluster::close);
             if (ClassUtils.isPresent(EMBEDDED_KAFKA, getClass().getClassLoader())) {
-                MoldauEmbeddedKafkaBroker.register(beans, cluster, annotation);
+                MoldauEmbeddedKafkaBroker.register(beans, cluster, annotation, placeholders);
             }
         }
         context.getEnvironment()

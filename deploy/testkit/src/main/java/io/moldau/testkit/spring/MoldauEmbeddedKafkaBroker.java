@@ -15,6 +15,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.UnaryOperator;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.consumer.Consumer;
@@ -48,10 +49,13 @@ public final class MoldauEmbeddedKafkaBroker implements EmbeddedKafkaBroker {
 
     /// Registers the bean for a cluster that is already running.
     static void register(
-            SingletonBeanRegistry beans, MoldauCluster cluster, MoldauTest annotation) {
+            SingletonBeanRegistry beans,
+            MoldauCluster cluster,
+            MoldauTest annotation,
+            UnaryOperator<String> placeholders) {
+        var topics = Arrays.stream(annotation.topics()).map(placeholders).toArray(String[]::new);
         var broker =
-                new MoldauEmbeddedKafkaBroker(
-                        annotation.nodes(), annotation.partitions(), annotation.topics());
+                new MoldauEmbeddedKafkaBroker(annotation.nodes(), annotation.partitions(), topics);
         broker.cluster = cluster;
         beans.registerSingleton(BEAN_NAME, broker);
     }
