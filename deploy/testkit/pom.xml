@@ -12,6 +12,10 @@
 
   <properties>
     <moldau.executable>${project.basedir}/../target/moldau</moldau.executable>
+    <moldau.packages>${project.basedir}/../target/packages</moldau.packages>
+    <!-- The jar with the runtime is made from the archive, so only the profiles that build the packages bind it to a phase. -->
+    <runtime.phase>none</runtime.phase>
+    <runtime.platform>linux-${os.arch}</runtime.platform>
     <spring.version>7.0.9</spring.version>
     <!-- The tests are few and short, so a second JVM would only add its start. -->
     <forkCount>1</forkCount>
@@ -83,6 +87,37 @@
           </execution>
         </executions>
       </plugin>
+      <!-- Before the jar plug-in, which packs what this prepares in the same phase. -->
+      <plugin>
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>exec-maven-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>prepare-runtime</id>
+            <phase>${runtime.phase}</phase>
+            <goals><goal>exec</goal></goals>
+            <configuration>
+              <executable>${java.command}</executable>
+              <arguments>
+                <argument>-XX:+UseSerialGC</argument>
+                <argument>${project.basedir}/src/main/packaging/PrepareRuntime.java</argument>
+                <argument>${moldau.packages}/moldau-${project.version}-${runtime.platform}.tar.gz</argument>
+                <argument>${runtime.platform}</argument>
+                <argument>${project.build.directory}/runtime</argument>
+              </arguments>
+            </configuration>
+          </execution>
+          <execution>
+            <id>list-skipped-tests</id>
+            <phase>post-integration-test</phase>
+            <goals><goal>exec</goal></goals>
+            <configuration>
+              <executable>${project.basedir}/../../.ci/list-skipped</executable>
+              <arguments><argument>${test.skipped}</argument></arguments>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-jar-plugin</artifactId>
@@ -93,12 +128,26 @@
             <manifestEntries><Automatic-Module-Name>io.moldau.testkit</Automatic-Module-Name></manifestEntries>
           </archive>
         </configuration>
+        <executions>
+          <execution>
+            <id>runtime</id>
+            <phase>${runtime.phase}</phase>
+            <goals><goal>jar</goal></goals>
+            <configuration>
+              <classifier>runtime-${runtime.platform}</classifier>
+              <classesDirectory>${project.build.directory}/runtime/jar</classesDirectory>
+              <archive combine.self="override">
+                <manifestEntries><Automatic-Module-Name>io.moldau.testkit.runtime</Automatic-Module-Name></manifestEntries>
+              </archive>
+            </configuration>
+          </execution>
+        </executions>
       </plugin>
       <plugin>
         <groupId>com.diffplug.spotless</groupId>
         <artifactId>spotless-maven-plugin</artifactId>
         <configuration>
-          <java><includes combine.children="append"><include>examples/*/src/*/java/**/*.java</include><include>benchmark/src/*/java/**/*.java</include></includes></java>
+          <java><includes combine.children="append"><include>examples/*/src/*/java/**/*.java</include><include>lifecycle-tests/src/*/java/**/*.java</include><include>benchmark/src/*/java/**/*.java</include></includes></java>
         </configuration>
       </plugin>
       <plugin>
@@ -111,6 +160,7 @@
             <moldau.executable>${moldau.executable}</moldau.executable>
             <moldau.version>${project.version}</moldau.version>
             <moldau.testkit.jar>${project.build.directory}/${project.build.finalName}.jar</moldau.testkit.jar>
+            <moldau.testkit.runtime>runtime-${runtime.platform}</moldau.testkit.runtime>
             <moldau.maven>${maven.home}/bin/mvn</moldau.maven>
             <moldau.maven.repository>${settings.localRepository}</moldau.maven.repository>
           </systemPropertyVariables>
@@ -119,25 +169,24 @@
           <execution><goals><goal>integration-test</goal><goal>verify</goal></goals></execution>
         </executions>
       </plugin>
-      <plugin>
-        <groupId>org.codehaus.mojo</groupId>
-        <artifactId>exec-maven-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>list-skipped-tests</id>
-            <phase>post-integration-test</phase>
-            <goals><goal>exec</goal></goals>
-            <configuration>
-              <executable>${project.basedir}/../../.ci/list-skipped</executable>
-              <arguments><argument>${test.skipped}</argument></arguments>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
     </plugins>
   </build>
 
   <profiles>
+    <profile><id>packages</id><properties><runtime.phase>package</runtime.phase></properties></profile>
+    <profile><id>full</id><properties><runtime.phase>package</runtime.phase></properties></profile>
+    <profile><id>night</id><properties><runtime.phase>package</runtime.phase></properties></profile>
+    <!-- The archive has the name that uname gives the processor. -->
+    <profile>
+      <id>x86_64</id>
+      <activation><os><arch>amd64</arch></os></activation>
+      <properties><runtime.platform>linux-x86_64</runtime.platform></properties>
+    </profile>
+    <profile>
+      <id>quick</id>
+      <activation><property><name>quick</name></property></activation>
+      <properties><moldau.packages>${project.basedir}/../target/quick/packages</moldau.packages></properties>
+    </profile>
     <!-- Inactive in the quick build, which has no tests. -->
     <profile>
       <id>tests</id>

@@ -10,11 +10,12 @@
   <properties>
     <maven.compiler.release>17</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
+    <moldau.version>0.2.0</moldau.version>
     <rounds>5</rounds>
   </properties>
 
   <dependencies>
-    <dependency><groupId>io.moldau</groupId><artifactId>moldau-testkit</artifactId><version>0.2.0</version></dependency>
+    <dependency><groupId>io.moldau</groupId><artifactId>moldau-testkit</artifactId><version>${moldau.version}</version></dependency>
     <dependency><groupId>org.springframework.kafka</groupId><artifactId>spring-kafka-test</artifactId><version>4.1.1</version></dependency>
   </dependencies>
 
@@ -34,6 +35,7 @@
             <argument>io.moldau.benchmarks.testkit.StartupComparison</argument>
             <argument>${rounds}</argument>
             <argument>${project.basedir}/../../target/moldau</argument>
+            <argument>${settings.localRepository}/io/moldau/moldau-testkit/${moldau.version}/moldau-testkit-${moldau.version}-runtime-linux-x86_64.jar</argument>
           </arguments>
         </configuration>
       </plugin>

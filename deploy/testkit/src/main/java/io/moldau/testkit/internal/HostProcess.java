@@ -7,14 +7,11 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.FileTime;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import java.util.zip.CRC32;
-import java.util.zip.CheckedInputStream;
 
 /// The child process that runs all clusters of this JVM.
 ///
@@ -53,13 +50,15 @@ public final class HostProcess {
     private static HostProcess shared;
 
     private final Process process;
+    private final String adviceOnRuntime;
     private final HostLog log = new HostLog();
     private final CompletableFuture<Void> logEnded;
     private final CompletableFuture<Void> outputEnded;
     private final CompletableFuture<String> url = new CompletableFuture<>();
 
-    private HostProcess(Process process) {
+    private HostProcess(Process process, String adviceOnRuntime) {
         this.process = process;
+        this.adviceOnRuntime = adviceOnRuntime;
         logEnded = read(process.errorReader(UTF_8), log::add);
         outputEnded =
                 read(
@@ -96,6 +95,7 @@ public final class HostProcess {
                     "%s names %s, which is not a file: correct or remove it."
                             .formatted(EXECUTABLE_PROPERTY, installed));
         }
+        var files = HostFiles.of(System.getenv());
         var directory = Files.createTempDirectory("moldau-testkit-").toAbsolutePath();
         var executable = installed == null ? directory.resolve("moldau") : Path.of(installed);
         var builder =
@@ -105,11 +105,13 @@ public final class HostProcess {
             builder.command().add(0, SETSID.toString());
         }
         configure(builder.environment(), directory, installed == null);
-        var host = new HostProcess(builder.start());
+        var host =
+                new HostProcess(
+                        builder.start(), installed == null ? " " + files.adviceOnRuntime() : "");
         var input = host.process.getOutputStream();
         try {
             if (installed == null) {
-                extract(executable);
+                extract(files, executable);
             }
             input.write('\n');
             input.flush();
@@ -130,7 +132,8 @@ public final class HostProcess {
             Map<String, String> environment, Path directory, boolean isExtracted) {
         environment.keySet().removeAll(APPLICATION_VARIABLES);
         if (Runtime.version().feature() >= JAVA_VERSION_MIN) {
-            environment.putIfAbsent("MOLDAU_JAVA_HOME", System.getProperty("java.home"));
+            // The launcher prefers MOLDAU_JAVA_HOME, and a runtime beside the executable.
+            environment.put("JAVA_HOME", System.getProperty("java.home"));
         }
         var options = "-Xms64m -Xmx1g -XX:+ExitOnOutOfMemoryError";
         if (isExtracted) {
@@ -146,21 +149,14 @@ public final class HostProcess {
                 "MOLDAU_JVM_OPTS", options, (configured, defaults) -> defaults + " " + configured);
     }
 
-    private static void extract(Path executable) throws IOException {
+    private static void extract(HostFiles files, Path executable) throws IOException {
         try (var resource = HostProcess.class.getResourceAsStream("moldau")) {
             if (resource == null) {
                 throw new IllegalStateException(
                         "This build of moldau-testkit has no broker: use the packaged jar, or set %s."
                                 .formatted(EXECUTABLE_PROPERTY));
             }
-            var content = new CheckedInputStream(resource, new CRC32());
-            try (var file = Files.newOutputStream(executable)) {
-                content.transferTo(file);
-            }
-            // The launcher and the JVM match a cache to an executable by its size and modification
-            // time, so the time is derived from the content. It is between 1970 and 2004.
-            long seconds = content.getChecksum().getValue() / 4;
-            Files.setLastModifiedTime(executable, FileTime.from(seconds, TimeUnit.SECONDS));
+            files.write(resource, executable);
         }
     }
 
@@ -209,7 +205,8 @@ public final class HostProcess {
                     "Moldau's broker needs Java 25 or later, and none was found. The tests can stay on Java "
                             + Runtime.version().feature()
                             + ". Install one beside it, for example from https://adoptium.net, with `sdk install java` or with"
-                            + " `brew install openjdk`. If it is not in a usual directory, set MOLDAU_JAVA_HOME to it.");
+                            + " `brew install openjdk`. If it is not in a usual directory, set MOLDAU_JAVA_HOME to it."
+                            + adviceOnRuntime);
         }
         return new IllegalStateException(
                 "Moldau's broker process %s. The end of its log:\n%s"

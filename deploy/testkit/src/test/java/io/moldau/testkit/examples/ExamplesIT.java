@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.testing.Prerequisites;
 import io.moldau.testing.Tier;
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -19,8 +20,11 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
-/// Copies each example of docs/testing.md out of the checkout and runs it as a user would.
+/// Copies each example of docs/testing.md, and the project `lifecycle-tests`, out of the checkout
+/// and runs it as a user would.
 @Tag(Tier.FULL)
 class ExamplesIT {
     private static final String PYTHON = "/usr/bin/python3";
@@ -34,6 +38,12 @@ class ExamplesIT {
     private static final Path GROUP =
             Path.of(System.getProperty("moldau.maven.repository"), "io", "moldau");
 
+    /// The classifier of the jar with the runtime.
+    private static final String RUNTIME = System.getProperty("moldau.testkit.runtime");
+
+    private static final Path GRADLE =
+            Path.of("../../chaos-tests/target/clients/gradle/bin/gradle").toAbsolutePath();
+
     @TempDir Path project;
 
     private final Map<String, String> environment =
@@ -46,17 +56,20 @@ class ExamplesIT {
         for (var pom : Map.of("moldau", "../../pom.xml", "moldau-testkit", "pom.xml").entrySet()) {
             var text = Files.readString(Path.of(pom.getValue()));
             Files.writeString(
-                    installed(pom.getKey(), "pom"),
+                    installed(pom.getKey(), ".pom"),
                     text.replace("<version>" + VERSION + "<", "<version>" + TEST_VERSION + "<"));
         }
-        Files.copy(
-                Path.of(System.getProperty("moldau.testkit.jar")),
-                installed("moldau-testkit", "jar"));
+        var jar = System.getProperty("moldau.testkit.jar");
+        for (var suffix : List.of(".jar", "-" + RUNTIME + ".jar")) {
+            Files.copy(
+                    Path.of(jar.replaceFirst("[.]jar$", suffix)),
+                    installed("moldau-testkit", suffix));
+        }
     }
 
-    private static Path installed(String artifact, String extension) throws IOException {
+    private static Path installed(String artifact, String suffix) throws IOException {
         var directory = Files.createDirectories(GROUP.resolve(artifact).resolve(TEST_VERSION));
-        return directory.resolve("%s-%s.%s".formatted(artifact, TEST_VERSION, extension));
+        return directory.resolve(artifact + "-" + TEST_VERSION + suffix);
     }
 
     @AfterAll
@@ -87,7 +100,67 @@ class ExamplesIT {
                         "needs Java 25 or later",
                         "https://adoptium.net",
                         "MOLDAU_JAVA_HOME",
+                        "classifier " + RUNTIME,
                         "BUILD FAILURE");
+    }
+
+    /// The extension refers to a type that JUnit has only since 5.12.
+    @Test
+    void junitExampleRunsOnAnOldJUnit() throws Exception {
+        copy("junit");
+
+        assertThat(succeeds(maven("test", "-Djunit.version=5.10.2", "-Dtest=OrdersTest")))
+                .contains("Tests run: 1, Failures: 0, Errors: 0, Skipped: 0");
+    }
+
+    @ParameterizedTest(name = "JUnit {0}, Spring Boot {1}")
+    @CsvSource({"5.14.4, 3.5.6", "6.1.3, 4.2.0"})
+    void lifecycleTestsPassWithOnlyJava17(String junit, String boot) throws Exception {
+        copy(Path.of("lifecycle-tests"));
+
+        var command = maven("test", "-Djunit.version=" + junit, "-Dboot.version=" + boot);
+
+        assertThat(succeeds(withOnlyJava17(command)))
+                .contains("Java version: 17", "Tests run: 21, Failures: 0, Errors: 0, Skipped: 0");
+        assertThat(project.resolve("cache/moldau/runtimes").toFile().listFiles(File::isDirectory))
+                .hasSize(1);
+    }
+
+    @Test
+    void gradleExampleRunsWithOnlyJava17() throws Exception {
+        Prerequisites.require(Files.isExecutable(GRADLE), "needs Gradle at " + GRADLE);
+        copy("junit");
+
+        succeeds(
+                withOnlyJava17(
+                        GRADLE.toString(),
+                        "test",
+                        "--no-daemon",
+                        "-Dmaven.repo.local=" + System.getProperty("moldau.maven.repository"),
+                        "-Pmoldau.version=" + TEST_VERSION,
+                        "-Pmoldau.runtime=" + RUNTIME));
+
+        assertThat(project.resolve("build/test-results/test/TEST-com.example.FaultsTest.xml"))
+                .content()
+                .contains("tests=\"3\" skipped=\"0\" failures=\"0\"");
+    }
+
+    /// Runs a command in a mount namespace of its own, in which the directory of this JDK is empty.
+    /// The launcher does not search for another one, and has no caches.
+    private String[] withOnlyJava17(String... command) throws Exception {
+        Prerequisites.require(
+                run("env", "unshare", "-rm", "true").status() == 0,
+                "needs permission to create a mount namespace");
+        environment.put("JAVA_HOME", java17().toString());
+        environment.put("PATH", java17().resolve("bin") + ":" + System.getenv("PATH"));
+        environment.put("MOLDAU_JAVA_HOME", "");
+        environment.put("MOLDAU_JAVA_FOLDERS", project.toString());
+        environment.put("MOLDAU_AOT", "");
+        environment.put("XDG_CACHE_HOME", project.resolve("cache").toString());
+        var script = "mount -t tmpfs -o size=4k none \"$0\" && exec \"$@\"";
+        var prefix =
+                Stream.of("unshare", "-rm", "sh", "-c", script, System.getProperty("java.home"));
+        return Stream.concat(prefix, Stream.of(command)).toArray(String[]::new);
     }
 
     @Test
@@ -143,7 +216,10 @@ class ExamplesIT {
     }
 
     private void copy(String example) throws IOException {
-        var source = Path.of("examples", example);
+        copy(Path.of("examples", example));
+    }
+
+    private void copy(Path source) throws IOException {
         try (var files = Files.walk(source)) {
             for (var file : files.filter(Files::isRegularFile).map(source::relativize).toList()) {
                 if (!file.startsWith("target") && !file.startsWith("node_modules")) {
@@ -165,6 +241,7 @@ class ExamplesIT {
                                 "--show-version"));
         command.add("-Dmaven.repo.local=" + System.getProperty("moldau.maven.repository"));
         command.add("-Dmoldau.version=" + TEST_VERSION);
+        command.add("-Dmoldau.runtime=" + RUNTIME);
         command.add("-DargLine=-XX:TieredStopAtLevel=1");
         command.addAll(List.of(arguments));
         return command.toArray(String[]::new);

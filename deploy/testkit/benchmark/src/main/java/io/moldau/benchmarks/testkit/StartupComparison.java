@@ -1,6 +1,7 @@
 package io.moldau.benchmarks.testkit;
 
 import io.moldau.testkit.spring.MoldauEmbeddedKafkaBroker;
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -17,9 +18,10 @@ import org.springframework.kafka.test.EmbeddedKafkaKraftBroker;
 /// Measures the time from creating a one-node cluster with one topic until a new producer's first
 /// record is acknowledged. Each round runs every candidate in a new JVM with default options.
 ///
-///     StartupComparison ROUNDS EXECUTABLE
+///     StartupComparison ROUNDS EXECUTABLE RUNTIME_JAR
 public final class StartupComparison {
     private static final int CLUSTERS_PER_JVM = 6;
+    private static final String CLASS_PATH = System.getProperty("java.class.path");
     private static final String RESULT = "elapsed ms: ";
 
     private StartupComparison() {}
@@ -29,6 +31,12 @@ public final class StartupComparison {
         candidates.put("@EmbeddedKafka", List.of("-Dkafka=true"));
         candidates.put("Moldau", List.of());
         candidates.put("Moldau, installed", List.of("-Dmoldau.testkit.executable=" + args[1]));
+        var runtimeJar = new File(args[2]);
+        if (runtimeJar.exists()) {
+            candidates.put(
+                    "Moldau, runtime",
+                    List.of("-cp", CLASS_PATH + File.pathSeparator + runtimeJar));
+        }
         var first = new LinkedHashMap<String, List<Long>>();
         var later = new LinkedHashMap<String, List<Long>>();
         for (int round = 1; round <= Integer.parseInt(args[0]); round++) {
@@ -53,9 +61,9 @@ public final class StartupComparison {
             throws IOException, InterruptedException {
         var command = new ArrayList<String>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+        command.addAll(List.of("-cp", CLASS_PATH));
         command.addAll(options);
-        command.addAll(
-                List.of("-cp", System.getProperty("java.class.path"), Trial.class.getName()));
+        command.add(Trial.class.getName());
         var process = new ProcessBuilder(command).redirectErrorStream(true).start();
         var lines = process.inputReader().lines().toList();
         if (process.waitFor() != 0) {
