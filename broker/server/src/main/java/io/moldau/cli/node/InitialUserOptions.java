@@ -9,6 +9,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
@@ -65,7 +66,16 @@ public final class InitialUserOptions {
             users.add(new UserImage(admin, Map.copyOf(credentials), true));
         }
         scram.forEach(text -> users.add(user(text)));
-        return users;
+        var byName = new LinkedHashMap<String, UserImage>();
+        users.forEach(user -> byName.merge(user.name(), user, InitialUserOptions::merge));
+        return List.copyOf(byName.values());
+    }
+
+    /// A user can be named once for each mechanism. Of two equal mechanisms, the first applies.
+    private static UserImage merge(UserImage first, UserImage second) {
+        var credentials = new HashMap<>(second.credentials());
+        credentials.putAll(first.credentials());
+        return new UserImage(first.name(), Map.copyOf(credentials), first.admin());
     }
 
     private static UserImage user(String text) {

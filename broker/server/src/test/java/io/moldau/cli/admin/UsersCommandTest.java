@@ -119,6 +119,19 @@ class UsersCommandTest {
     }
 
     @Test
+    void addScramGivesOneUserBothMechanisms() {
+        var users =
+                users(
+                        "--add-scram",
+                        "SCRAM-SHA-256=[name=alice,password=a]",
+                        "--add-scram",
+                        "SCRAM-SHA-512=[name=alice,password=a]");
+
+        assertThat(users).hasSize(1);
+        assertThat(users.getFirst().credentials()).hasSize(2);
+    }
+
+    @Test
     void aMissingPasswordErrorNamesTheOptionAndTheVariable() {
         var withoutFile = new PasswordSource(null, "MOLDAU_PASSWORD", "--password-file");
 
