@@ -116,9 +116,9 @@ class SaslMatrixIT {
         for (var setting : settings.entrySet()) {
             launch = launch.withOverrides(setting.getKey() + "=" + setting.getValue());
         }
-        return launch.withArguments(
-                "--add-scram=SCRAM-SHA-256=[name=shop,password=secret]",
-                "--add-scram=SCRAM-SHA-512=[name=shop,password=secret]");
+        // This user has credentials for both SCRAM mechanisms.
+        return launch.withArguments("--admin-user=shop")
+                .withEnvironment(Map.of("MOLDAU_ADMIN_PASSWORD", "secret"));
     }
 
     private static String address(String protocol) {
