@@ -248,6 +248,10 @@ public final class BrokerProcess implements AutoCloseable {
     /// Sends SIGSTOP. The sockets stay open, but the broker does not respond.
     public void pause() {
         signal("-STOP");
+        // A thread first completes its system call, such as a rename, unless its disk hangs.
+        for (int i = 0; i < 200 && !ProcessStats.isStopped(pid()); i++) {
+            await(Duration.ofMillis(10));
+        }
     }
 
     /// Sends SIGCONT after [#pause()].

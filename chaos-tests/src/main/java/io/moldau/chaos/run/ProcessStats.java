@@ -43,6 +43,23 @@ public record ProcessStats(long residentBytes, long peakResidentBytes, int threa
         return field(Files.readString(Path.of("/proc/" + pid + "/status")), "VmRSS:") * 1024;
     }
 
+    /// Returns true if a signal has stopped every thread, or if the system does not report that.
+    static boolean isStopped(long pid) {
+        try (var threads = Files.list(Path.of("/proc", Long.toString(pid), "task"))) {
+            return threads.allMatch(ProcessStats::isStopped);
+        } catch (IOException | UncheckedIOException _) {
+            return true;
+        }
+    }
+
+    private static boolean isStopped(Path thread) {
+        try {
+            return Files.readString(thread.resolve("status")).contains("(stopped)");
+        } catch (IOException _) {
+            return true; // The thread has exited.
+        }
+    }
+
     private static long field(String status, String name) {
         return status.lines()
                 .filter(line -> line.startsWith(name))
