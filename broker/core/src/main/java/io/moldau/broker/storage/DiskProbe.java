@@ -67,8 +67,9 @@ final class DiskProbe {
                         previous != UNKNOWN && now != previous ? INTERVAL_MS * 3 / 4 : 0);
     }
 
-    /// Measures the shard's queue, which grows if the disk delays every write a little. Only time
-    /// in which the thread is known to have been blocked counts.
+    /// Measures the shard's queue, which grows if the disk delays every write a little. Time in
+    /// which the thread has run or waited for a CPU does not count, nor any time if that is
+    /// unknown.
     ///
     /// @param limitMs the longest wait to report, because such a shard is slow but not stalled
     static DiskProbe ofQueue(DataDir directory, Shard shard, long limitMs) {

@@ -25,7 +25,10 @@ final class HttpTransport implements AutoCloseable {
     static {
         // Each buffer passes from the client's selector thread to a worker, and the default is 16
         // KiB.
-        System.getProperties().putIfAbsent("jdk.httpclient.bufsize", "262144");
+        // A TLS connection can hold four of them.
+        if (Runtime.getRuntime().maxMemory() >= 256 << 20) {
+            System.getProperties().putIfAbsent("jdk.httpclient.bufsize", "262144");
+        }
     }
 
     private final HttpClient client;
