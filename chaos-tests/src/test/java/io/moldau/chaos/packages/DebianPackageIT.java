@@ -95,6 +95,15 @@ class DebianPackageIT {
                 .containsExactly("other", "/usr/bin/kafka-configs", "/usr/bin/kafka-topics");
     }
 
+    @Test
+    void isNotInstalledWhileAUnitWithADynamicUserRuns() throws Exception {
+        root.run("useradd --uid 61200 moldau");
+
+        assertThat(root.run("! dpkg --install /moldau.deb")).contains("systemctl stop moldau");
+
+        assertThat(root.run("dpkg-statoverride --list || true")).doesNotContain("moldau");
+    }
+
     private void install() throws Exception {
         root.run(": >/tmp/systemctl.log");
 
