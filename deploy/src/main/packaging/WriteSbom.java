@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.Properties;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.regex.Pattern;
 import java.util.zip.ZipFile;
 
 /// Writes the software bill of materials of the packages, in CycloneDX 1.6: the runtime, the jars in
@@ -104,7 +105,7 @@ class WriteSbom {
 
     private static List<Map<String, Object>> shadedIn(BundledJar jar, Object ownPurl)
             throws IOException {
-        var shaded = new ArrayList<Map<String, Object>>();
+        var shaded = new TreeMap<Object, Map<String, Object>>();
         try (var zip = new ZipFile(jar.file().toFile())) {
             for (var entry : Collections.list(zip.entries())) {
                 if (!entry.getName().matches("META-INF/maven/.*/pom\\.properties")) {
@@ -117,13 +118,22 @@ class WriteSbom {
                                 pom.getProperty("groupId"),
                                 pom.getProperty("artifactId"),
                                 pom.getProperty("version"));
-                if (!artifact.get("purl").equals(ownPurl)) {
-                    artifact.put("bom-ref", jar.name() + "!" + artifact.get("purl"));
-                    shaded.add(artifact);
-                }
+                shaded.put(artifact.get("purl"), artifact);
+            }
+            shaded.remove(ownPurl);
+            // Libraries that Maven did not build, such as gRPC, are only in this list.
+            var dependencies = zip.getEntry("META-INF/DEPENDENCIES");
+            if (!shaded.isEmpty() && dependencies != null) {
+                var text = new String(zip.getInputStream(dependencies).readAllBytes(), UTF_8);
+                Pattern.compile("([\\w.-]+):([\\w.-]+):(?:jar|bundle):(\\S+)")
+                        .matcher(text)
+                        .results()
+                        .map(found -> mavenArtifact(found.group(1), found.group(2), found.group(3)))
+                        .forEach(artifact -> shaded.put(artifact.get("purl"), artifact));
             }
         }
-        return shaded;
+        shaded.forEach((purl, artifact) -> artifact.put("bom-ref", jar.name() + "!" + purl));
+        return List.copyOf(shaded.values());
     }
 
     private static Map<String, Object> mavenArtifact(String group, String name, String version) {
@@ -136,7 +146,9 @@ class WriteSbom {
     private static Map<String, Object> component(
             String type, String name, String version, String purl) {
         return new TreeMap<>(
-                Map.of("type", type, "name", name, "version", version, "purl", purl, "bom-ref", purl));
+                Map.of(
+                        "type", type, "name", name, "version", version, "purl", purl, "bom-ref",
+                        purl));
     }
 
     private static List<Map<String, String>> hashes(Path file)
