@@ -7,6 +7,8 @@ import java.util.function.UnaryOperator;
 
 /// Starts the cluster that a [MoldauTest] describes, for the integrations with test frameworks.
 public final class AnnotatedClusters {
+    private static final String PROVIDERS = "config.providers=";
+
     private AnnotatedClusters() {}
 
     public static MoldauCluster start(MoldauTest annotation) {
@@ -21,7 +23,7 @@ public final class AnnotatedClusters {
                         .ports(annotation.ports())
                         .faults(annotation.faults());
         forEachPair(
-                resolve(annotation.settings(), placeholders),
+                resolveSettings(annotation.settings(), placeholders),
                 "setting of @MoldauTest must have the form name=value",
                 builder::setting);
         forEachPair(
@@ -37,6 +39,24 @@ public final class AnnotatedClusters {
             builder.topic(topic, annotation.partitions());
         }
         return builder.start();
+    }
+
+    /// Spring would take a config provider's `${file:PATH:KEY}` for a property with a default
+    /// value.
+    static String[] resolveSettings(String[] settings, UnaryOperator<String> placeholders) {
+        var prefixes =
+                Arrays.stream(settings)
+                        .filter(setting -> setting.startsWith(PROVIDERS))
+                        .flatMap(setting ->
+                                Arrays.stream(setting.substring(PROVIDERS.length()).split(",", -1)))
+                        .map(provider -> "${" + provider.strip() + ":")
+                        .toList();
+        return resolve(
+                settings,
+                setting ->
+                        prefixes.stream().anyMatch(setting::contains)
+                                ? setting
+                                : placeholders.apply(setting));
     }
 
     private static String[] resolve(String[] texts, UnaryOperator<String> placeholders) {
