@@ -41,12 +41,21 @@ final class CheckRemovalCommand extends AdminCommand {
                         .filter(node -> isKept(node) && !node.isFenced())
                         .filter(node -> cluster.voter(node.id()).isPresent())
                         .count();
+        List<BalancerStatus.Node> statuses = leaving.isEmpty() ? List.of() : balancerNodes();
         for (var node : leaving) {
-            long replicas = cluster.replicaCount(node.id());
+            var status = statuses.stream().filter(each -> each.nodeId() == node.id()).findFirst();
+            // Only the balancer also counts the topics that this user may not describe.
+            long replicas =
+                    Math.max(
+                            cluster.replicaCount(node.id()),
+                            status.map(each -> each.current().replicas()).orElse(0));
+            boolean acceptsReplicas =
+                    status.filter(each -> each.state() == BalancerStatus.NodeState.ONLINE)
+                            .isPresent();
             var drain = "; run: moldau nodes drain " + node.id();
             if (replicas > 0) {
                 add(node, "It holds " + Words.count(replicas, "replica") + drain);
-            } else if (!node.isFenced() && acceptsReplicas(node)) {
+            } else if (!node.isFenced() && acceptsReplicas) {
                 add(node, "It can still receive replicas" + drain);
             }
             if (cluster.voter(node.id()).isPresent() && remainingVoters <= voters.size() / 2) {
@@ -69,13 +78,11 @@ final class CheckRemovalCommand extends AdminCommand {
     }
 
     /// A cluster without a balancer does not mark drained nodes, so none counts there.
-    private boolean acceptsReplicas(Node node) throws InterruptedException {
+    private List<BalancerStatus.Node> balancerNodes() throws InterruptedException {
         try (var balancer = new BalancerClient(client())) {
             return balancer.findStatus().stream()
                     .flatMap(status -> status.nodes().stream())
-                    .anyMatch(each ->
-                            each.nodeId() == node.id()
-                                    && each.state() == BalancerStatus.NodeState.ONLINE);
+                    .toList();
         }
     }
 
