@@ -145,8 +145,8 @@ spec:
                   optional: true
             # The kubelet probes from outside the pod.
             - {name: MOLDAU_ADMIN_LISTEN, value: ":9644"}
-            # For the commands that `kubectl exec` runs.
-            - {name: MOLDAU_BOOTSTRAP, value: "moldau.$(POD_NAMESPACE).svc:9092"}
+            # For the commands that `kubectl exec` runs. The service has no endpoints while the quorum has no majority.
+            - {name: MOLDAU_BOOTSTRAP, value: "$(POD_NAME).moldau-nodes.$(POD_NAMESPACE).svc:9092"}
           ports:
             - {name: kafka, containerPort: 9092}
             - {name: cluster, containerPort: 9094}

@@ -52,9 +52,8 @@ securityContext: {{- toYaml . | nindent 2 }}
 terminationMessagePolicy: FallbackToLogsOnError
 {{- end }}
 
-{{- /* The variables with which a moldau command connects as the admin user. They follow POD_NAMESPACE. */}}
+{{- /* The variables with which a moldau command connects as the admin user. */}}
 {{- define "moldau.commandEnv" -}}
-- {name: MOLDAU_BOOTSTRAP, value: "{{ include "moldau.name" . }}.$(POD_NAMESPACE).svc:9092"}
 {{- if .Values.tls.secret }}
 - {name: MOLDAU_TRUST, value: "/etc/moldau/tls/{{ .Values.tls.caKey }}"}
 {{- end }}

@@ -31,7 +31,8 @@ spec:
           env:
             - name: POD_NAMESPACE
               valueFrom: {fieldRef: {fieldPath: metadata.namespace}}
-            {{- include "moldau.commandEnv" .root | nindent 12 }}
+            - {name: MOLDAU_BOOTSTRAP, value: "{{ include "moldau.name" .root }}.$(POD_NAMESPACE).svc:9092"}
+            {{- with include "moldau.commandEnv" .root | trim }}{{ . | nindent 12 }}{{ end }}
           {{- with $v.jobs.resources }}
           resources: {{- toYaml . | nindent 12 }}
           {{- end }}

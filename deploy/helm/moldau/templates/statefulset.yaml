@@ -114,8 +114,9 @@ spec:
                   optional: {{ $v.cluster.secretOptional }}
             # The kubelet probes from outside the pod.
             - {name: MOLDAU_ADMIN_LISTEN, value: ":9644"}
-            # For the commands that `kubectl exec` runs.
-            {{- include "moldau.commandEnv" . | nindent 12 }}
+            # For the commands that `kubectl exec` runs. The service has no endpoints while the quorum has no majority.
+            - {name: MOLDAU_BOOTSTRAP, value: "$(POD_NAME).{{ $name }}-nodes.$(POD_NAMESPACE).svc:9092"}
+            {{- with include "moldau.commandEnv" . | trim }}{{ . | nindent 12 }}{{ end }}
             {{- with $v.extraEnv }}{{ toYaml . | nindent 12 }}{{ end }}
           ports:
             - {name: kafka, containerPort: 9092}

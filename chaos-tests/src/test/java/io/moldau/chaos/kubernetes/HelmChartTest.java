@@ -84,6 +84,22 @@ class HelmChartTest {
         assertThat(manifest).content().isEqualTo(expected);
     }
 
+    /// `moldau` cannot reach the cluster in any of these cases.
+    @ParameterizedTest
+    @CsvSource({"kubernetes.default.svc, 0", "'*', 1", "nothing, 1"})
+    void theScaleDownCheckPassesOnlyIfDnsReportsThatThePodDoesNotExist(
+            String knownNames, int status) throws Exception {
+        var script =
+                "moldau() { return 1; }; getent() { case $2 in %s) ;; *) return 2 ;; esac; }\n"
+                                .formatted(knownNames)
+                        + Files.readString(CHART.resolve("files/check-scale-down.sh"));
+
+        var process =
+                new ProcessBuilder("sh", "-c", script, "check", "moldau-3.moldau-nodes").start();
+
+        assertThat(process.waitFor()).isEqualTo(status);
+    }
+
     @Test
     void theChartHasTheVersionOfMoldau() throws Exception {
         var pom = Files.readString(AcceptanceSupport.checkout().resolve("pom.xml"));

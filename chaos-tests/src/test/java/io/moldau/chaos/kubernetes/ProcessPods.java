@@ -30,7 +30,10 @@ final class ProcessPods implements AutoCloseable {
 
     ProcessPods(Path directory) throws Exception {
         this.directory = directory;
-        hosts = Files.writeString(directory.resolve("hosts"), "127.0.0.1 localhost\n");
+        hosts =
+                Files.writeString(
+                        directory.resolve("hosts"),
+                        "127.0.0.1 localhost\n127.0.0.1 kubernetes.default.svc\n");
         var bin = Files.createDirectories(directory.resolve("bin"));
         Files.createSymbolicLink(bin.resolve("moldau"), AcceptanceSupport.executable());
         // The real one does not read this file.
