@@ -19,7 +19,6 @@ public final class DiskProgress {
         private long waitedMs = -1;
 
         private long excludedMs;
-        private long limitMs = Long.MAX_VALUE;
 
         private Operation() {}
 
@@ -31,11 +30,6 @@ public final class DiskProgress {
         /// thread that calls [#advance], before it does.
         public void exclude(long ms) {
             excludedMs += ms;
-        }
-
-        /// Limits the age that the operation reports. Must run on the thread that calls [#advance].
-        public void limit(long ms) {
-            limitMs = ms;
         }
 
         public boolean isRunning() {
@@ -52,12 +46,13 @@ public final class DiskProgress {
 
     /// Adds time to the operations that were already running at the previous call. A single thread
     /// calls this method.
-    public void advance(long elapsedMs) {
-        long longestMs = 0;
+    ///
+    /// @param shortWaitsMs a sum of short waits, which counts like the age of an operation
+    public void advance(long elapsedMs, long shortWaitsMs) {
+        long longestMs = shortWaitsMs;
         for (var operation : running) {
             operation.waitedMs = operation.waitedMs < 0 ? 0 : operation.waitedMs + elapsedMs;
-            long waitedMs = operation.waitedMs - operation.excludedMs;
-            longestMs = Math.max(longestMs, Math.min(waitedMs, operation.limitMs));
+            longestMs = Math.max(longestMs, operation.waitedMs - operation.excludedMs);
         }
         stalledMs = longestMs;
         long totalMs = delayedMs + Math.min(elapsedMs, longestMs);

@@ -80,7 +80,7 @@ public final class Shard implements Executor, AutoCloseable {
 
     /// Returns the total busy time, including time that tasks waited for a disk or a CPU.
     /// Thread-safe.
-    long busyNanos() {
+    public long busyNanos() {
         return loop == null ? 0 : loop.busyNanos();
     }
 

@@ -5,7 +5,6 @@ import io.moldau.broker.disk.DiskProgress;
 import io.moldau.broker.shard.Shard;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /// A task of the [DiskWatchdog], of which at most one instance is running. The time that it takes
@@ -13,35 +12,27 @@ import java.util.function.LongSupplier;
 final class DiskProbe {
     static final long INTERVAL_MS = 200;
 
-    private static final long UNKNOWN = -1;
-
-    /// Decides how much of an interval was not a wait for the disk, from two readings of a clock.
-    @FunctionalInterface
-    private interface Exclusion {
-        long ms(long previousNanos, long nanos);
-    }
+    private static final long NOT_READ = Long.MIN_VALUE;
 
     private final DiskProgress progress;
     private final Executor executor;
     private final Runnable task;
-    private final LongSupplier clock;
-    private final Exclusion exclusion;
-    private long graceMs;
-    private long limitMs = Long.MAX_VALUE;
+    private final LongSupplier cpuNanos;
+    private final long graceMs;
     private DiskProgress.Operation last;
-    private long lastNanos;
+    private long lastCpuNanos;
 
     private DiskProbe(
             DataDir directory,
             Executor executor,
             Runnable task,
-            LongSupplier clock,
-            Exclusion exclusion) {
+            LongSupplier cpuNanos,
+            long graceMs) {
         this.progress = directory.progress();
         this.executor = executor;
         this.task = task;
-        this.clock = clock;
-        this.exclusion = exclusion;
+        this.cpuNanos = cpuNanos;
+        this.graceMs = graceMs;
     }
 
     /// Measures an operation on the directory.
@@ -49,57 +40,31 @@ final class DiskProbe {
     /// @param graceMs the time that the operation may take before it counts as waiting
     static DiskProbe ofOperation(
             DataDir directory, Executor executor, Runnable operation, long graceMs) {
-        var probe = new DiskProbe(directory, executor, operation, () -> UNKNOWN, (_, _) -> 0);
-        probe.graceMs = graceMs;
-        return probe;
+        return new DiskProbe(directory, executor, operation, () -> 0, graceMs);
     }
 
     /// Measures the shard's current task. An interval in which the shard has used CPU time counts
     /// only a quarter: the shard is then busy or short of CPU time, but one task must not hold it
     /// for ever.
     static DiskProbe ofCurrentTask(DataDir directory, Shard shard) {
-        return new DiskProbe(
-                directory,
-                shard::executeQuery,
-                () -> {},
-                shard::cpuNanos,
-                (previous, now) ->
-                        previous != UNKNOWN && now != previous ? INTERVAL_MS * 3 / 4 : 0);
-    }
-
-    /// Measures the shard's queue, which grows if the disk delays every write a little. Time in
-    /// which the thread has run or waited for a CPU does not count, nor any time if that is
-    /// unknown.
-    ///
-    /// @param limitMs the longest wait to report, because such a shard is slow but not stalled
-    static DiskProbe ofQueue(DataDir directory, Shard shard, long limitMs) {
-        var probe =
-                new DiskProbe(
-                        directory,
-                        shard,
-                        () -> {},
-                        shard::runnableNanos,
-                        (previous, now) ->
-                                previous == UNKNOWN || now == UNKNOWN
-                                        ? INTERVAL_MS
-                                        : TimeUnit.NANOSECONDS.toMillis(now - previous));
-        probe.limitMs = limitMs;
-        return probe;
+        return new DiskProbe(directory, shard::executeQuery, () -> {}, shard::cpuNanos, 0);
     }
 
     /// Starts the task, or accounts for one more interval if it is still running.
     void send() {
         if (last != null && last.isRunning()) {
-            long previousNanos = lastNanos;
-            lastNanos = clock.getAsLong();
-            last.exclude(exclusion.ms(previousNanos, lastNanos));
+            long previousCpuNanos = lastCpuNanos;
+            lastCpuNanos = cpuNanos.getAsLong();
+            // The first interval has no earlier reading of its own, and counts in full.
+            if (previousCpuNanos != NOT_READ && lastCpuNanos != previousCpuNanos) {
+                last.exclude(INTERVAL_MS * 3 / 4);
+            }
             return;
         }
         var operation = progress.begin();
         operation.exclude(graceMs);
-        operation.limit(limitMs);
         last = operation;
-        lastNanos = UNKNOWN;
+        lastCpuNanos = NOT_READ;
         try {
             executor.execute(() -> {
                 try {

@@ -4,7 +4,9 @@ import io.moldau.broker.disk.DataDir;
 import io.moldau.broker.shard.Shard;
 import io.moldau.env.DaemonThreads;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -17,8 +19,8 @@ import org.slf4j.LoggerFactory;
 /// Measures [DataDir#stalledMs()] for each directory, on a thread that never uses a disk.
 ///
 /// It sends empty tasks to each shard that serves the directory, and a small write to the directory
-/// itself; see [DiskProbe]. Time is counted in intervals of this thread, so a pause of the whole
-/// process is not attributed to a disk.
+/// itself; see [DiskProbe] and [ShardWaits]. Time is counted in intervals of this thread, so a
+/// pause of the whole process is not attributed to a disk.
 ///
 /// Every few seconds it also syncs the small write. A working disk can take seconds for that, so
 /// only the time after a grace period counts.
@@ -29,7 +31,7 @@ public final class DiskWatchdog implements AutoCloseable {
     private static final long INTERVALS_PER_SYNC = 25;
     private static final int SYNC_GRACE_STALL_TIMEOUTS = 6;
 
-    private final List<DataDir> directories;
+    private final Map<DataDir, List<ShardWaits>> shardWaits = new LinkedHashMap<>();
     private final BooleanSupplier writesProbes;
     private final List<DiskProbe> shardProbes = new ArrayList<>();
     private final List<DiskProbe> writeProbes = new ArrayList<>();
@@ -46,16 +48,18 @@ public final class DiskWatchdog implements AutoCloseable {
             BooleanSupplier writesProbes,
             long stallTimeoutMs) {
         long syncGraceMs = SYNC_GRACE_STALL_TIMEOUTS * stallTimeoutMs;
-        this.directories = directories;
+
         this.writesProbes = writesProbes;
         for (var directory : directories) {
             writeProbes.add(DiskProbe.ofOperation(directory, writers, directory::touch, 0));
             syncProbes.add(
                     DiskProbe.ofOperation(
                             directory, writers, directory::touchAndSync, syncGraceMs));
+            var waits = new ArrayList<ShardWaits>();
+            shardWaits.put(directory, waits);
             for (var shard : shardsOf.apply(directory)) {
                 shardProbes.add(DiskProbe.ofCurrentTask(directory, shard));
-                shardProbes.add(DiskProbe.ofQueue(directory, shard, stallTimeoutMs / 4));
+                waits.add(new ShardWaits(shard, stallTimeoutMs / 4));
             }
         }
     }
@@ -87,7 +91,12 @@ public final class DiskWatchdog implements AutoCloseable {
         if (intervals++ % INTERVALS_PER_WRITE == 0 && writesProbes.getAsBoolean()) {
             writeProbes.forEach(DiskProbe::send);
         }
-        directories.forEach(directory -> directory.progress().advance(INTERVAL_MS));
+        shardWaits.forEach((directory, waits) ->
+                directory
+                        .progress()
+                        .advance(
+                                INTERVAL_MS,
+                                waits.stream().mapToLong(ShardWaits::sample).max().orElse(0)));
         listeners.forEach(Runnable::run);
     }
 

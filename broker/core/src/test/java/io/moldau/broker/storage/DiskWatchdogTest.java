@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.moldau.broker.disk.DataDir;
 import io.moldau.broker.disk.DiskSpaceThresholds;
 import io.moldau.broker.disk.FaultyDisk;
+import io.moldau.broker.shard.Shard;
 import io.moldau.broker.shard.Shards;
 import io.moldau.env.Clock;
 import io.moldau.env.Disk;
@@ -67,15 +68,13 @@ class DiskWatchdogTest {
 
     @Test
     @EnabledOnOs(OS.LINUX)
-    void aQueueOfShortWaitsIsADelayButAQueueOfComputationsIsNot() {
+    void shortWaitsWithoutAQueueAreADelayButComputationsAreNot() {
         // given
         var directories = List.of(waiting, running);
         var released = new CompletableFuture<Void>();
         try (var shards = Shards.start(1, directories.size(), "shard", Clock.system())) {
-            for (int i = 0; i < 10_000; i++) {
-                shards.of(0, 0).execute(() -> takeTenMs(released, LockSupport::parkNanos));
-                shards.of(1, 0).execute(() -> takeTenMs(released, _ -> Thread.onSpinWait()));
-            }
+            repeat(shards.of(0, 0), released, LockSupport::parkNanos);
+            repeat(shards.of(1, 0), released, _ -> Thread.onSpinWait());
 
             // when
             try (var _ =
@@ -85,10 +84,12 @@ class DiskWatchdogTest {
                             () -> false,
                             2_500)) {
                 await().atMost(1, TimeUnit.MINUTES)
-                        .until(() -> waiting.progress().delayedMs() >= 1_200);
+                        .until(() ->
+                                waiting.progress().delayedMs() >= 1_200
+                                        && waiting.stalledMs() >= 400);
 
                 // then
-                assertThat(waiting.stalledMs()).isBetween(400L, 625L);
+                assertThat(waiting.stalledMs()).isLessThanOrEqualTo(625L);
                 assertThat(running.stalledMs()).isLessThan(400);
             } finally {
                 released.complete(null);
@@ -96,11 +97,17 @@ class DiskWatchdogTest {
         }
     }
 
-    private static void takeTenMs(CompletableFuture<Void> released, LongConsumer pass) {
-        long endNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(10);
-        while (!released.isDone() && System.nanoTime() < endNanos) {
-            pass.accept(endNanos - System.nanoTime());
-        }
+    /// Runs tasks of 30 ms, one after the other.
+    private static void repeat(Shard shard, CompletableFuture<Void> released, LongConsumer pass) {
+        shard.offer(() -> {
+            long endNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(30);
+            while (System.nanoTime() < endNanos) {
+                pass.accept(endNanos - System.nanoTime());
+            }
+            if (!released.isDone()) {
+                repeat(shard, released, pass);
+            }
+        });
     }
 
     @Test

@@ -308,8 +308,8 @@ class StalledDiskTest {
     void shutdownClosesThePortsAndStopsWaitingForAStalledDisk() {
         var directory = DataDir.withoutLogs(root, Disk.system(), DiskSpaceThresholds.NONE, 0);
         var _ = directory.progress().begin();
-        directory.progress().advance(0);
-        directory.progress().advance(60_000);
+        directory.progress().advance(0, 0);
+        directory.progress().advance(60_000, 0);
         var diskResponds = new CompletableFuture<Void>();
         var arePortsClosed = new AtomicBoolean();
 
