@@ -41,8 +41,8 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/// Makes a cluster match a [ClusterResources] file. Every step may be repeated, and none deletes
-/// records.
+/// Makes a cluster match a [ClusterResources] file. Every step may be repeated. No topic or
+/// partition is deleted, but a lower retention in the file takes effect.
 @Command(
         name = "apply",
         description = {

@@ -292,8 +292,9 @@ public class LeaderReplica {
     /// removed its followers for that, no replica could succeed it. Such time therefore counts only
     /// a quarter as their lag, which still removes a follower that has stopped.
     private void excludeOwnDelay(long nowMs) {
-        long delayMs = log.diskDelayMs() - lastDiskDelayMs;
-        lastDiskDelayMs += delayMs;
+        long totalMs = log.diskDelayMs();
+        long delayMs = totalMs - lastDiskDelayMs;
+        lastDiskDelayMs = totalMs;
         for (var follower : followers) {
             if (delayMs > 0 && follower.inIsr()) {
                 follower.excludeFromLag(delayMs * 3 / 4, nowMs);

@@ -24,8 +24,7 @@ final class HttpTransport implements AutoCloseable {
 
     static {
         // Each buffer passes from the client's selector thread to a worker, and the default is 16
-        // KiB.
-        // A TLS connection can hold four of them.
+        // KiB. A small heap keeps the default, because a TLS connection can hold four buffers.
         if (Runtime.getRuntime().maxMemory() >= 256 << 20) {
             System.getProperties().putIfAbsent("jdk.httpclient.bufsize", "262144");
         }
