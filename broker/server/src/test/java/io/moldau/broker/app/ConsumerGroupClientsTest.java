@@ -39,6 +39,7 @@ import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.acl.AclPermissionType;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData;
+import org.apache.kafka.common.message.ConsumerGroupHeartbeatResponseData;
 import org.apache.kafka.common.message.OffsetCommitRequestData;
 import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.message.SaslAuthenticateRequestData;
@@ -196,21 +197,40 @@ class ConsumerGroupClientsTest {
                 // The consumer does not poll here: it may describe the topic, but not read it.
                 admin.createAcls(List.of(theirs)).all().get();
                 pollUntil(() -> assignedTopics(admin, "logs").contains("log-theirs"));
-                admin.deleteAcls(List.of(theirs.toFilter())).all().get();
-                pollUntil(() ->
-                        admin.describeConsumerGroups(List.of("logs"))
-                                .all()
-                                .get()
-                                .get("logs")
-                                .members()
-                                .iterator()
-                                .next()
-                                .targetAssignment()
-                                .orElseThrow()
-                                .topicPartitions()
-                                .equals(Set.of(new TopicPartition("log-mine", 0))));
             }
+            assertRegexLosesTopic(broker, admin, theirs);
         }
+    }
+
+    /// Sends the heartbeats itself. If the Java consumer of 4.4.0 asks for the id of a topic that
+    /// it may no longer describe, it fails to read the Metadata response, drops the other responses
+    /// of the same poll, and can wait for that of a heartbeat until its session expires.
+    private static void assertRegexLosesTopic(BrokerNode broker, Admin admin, AclBinding acl)
+            throws Exception {
+        admin.createAcls(List.of(allowAlice(AclOperation.READ, ResourceType.GROUP, "revoked")))
+                .all()
+                .get();
+        var mine = admin.describeTopics(List.of("log-mine")).allTopicNames().get().get("log-mine");
+        var request =
+                join("revoked").setSubscribedTopicNames(null).setSubscribedTopicRegex("log-.*");
+        var joined = heartbeatOfAlice(broker, request);
+        assertThat(joined.assignment().topicPartitions()).hasSize(2);
+
+        admin.deleteAcls(List.of(acl.toFilter())).all().get();
+
+        var next =
+                new ConsumerGroupHeartbeatRequestData()
+                        .setGroupId("revoked")
+                        .setMemberId(joined.memberId())
+                        .setMemberEpoch(joined.memberEpoch());
+        assertThat(heartbeatOfAlice(broker, next).assignment().topicPartitions())
+                .extracting(ConsumerGroupHeartbeatResponseData.TopicPartitions::topicId)
+                .containsOnly(mine.topicId());
+    }
+
+    private static ConsumerGroupHeartbeatResponseData heartbeatOfAlice(
+            BrokerNode broker, ConsumerGroupHeartbeatRequestData request) throws IOException {
+        return (ConsumerGroupHeartbeatResponseData) sendAs("alice", broker, request, 1).data();
     }
 
     @Test
@@ -420,6 +440,11 @@ class ConsumerGroupClientsTest {
 
     private static Set<Errors> errors(BrokerNode broker, ApiMessage request, int version)
             throws IOException {
+        return sendAs("root", broker, request, version).errorCounts().keySet();
+    }
+
+    private static AbstractResponse sendAs(
+            String user, BrokerNode broker, ApiMessage request, int version) throws IOException {
         try (var socket =
                 new Socket(
                         InetAddress.getLoopbackAddress(), broker.listeners().getFirst().port())) {
@@ -427,9 +452,9 @@ class ConsumerGroupClientsTest {
             send(
                     socket,
                     new SaslAuthenticateRequestData()
-                            .setAuthBytes("\0root\0pw".getBytes(StandardCharsets.UTF_8)),
+                            .setAuthBytes(("\0" + user + "\0pw").getBytes(StandardCharsets.UTF_8)),
                     (short) 1);
-            return send(socket, request, (short) version).errorCounts().keySet();
+            return send(socket, request, (short) version);
         }
     }
 
