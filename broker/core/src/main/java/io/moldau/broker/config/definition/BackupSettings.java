@@ -19,7 +19,7 @@ public final class BackupSettings {
     public static final Setting KEY_FILE =
             optionalString(
                     "backup.key.file",
-                    "A file with the keys that encrypt the metadata in backups, one on each line. The first encrypts, and any decrypts. Changes of its content take effect without a restart.");
+                    "A file with the keys that encrypt the metadata in backups, one on each line. Backups require it. The first encrypts, and any decrypts. Changes of its content take effect without a restart.");
     public static final Setting INTERVAL_MS =
             ofLong(
                             "backup.interval.ms",

@@ -21,7 +21,7 @@ public final class ObjectStoreSettings {
     public static final Setting URL =
             optionalString(
                             "remote.storage.url",
-                            "The object store for tiered storage: s3://BUCKET/PREFIX, or file:///DIRECTORY on a file system that all nodes share. It must be the same store on every node.")
+                            "The object store for tiered storage and backups: s3://BUCKET/PREFIX, or file:///DIRECTORY on a file system that all nodes share. It must be the same store on every node.")
                     .withValidator(
                             LambdaValidator.with(
                                     (_, value) -> validateUrl(value),

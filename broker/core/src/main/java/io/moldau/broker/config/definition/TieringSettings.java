@@ -23,13 +23,13 @@ public final class TieringSettings {
             ofLong(
                             "remote.storage.sweep.interval.ms",
                             86_400_000,
-                            "How often a leader lists a partition's objects, to delete those of uploads that were never committed.")
+                            "How often a leader lists a partition's objects, to delete those of uploads that were never committed. It is also the interval of the search for unused objects of backups.")
                     .withValidator(Range.between(100, 31_536_000_000L));
     public static final Setting DELETION_DELAY_MS =
             ofLong(
                             "remote.storage.deletion.recheck.ms",
                             600_000,
-                            "The time after which the objects of a deleted topic or an abandoned upload are listed and deleted again. It must exceed the time that an upload can take.")
+                            "The time after which the objects of a deleted topic, a deleted backup or an abandoned upload are listed and deleted again. It must exceed the time that an upload can take.")
                     .withValidator(Range.between(0, 31_536_000_000L));
     public static final Setting TASK_INTERVAL_MS =
             ofLong(
