@@ -67,6 +67,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
@@ -183,8 +184,10 @@ class AdminServerTest {
                             90));
         }
 
+        volatile Map<String, Integer> members = Map.of("billing", 2);
+
         Map<String, Integer> groupMembers() {
-            return Map.of("billing", 2);
+            return members;
         }
 
         List<UpcomingOffsetExpiry> expiringOffsets() {
@@ -472,6 +475,24 @@ class AdminServerTest {
                         "kafka_consumergroup_current_offset_sum{consumergroup=\"billing\",topic=\"orders\"}"
                                 + " 12.0",
                         "kafka_consumergroup_members{consumergroup=\"billing\"} 2.0");
+    }
+
+    @Test
+    void countsTheGroupsBeyondTheSeriesLimit() throws Exception {
+        node.members =
+                IntStream.range(0, 50_003)
+                        .boxed()
+                        .collect(Collectors.toMap(i -> "group-" + i, _ -> 1));
+
+        var lines = get("/metrics").body().lines().toList();
+
+        assertThat(
+                        lines.stream()
+                                .filter(line -> line.startsWith("kafka_consumergroup_members{"))
+                                .count())
+                .isEqualTo(50_000);
+        assertThat(lines.stream().filter(line -> line.startsWith("moldau_metrics_left_out")))
+                .contains("moldau_metrics_left_out{what=\"members\"} 3.0");
     }
 
     @Test

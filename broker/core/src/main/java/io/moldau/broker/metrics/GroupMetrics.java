@@ -41,13 +41,17 @@ public final class GroupMetrics extends MetricSource {
         sink.gauges(
                 "kafka_consumergroup_members",
                 "Members of the group",
-                MetricRows.of(
-                        members.entrySet(), group -> List.of("consumergroup", group.getKey())),
+                seriesLimit.limit(
+                        "members",
+                        MetricRows.of(
+                                members.entrySet(),
+                                group -> List.of("consumergroup", group.getKey())),
+                        ROWS_MAX),
                 Map.Entry::getValue);
         var expiring = expiringOffsets.get();
         sink.gauges(
                 "moldau_consumergroup_offsets_expire_seconds",
-                "Seconds until the group's offsets expire; reported only during the last day",
+                "Seconds until the group's offsets expire; reported only during the last day, or the last quarter of the retention if that is shorter",
                 seriesLimit.limit(
                         "expiring",
                         MetricRows.of(expiring, group -> List.of("consumergroup", group.groupId())),

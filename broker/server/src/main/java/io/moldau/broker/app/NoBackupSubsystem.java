@@ -3,7 +3,9 @@ package io.moldau.broker.app;
 import io.moldau.broker.admin.resource.ProblemSource;
 import io.moldau.broker.api.EnvelopeHandler;
 import io.moldau.broker.api.HandlerDependencies;
+import io.moldau.broker.app.backup.BackupMetrics;
 import io.moldau.broker.app.backup.BackupSetup;
+import io.moldau.broker.metrics.MetricSource;
 import io.moldau.proto.backup.BackupCall;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -18,6 +20,11 @@ record NoBackupSubsystem(NodeContext node) implements Subsystem {
                         (_, _) ->
                                 CompletableFuture.completedFuture(
                                         BackupSetup.unavailable(node.config()))));
+    }
+
+    @Override
+    public List<MetricSource> metrics() {
+        return List.of(BackupMetrics.whileOverdue(node::scheduleHealth));
     }
 
     @Override

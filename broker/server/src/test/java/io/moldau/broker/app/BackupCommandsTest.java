@@ -296,6 +296,19 @@ class BackupCommandsTest {
     }
 
     @Test
+    void scheduleIsOverdueIfNoBrokerHasAStore() throws Exception {
+        var settings = settings();
+        settings.keySet().removeAll(List.of("remote.storage.url", "backup.key.file"));
+        nodes.start(1, settings);
+        run("topics create orders -p 1").assertSuccess();
+        assertThat(get("/metrics")).doesNotContain("moldau_backup_");
+
+        run("configs set brokers backup.interval.ms=1h").assertSuccess();
+
+        until(() -> get("/metrics").contains("moldau_backup_overdue 1"));
+    }
+
+    @Test
     void newClusterWithTheOldIdLeavesTheOldBackupsIntact() throws Exception {
         startWithRecords("moldau.cluster.id=east");
         var id = create("");

@@ -12,8 +12,21 @@ import java.util.function.Supplier;
 public final class BackupMetrics extends MetricSource {
     private final Supplier<ScheduleHealth> source;
     private final IntSupplier failingTasks;
+    private final boolean isConfigured;
 
     public BackupMetrics(Supplier<ScheduleHealth> source, IntSupplier failingTasks) {
+        this(source, failingTasks, true);
+    }
+
+    /// For a node without the settings of backups, which reports them only if a schedule needs
+    /// attention.
+    public static BackupMetrics whileOverdue(Supplier<ScheduleHealth> source) {
+        return new BackupMetrics(source, () -> 0, false);
+    }
+
+    private BackupMetrics(
+            Supplier<ScheduleHealth> source, IntSupplier failingTasks, boolean isConfigured) {
+        this.isConfigured = isConfigured;
         this.source = source;
         this.failingTasks = failingTasks;
     }
@@ -21,6 +34,9 @@ public final class BackupMetrics extends MetricSource {
     @Override
     protected void collect(MetricSink sink, SeriesLimit seriesLimit, long nowNanos) {
         var health = source.get();
+        if (!isConfigured && health.overdue().isEmpty()) {
+            return;
+        }
         var complete = health.image().backups().complete();
         var state = health.image().backups().state();
         var last = complete.isEmpty() ? Backup.getDefaultInstance() : complete.getLast();
