@@ -49,7 +49,7 @@ public record ProblemReader(Admin admin, Properties settings) {
         } catch (CliException unavailable) {
             return new Result(
                     fromProtocol(),
-                    "Certificates, links, lag, load and free space were not checked. "
+                    "Certificates, links, lag, load, free space, the object store, backups and the audit log were not checked. "
                             + unavailable.getMessage());
         }
     }

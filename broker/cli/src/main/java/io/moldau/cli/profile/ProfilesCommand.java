@@ -46,7 +46,8 @@ public final class ProfilesCommand extends CommandGroup {
                             "userPasswordFile",
                             "trust",
                             "commandConfig",
-                            "default");
+                            "default",
+                            "schemaRegistry");
             var defaultName = store.defaultName();
             int status = ExitStatus.OK;
             var names = new TreeSet<>(store.names());
@@ -61,7 +62,8 @@ public final class ProfilesCommand extends CommandGroup {
                             options.get(ProfileStore.PASSWORD_FILE),
                             options.get(ProfileStore.TRUST),
                             options.get(ProfileStore.COMMAND_CONFIG),
-                            defaultName.equals(Optional.of(name)));
+                            defaultName.equals(Optional.of(name)),
+                            options.get(ProfileStore.SCHEMA_REGISTRY));
                 } catch (CliException invalid) {
                     printNotice("moldau: " + invalid.getMessage());
                     status = ExitStatus.FAILURE;

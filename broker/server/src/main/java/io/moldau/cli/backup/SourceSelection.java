@@ -13,7 +13,7 @@ final class SourceSelection {
             names = "--backup",
             paramLabel = "ID",
             description =
-                    "the backup (default: the latest that is scheduled or has all topics, or that has the topic)")
+                    "the backup (default: the latest that is scheduled or has all topics; if a topic is named, the latest that has it)")
     @Nullable String backupId;
 
     @Option(

@@ -117,9 +117,8 @@ class LogHandlersTest {
         assertThat(error(illegal.getFirst().errorCode())).isEqualTo(Errors.INVALID_TOPIC_EXCEPTION);
     }
 
-    /// Guards against two known bugs: a consumer treated a non-leader's −1 as the log end offset
-    /// and rewound (redpanda#6301), and producers received offset 0 for records that were never
-    /// written.
+    /// Classic bug 13: a consumer treated a non-leader's −1 as the log end offset and rewound
+    /// (redpanda#6301), and producers received offset 0 for records that were never written.
     @Test
     void aNonLeaderReturnsAnErrorAndNoOffset() {
         // given
