@@ -238,8 +238,8 @@ public final class Main implements Callable<Integer>, CliSessionProvider {
             if (advice.isPresent()) {
                 throw CliException.usage(advice.get());
             }
-            if (!toolArgs.hasAction() || toolArgs.has("--help")) {
-                return execute(session, toolArgs.command(), "--help");
+            if (toolArgs.has("--version")) {
+                return execute(session, "--version");
             }
             return KafkaTool.run(session, toolArgs);
         } catch (Exception failure) {

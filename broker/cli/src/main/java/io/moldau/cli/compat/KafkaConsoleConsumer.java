@@ -38,6 +38,7 @@ final class KafkaConsoleConsumer {
                     "--include",
                     "--group",
                     "--from-beginning",
+                    "--formatter",
                     "--property",
                     "--formatter-property",
                     "--offset",
@@ -48,6 +49,12 @@ final class KafkaConsoleConsumer {
                     "--key-deserializer",
                     "--value-deserializer",
                     "--skip-message-on-error");
+
+    /// The names of Kafka's default formatter, before and since version 3.8.
+    private static final Set<String> DEFAULT_FORMATTERS =
+            Set.of(
+                    "kafka.tools.DefaultMessageFormatter",
+                    "org.apache.kafka.tools.consumer.DefaultMessageFormatter");
 
     private static final Duration POLL_TIMEOUT = Duration.ofMillis(200);
     private static final Duration ASSIGN_INTERVAL = Duration.ofSeconds(30);
@@ -62,6 +69,10 @@ final class KafkaConsoleConsumer {
     KafkaConsoleConsumer(CliSession session, KafkaToolArgs args) {
         this.session = session;
         this.args = args;
+        if (!DEFAULT_FORMATTERS.containsAll(args.values("--formatter"))) {
+            throw CliException.usage(
+                    "--formatter supports only DefaultMessageFormatter; for other formats, see: moldau consume --help");
+        }
         var properties = new HashMap<String, String>();
         args.value("--key-deserializer")
                 .ifPresent(name -> properties.put("key.deserializer", name));

@@ -2,6 +2,7 @@ package io.moldau.cli.compat;
 
 import io.moldau.cli.common.CliSession;
 import io.moldau.cli.common.ClientOptions;
+import io.moldau.cli.common.ExitStatus;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -17,25 +18,28 @@ public final class KafkaTool {
 
     /// @return the exit status
     public static int run(CliSession session, KafkaToolArgs args) throws Exception {
+        var usage = KafkaToolUsage.of(args);
+        if (args.requestsHelp()) {
+            usage.print(session.out());
+            return ExitStatus.OK;
+        }
+        var client = client(args, usage.flags());
+        usage.requireOneAction();
         return switch (args.command()) {
-            case "produce" ->
-                    new KafkaConsoleProducer(session, args)
-                            .run(client(args, KafkaConsoleProducer.FLAGS));
-            case "consume" ->
-                    new KafkaConsoleConsumer(session, args)
-                            .run(client(args, KafkaConsoleConsumer.FLAGS));
+            case "produce" -> new KafkaConsoleProducer(session, args).run(client);
+            case "consume" -> new KafkaConsoleConsumer(session, args).run(client);
             case "topics" -> {
-                try (var admin = client(args, KafkaTopics.FLAGS).admin()) {
+                try (var admin = client.admin()) {
                     yield new KafkaTopics(session.out(), args, admin).run();
                 }
             }
             case "configs" -> {
-                try (var admin = client(args, KafkaConfigs.FLAGS).admin()) {
+                try (var admin = client.admin()) {
                     yield new KafkaConfigs(session.out(), args, admin).run();
                 }
             }
             default -> {
-                try (var admin = client(args, KafkaGroups.FLAGS).admin()) {
+                try (var admin = client.admin()) {
                     yield new KafkaGroups(session, args, admin).run();
                 }
             }
@@ -45,7 +49,7 @@ public final class KafkaTool {
     /// @param ownFlags the flags that the tool reads itself
     /// @throws CliException a flag is neither one of these nor a client option
     private static ClientOptions client(KafkaToolArgs args, Set<String> ownFlags) {
-        var arguments = new ArrayList<>(List.of(args.command()));
+        var arguments = new ArrayList<>(List.of(args.tool()));
         args.flags().stream()
                 .filter(flag -> !ownFlags.contains(flag.name()))
                 .forEach(flag -> KafkaToolArgs.addShared(arguments, flag));

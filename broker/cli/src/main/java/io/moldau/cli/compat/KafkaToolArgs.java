@@ -25,7 +25,7 @@ public final class KafkaToolArgs {
                     "kafka-console-producer", "produce",
                     "kafka-console-consumer", "consume");
 
-    private static final Set<String> ACTIONS =
+    static final Set<String> ACTIONS =
             Set.of(
                     "--create",
                     "--list",
@@ -102,6 +102,10 @@ public final class KafkaToolArgs {
 
     public boolean has(String flag) {
         return flags.stream().anyMatch(candidate -> candidate.name().equals(flag));
+    }
+
+    boolean requestsHelp() {
+        return args.size() == 1 || has("--help");
     }
 
     /// Returns true if the arguments specify an action in the syntax of Kafka's tools.

@@ -94,6 +94,44 @@ class KafkaToolTest {
         assertThat(run("kafka-topics --exclude-internal --list", "")).containsExactly("||");
     }
 
+    @Test
+    void failsWithoutExactlyOneAction() {
+        assertThat(
+                        List.of(
+                                "kafka-topics --craete --topic t",
+                                "kafka-topics --topic t --partitions 3",
+                                "kafka-topics --create --delete --topic t",
+                                "kafka-configs --topic t --add-config retention.ms=1",
+                                "kafka-consumer-groups --group g --to-earliest --execute --topic t",
+                                "kafka-groups",
+                                "kafka-console-producer",
+                                "kafka-console-consumer --whitelist t",
+                                "kafka-console-consumer --topic t --include t"))
+                .allSatisfy(command ->
+                        assertThat(run(command, "")).as(command).containsExactly("status 2"));
+        assertThat(CommandResult.of("kafka-topics --craete").text())
+                .contains("--craete is not supported");
+    }
+
+    @Test
+    void describesItsOwnOptionsAndVersion() {
+        assertThat(CommandResult.of("kafka-topics.sh --help").assertSuccess())
+                .contains("--create", "--replication-factor", "--bootstrap-server");
+        assertThat(CommandResult.of("kafka-topics --version").assertSuccess())
+                .isEqualTo(CommandResult.of("--version").assertSuccess());
+    }
+
+    @Test
+    void theConsoleConsumerAcceptsOnlyTheDefaultFormatter() {
+        run("kafka-console-producer --topic t", "a\n");
+        var consume =
+                "kafka-console-consumer --topic t --from-beginning --max-messages 1 --formatter ";
+
+        assertThat(run(consume + "kafka.tools.DefaultMessageFormatter", "")).containsExactly("|a|");
+        assertThat(run(consume + "kafka.tools.LoggingMessageFormatter", ""))
+                .containsExactly("status 2");
+    }
+
     private static String transcript() throws IOException {
         try (var in =
                 KafkaToolTest.class.getResourceAsStream("/io/moldau/cli/kafka-tools.golden")) {
