@@ -51,7 +51,11 @@ try_path() {
 }
 
 find_java() {
-    for home in "$MOLDAU_JAVA_HOME" "${self%/*}/moldau-runtime" "$JAVA_HOME"; do
+    if [ -n "$MOLDAU_JAVA_HOME" ]; then
+        try_java "$MOLDAU_JAVA_HOME" && return
+        echo "moldau: ignoring MOLDAU_JAVA_HOME, because $MOLDAU_JAVA_HOME has no Java $java_min_version or later; correct or unset it." >&2
+    fi
+    for home in "${self%/*}/moldau-runtime" "$JAVA_HOME"; do
         [ -n "$home" ] && try_java "$home" && return
     done
     try_path && return
@@ -306,7 +310,8 @@ jmx_options() {
 }
 
 self=$0
-case $self in */*) ;; *) self=./$self ;; esac
+# `bash NAME` also searches the PATH.
+case $self in */*) ;; *) { [ ! -e "$0" ] && self=$(command -v "$0"); } || self=./$0 ;; esac
 # A link with the name of one of Kafka's tools runs that tool.
 name=${self##*/}
 case ${name%.sh} in

@@ -76,7 +76,8 @@ class LauncherTest {
         var run = run("--version");
 
         // then
-        assertThat(run.lines().getFirst()).isEqualTo("jvm/b-jdk-26");
+        assertThat(run.lines().getFirst()).startsWith("moldau: ignoring MOLDAU_JAVA_HOME");
+        assertThat(run.lines().get(1)).isEqualTo("jvm/b-jdk-26");
     }
 
     @Test

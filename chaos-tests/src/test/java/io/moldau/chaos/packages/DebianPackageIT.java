@@ -28,7 +28,7 @@ class DebianPackageIT {
             echo "$*" >>/tmp/systemctl.log
             case $* in
                 *is-active*) kill -0 "$(cat /tmp/node.pid)" ;;
-                *stop*moldau.service) kill "$(cat /tmp/node.pid)" ;;
+                *stop*moldau.service) kill "$(cat /tmp/node.pid)"; while grep -qs moldau "/proc/$(cat /tmp/node.pid)/cmdline"; do :; done ;;
             esac 2>/dev/null
             """;
 
@@ -93,6 +93,19 @@ class DebianPackageIT {
         root.run("dpkg --purge moldau");
         assertThat(root.run("/usr/bin/kafka-topics; ls /usr/bin/kafka-*").lines())
                 .containsExactly("other", "/usr/bin/kafka-configs", "/usr/bin/kafka-topics");
+    }
+
+    @Test
+    void aRemovalKeepsTheFilesOfANodeThatItMayNotStop() throws Exception {
+        install();
+        startService();
+        var executable = executableOfNode();
+        root.run(
+                "printf '#!/bin/sh\\nexit 101\\n' >/usr/sbin/policy-rc.d; chmod +x /usr/sbin/policy-rc.d");
+
+        assertThat(root.run("dpkg --remove moldau")).contains("a process still runs from it");
+
+        assertThat(executable).exists();
     }
 
     @Test
