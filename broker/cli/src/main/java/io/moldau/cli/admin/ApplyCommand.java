@@ -65,6 +65,7 @@ public final class ApplyCommand extends MoldauCommand {
 
     @Mixin private ClientOptions client;
 
+    private boolean mayRetry;
     private List<Topic> topics;
     private final Map<String, String> passwordsByUser = new LinkedHashMap<>();
     private final Map<String, List<AclBinding>> aclsByPrincipal = new LinkedHashMap<>();
@@ -76,11 +77,11 @@ public final class ApplyCommand extends MoldauCommand {
                 System.nanoTime() + TimeUnit.MILLISECONDS.toNanos((long) (waitSeconds * 1000));
         var reported = "";
         while (true) {
+            mayRetry = deadlineNanos - System.nanoTime() > 0;
             try (var admin = client.admin()) {
-                apply(admin);
-                return ExitStatus.OK;
+                return apply(admin);
             } catch (CliException | ExecutionException failure) {
-                if (!isTemporary(failure) || deadlineNanos - System.nanoTime() <= 0) {
+                if (!isTemporary(failure) || !mayRetry) {
                     throw failure;
                 }
                 var reason = CliErrors.toCliException(failure).getMessage();
@@ -109,6 +110,10 @@ public final class ApplyCommand extends MoldauCommand {
         }
         for (var user : resources.users()) {
             if (user.passwordFile() != null) {
+                UsersCommand.loginObstacle(user.name())
+                        .ifPresent(reason -> {
+                            throw CliException.usage(reason);
+                        });
                 var source =
                         new PasswordSource(
                                 file.resolveSibling(user.passwordFile()), "", "passwordFile");
@@ -131,29 +136,68 @@ public final class ApplyCommand extends MoldauCommand {
                 .configs(SettingUnits.toPlain(topic.config()));
     }
 
-    private void apply(Admin admin) throws Exception {
+    private interface Step {
+        void run() throws Exception;
+    }
+
+    /// An entry that the cluster rejects does not prevent the others, which may revoke access.
+    ///
+    /// @return the exit status
+    private int apply(Admin admin) throws Exception {
+        boolean isComplete = true;
         for (var topic : topics) {
-            var wanted = newTopic(topic);
-            var existing =
-                    Lookups.find(
-                            Lookups.topic(admin, topic.name()),
-                            UnknownTopicOrPartitionException.class);
-            if (existing.isEmpty()) {
-                admin.createTopics(List.of(wanted)).all().get();
-                report("Created the topic %s.".formatted(topic.name()));
-            } else {
-                resize(admin, existing.get(), wanted);
-                configure(admin, wanted);
-            }
+            isComplete &=
+                    attempt("the topic " + topic.name(), () -> applyTopic(admin, newTopic(topic)));
         }
         for (var acls : aclsByPrincipal.entrySet()) {
-            replaceAcls(admin, acls.getKey(), acls.getValue());
+            isComplete &=
+                    attempt(
+                            "the ACLs of " + acls.getKey(),
+                            () -> replaceAcls(admin, acls.getKey(), acls.getValue()));
         }
         for (var user : passwordsByUser.entrySet()) {
-            UsersCommand.upsertCredentials(
-                    user.getKey(), user.getValue(), UsersCommand.ALL_MECHANISMS, admin);
-            report("Set the password of %s.".formatted(user.getKey()));
+            isComplete &=
+                    attempt(
+                            "the password of " + user.getKey(),
+                            () -> setPassword(admin, user.getKey(), user.getValue()));
         }
+        return isComplete ? ExitStatus.OK : ExitStatus.FAILURE;
+    }
+
+    /// Returns false if the cluster has rejected the step.
+    private boolean attempt(String subject, Step step) throws Exception {
+        try {
+            step.run();
+            return true;
+        } catch (ExecutionException failure) {
+            if (failure.getCause() instanceof RetriableException
+                    || (mayRetry && isTemporary(failure))) {
+                throw failure;
+            }
+            printNotice(
+                    "moldau: Could not apply %s. %s"
+                            .formatted(subject, CliErrors.toCliException(failure).getMessage()));
+            return false;
+        }
+    }
+
+    private void applyTopic(Admin admin, NewTopic wanted) throws Exception {
+        var existing =
+                Lookups.find(
+                        Lookups.topic(admin, wanted.name()),
+                        UnknownTopicOrPartitionException.class);
+        if (existing.isEmpty()) {
+            admin.createTopics(List.of(wanted)).all().get();
+            report("Created the topic %s.".formatted(wanted.name()));
+        } else {
+            resize(admin, existing.get(), wanted);
+            configure(admin, wanted);
+        }
+    }
+
+    private void setPassword(Admin admin, String user, String password) throws Exception {
+        UsersCommand.upsertCredentials(user, password, UsersCommand.ALL_MECHANISMS, admin);
+        report("Set the password of %s.".formatted(user));
     }
 
     private void resize(Admin admin, TopicDescription existing, NewTopic wanted) throws Exception {

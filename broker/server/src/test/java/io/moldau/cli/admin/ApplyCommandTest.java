@@ -114,6 +114,7 @@ class ApplyCommandTest {
                     """
                     {'name': 'a', 'acl': []}                                     | There is no field 'acl'
                     {'name': 'a'}, {'name': 'a'}                                 | listed twice
+                    {'name': 'ü', 'passwordFile': 'password'}                    | only ASCII
                     {'name': 'a', 'passwordFile': 'missing'}                     | There is no file
                     {'name': 'a', 'acls': [{'operations': ['Read']}]}            | exactly one of
                     {'name': 'a', 'acls': [{'topic': 't', 'operations': ['X']}]} | Unknown operation X
@@ -124,6 +125,22 @@ class ApplyCommandTest {
         assertThat(result.status()).isEqualTo(ExitStatus.USAGE);
         assertThat(result.text()).contains(message);
         assertThat(run("topics list").text()).doesNotContain("unwanted");
+    }
+
+    @Test
+    void aRejectedTopicDoesNotPreventTheOtherEntries() throws IOException {
+        run("acls allow --principal former --operation Read --topic orders").assertSuccess();
+
+        var result =
+                apply(
+                        "{'topics': [{'name': 'bad', 'config': {'retention.msec': 1}}, {'name': 'after'}], 'users': [{'name': 'former', 'acls': []}]}");
+
+        assertThat(result.status()).isEqualTo(ExitStatus.FAILURE);
+        assertThat(result.text())
+                .contains(
+                        "Could not apply the topic bad. ",
+                        "Created the topic after.",
+                        "Removed 1 ACL for User:former.");
     }
 
     @Test
