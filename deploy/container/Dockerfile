@@ -18,7 +18,7 @@ COPY deploy/container/entrypoint /usr/local/bin/moldau-entrypoint
 # The start script of the apache/kafka image, which Testcontainers runs.
 COPY deploy/container/kafka-run /etc/kafka/docker/run
 
-USER moldau
+USER 1001
 ENV KAFKA_LOG_DIRS=/tmp/kafka-logs
 VOLUME /tmp/kafka-logs
 # The paths at which the apache/kafka and Bitnami images expect a mounted settings file.

@@ -1,7 +1,8 @@
 # docs/kubernetes.md in Moldau's repository explains these values. The chart creates no secret: every value that ends
 # in "secret" names an existing one in the release's namespace.
 
-# The name of the StatefulSet and the prefix of all other names; by default the release's name. It cannot be changed.
+# The name of the StatefulSet and the prefix of all other names; by default the release's name, in a subchart with -moldau.
+# It cannot be changed.
 nameOverride: ""
 
 # Required: the image that you built and pushed, with its tag or digest.
@@ -34,7 +35,8 @@ storage:
   size: 10Gi
   className: ""
 
-# Broker settings with plain numbers, such as `log.retention.hours: 72`. Put secret ones into extraEnv.
+# Broker settings with plain numbers, such as `log.retention.hours: 72`. Put secret ones into extraEnv. Kubernetes replaces
+# $(NAME) in a value by that variable, and $$ by $.
 settings: {}
 
 tls:

@@ -9,6 +9,12 @@
 {{- if not (regexMatch "^[a-z]([a-z0-9-]{0,38}[a-z0-9])?$" $name) }}
 {{- fail (printf "%s cannot be the prefix of the services' names: set nameOverride to at most 40 lower-case letters, digits and dashes that begin with a letter" $name) }}
 {{- end }}
+{{- if regexMatch "^(y|n|yes|no|on|off|true|false|null)$" $name }}
+{{- fail (printf "YAML does not read the name %s as text: set nameOverride" $name) }}
+{{- end }}
+{{- if and (gt $replicas 1) (eq (int $v.cluster.initialNodes) 1) }}
+{{- fail "the first pod would create a second cluster if it lost its volume, because cluster.initialNodes is 1: set it to 3, with at least 3 replicas" }}
+{{- end }}
 {{- if lt $replicas (int $v.cluster.initialNodes) }}
 {{- fail "replicas is lower than cluster.initialNodes, so the cluster could not start: use at least 3, or set cluster.initialNodes=1 for a new single node" }}
 {{- end }}
@@ -18,7 +24,10 @@
 
 {{- $fixed := list "log.dir" "metadata.log.dir" "node.id" "broker.id" "process.roles" "cluster.join" "cluster.listen" "cluster.secret" "cluster.secret.file" "admin.listen" "admin.tls" }}
 {{- $derived := include "moldau.derivedSettings" . | fromYaml }}
-{{- range $setting, $_ := $v.settings }}
+{{- range $setting, $value := $v.settings }}
+{{- if and (regexMatch "[.](ms|bytes|seconds|minutes|hours)$" $setting) (regexMatch "^[0-9.]+ ?[A-Za-z]+$" (include "moldau.text" $value)) }}
+{{- fail (printf "settings has a unit in %s, with which the nodes would not start: use a plain number" $setting) }}
+{{- end }}
 {{- if or (has $setting $fixed) (hasKey $derived $setting) }}
 {{- fail (printf "settings has %s, which the chart determines from its other values or needs for its probes and hooks: remove it" $setting) }}
 {{- end }}

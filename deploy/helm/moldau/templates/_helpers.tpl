@@ -1,5 +1,6 @@
+{{- /* The objects of a parent chart usually have the release's name. */}}
 {{- define "moldau.name" -}}
-{{ .Values.nameOverride | default .Release.Name }}
+{{ .Values.nameOverride | default (.Chart.IsRoot | ternary .Release.Name (printf "%s-moldau" .Release.Name)) }}
 {{- end }}
 
 {{- /* Selectors are immutable, so this is the only label that they use. */}}

@@ -101,6 +101,18 @@ class HelmChartTest {
     }
 
     @Test
+    void aSubchartDoesNotTakeTheNameOfItsParent(@TempDir Path parent) throws Exception {
+        Files.writeString(
+                parent.resolve("Chart.yaml"), "{apiVersion: v2, name: shop, version: 1.0.0}");
+        Files.createSymbolicLink(
+                Files.createDirectory(parent.resolve("charts")).resolve("moldau"), CHART);
+
+        assertThat(helm.run("template shop --set moldau.image=moldau", parent).assertSuccess())
+                .contains("name: shop-moldau\n")
+                .doesNotContain("name: shop\n", "app: \"shop\"");
+    }
+
+    @Test
     void theChartHasTheVersionOfMoldau() throws Exception {
         var pom = Files.readString(AcceptanceSupport.checkout().resolve("pom.xml"));
         var version =
@@ -147,6 +159,9 @@ class HelmChartTest {
                     users[0].name=a,users[0].acls[0].group=g               | acls
                     podLabels.app=x                                        | invalid propertyName
                     nameOverride=A.b                                       | set nameOverride
+                    nameOverride=on                                        | does not read the name
+                    cluster.initialNodes=1                                 | a second cluster
+                    settings.log\\.retention\\.ms=7d                       | use a plain number
                     replicas=2                                             | lower than cluster.initialNodes
                     scaleDown.from=3                                       | earlier scale-down
                     settings.listeners=x                                   | settings has listeners
