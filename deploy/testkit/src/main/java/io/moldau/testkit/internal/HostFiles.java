@@ -63,6 +63,13 @@ record HostFiles(List<BundledRuntime> runtimes, String platform, RuntimeCache ca
         Files.createSymbolicLink(executable.resolveSibling(target.getFileName()), target);
     }
 
+    /// Only the sizes of the cached files are checked, because reading them would delay every
+    /// start.
+    String adviceOnCrash() {
+        return " Java has crashed. If that happens again, a cached file may be damaged: delete %s."
+                .formatted(cache.directory().getParent());
+    }
+
     /// Explains why no bundled runtime was used, after the launcher has found no Java.
     String adviceOnRuntime() {
         if (runtimes.isEmpty()) {

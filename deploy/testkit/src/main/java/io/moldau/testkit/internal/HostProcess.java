@@ -23,6 +23,7 @@ public final class HostProcess {
 
     private static final int JAVA_VERSION_MIN = 25;
     private static final int EXIT_NO_JAVA = 7;
+    private static final int EXIT_ABORTED = 134;
     private static final int START_TIMEOUT_S = 120;
     private static final int EXIT_TIMEOUT_S = 5;
     private static final int LOG_TAIL_LINES = 40;
@@ -51,14 +52,16 @@ public final class HostProcess {
 
     private final Process process;
     private final String adviceOnRuntime;
+    private final String adviceOnCrash;
     private final HostLog log = new HostLog();
     private final CompletableFuture<Void> logEnded;
     private final CompletableFuture<Void> outputEnded;
     private final CompletableFuture<String> url = new CompletableFuture<>();
 
-    private HostProcess(Process process, String adviceOnRuntime) {
+    private HostProcess(Process process, String adviceOnRuntime, String adviceOnCrash) {
         this.process = process;
         this.adviceOnRuntime = adviceOnRuntime;
+        this.adviceOnCrash = adviceOnCrash;
         logEnded = read(process.errorReader(UTF_8), log::add);
         outputEnded =
                 read(
@@ -107,7 +110,9 @@ public final class HostProcess {
         configure(builder.environment(), directory, installed == null);
         var host =
                 new HostProcess(
-                        builder.start(), installed == null ? " " + files.adviceOnRuntime() : "");
+                        builder.start(),
+                        installed == null ? " " + files.adviceOnRuntime() : "",
+                        installed == null ? files.adviceOnCrash() : "");
         var input = host.process.getOutputStream();
         try {
             if (installed == null) {
@@ -209,11 +214,14 @@ public final class HostProcess {
                             + adviceOnRuntime);
         }
         return new IllegalStateException(
-                "Moldau's broker process %s. The end of its log:\n%s"
+                "Moldau's broker process %s.%s The end of its log:\n%s"
                         .formatted(
                                 isAlive()
                                         ? "does not respond"
                                         : "exited with status " + process.exitValue(),
+                                !isAlive() && process.exitValue() == EXIT_ABORTED
+                                        ? adviceOnCrash
+                                        : "",
                                 log.tail(LOG_TAIL_LINES)),
                 cause);
     }

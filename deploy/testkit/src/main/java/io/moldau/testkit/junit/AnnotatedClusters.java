@@ -33,7 +33,7 @@ public final class AnnotatedClusters {
         for (var topic : resolve(annotation.topics(), placeholders)) {
             if (topic.contains("${")) {
                 throw new IllegalArgumentException(
-                        "The topic %s of @MoldauTest has a placeholder without a value. Only a Spring test resolves placeholders: define the property in application.properties or with @TestPropertySource."
+                        "The topic %s of @MoldauTest has a placeholder without a value. Check its spelling, and define the property in application.properties or with @TestPropertySource of a Spring test."
                                 .formatted(topic));
             }
             builder.topic(topic, annotation.partitions());
