@@ -12,7 +12,10 @@ enum FuzzTargetKind {
     LEADER_FRAMES,
     FOLLOWER_FRAMES,
     ADMIN_API,
-    IMPORT;
+    IMPORT,
+    SCHEMAS,
+    RECORD_TOOLS,
+    STORED_OBJECTS;
 
     /// Returns the name on the command line, which is also that of the corpus directory.
     String label() {
@@ -29,6 +32,9 @@ enum FuzzTargetKind {
             case FOLLOWER_FRAMES -> new FollowerFrameFuzzTarget(directory);
             case ADMIN_API -> new AdminApiFuzzTarget(directory);
             case IMPORT -> new ImportFuzzTarget(directory);
+            case SCHEMAS -> new ParserFuzzTarget(SchemaSamples.all());
+            case RECORD_TOOLS -> new ParserFuzzTarget(RecordToolSamples.all());
+            case STORED_OBJECTS -> new ParserFuzzTarget(StoredObjectSamples.all());
         };
     }
 }

@@ -124,7 +124,15 @@ class FuzzerTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"LEADER_FRAMES, 20000", "FOLLOWER_FRAMES, 1000", "ADMIN_API, 300", "IMPORT, 150"})
+    @CsvSource({
+        "LEADER_FRAMES, 20000",
+        "FOLLOWER_FRAMES, 1000",
+        "ADMIN_API, 300",
+        "IMPORT, 150",
+        "SCHEMAS, 3000",
+        "RECORD_TOOLS, 3000",
+        "STORED_OBJECTS, 3000"
+    })
     @Tag(Tier.FULL)
     void targetSurvivesMalformedInput(FuzzTargetKind kind, int inputs) throws IOException {
         try (var target = kind.open(directory.resolve("data"))) {

@@ -1,5 +1,6 @@
 package io.moldau.broker.backup.format;
 
+import com.google.protobuf.InvalidProtocolBufferException;
 import io.moldau.broker.objectstore.ObjectContent;
 import io.moldau.broker.objectstore.ObjectStore;
 import io.moldau.broker.objectstore.StoreException;
@@ -137,7 +138,7 @@ public record BackupStore(ObjectStore store, BackupKeys keys) {
         for (int attempt = 0; attempt < 2; attempt++) {
             readWhole(object.key(), bytes);
             if (length > 0 && ChunkBuffers.crcOf(bytes.slice(0, length)) == bytes.getInt(length)) {
-                var backup = Backup.parseFrom(bytes.slice(0, length));
+                var backup = parseManifest(object.key(), bytes.slice(0, length));
                 if (!object.key().equals(keys.manifest(BackupKeys.idOf(backup)))
                         || !backup.getClusterId().equals(keys.clusterId())) {
                     throw BackupException.damaged(object.key(), "has the content of another key");
@@ -146,5 +147,13 @@ public record BackupStore(ObjectStore store, BackupKeys keys) {
             }
         }
         throw BackupException.damaged(object.key(), "does not match its checksum");
+    }
+
+    private static Backup parseManifest(String key, ByteBuffer content) throws BackupException {
+        try {
+            return Backup.parseFrom(content);
+        } catch (InvalidProtocolBufferException _) {
+            throw BackupException.damaged(key, "is not a manifest");
+        }
     }
 }
