@@ -17,6 +17,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeSet;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
@@ -30,10 +31,11 @@ import org.apache.kafka.common.security.scram.ScramLoginModule;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
-/// Creates the same state on a node of commit 45460381 and on a current node, and checks that every
+/// Creates the same state on a node of a release and on a current node, and checks that every
 /// command, flag, JSON field, route, column, metric and label of the release still exists.
 @Tag(Tier.FULL)
 @Timeout(600)
@@ -72,6 +74,30 @@ class ReleasedInterfaceIT {
                     "acls explain --principal alice --operation Read --topic orders",
                     "acls denials");
 
+    /// These need another cluster, another type of group, TLS or a node's files, so only their
+    /// flags are compared.
+    private static final Set<String> NOT_RUN_IN_LEVEL_7 =
+            Set.of(
+                    "check",
+                    "dev",
+                    "groups redrive",
+                    "groups topology",
+                    "import",
+                    "link create",
+                    "link delete",
+                    "link pause",
+                    "link promote",
+                    "link resume",
+                    "link reverse",
+                    "link status",
+                    "link verify",
+                    "profiles list",
+                    "recover",
+                    "strays list",
+                    "strays remove",
+                    "topics purge",
+                    "topics trash");
+
     private static final List<String> ROUTES =
             List.of(
                     "/livez",
@@ -86,12 +112,13 @@ class ReleasedInterfaceIT {
                     "/groups?group=billing",
                     "/past?group=billing");
 
-    @Test
-    void nothingThatProgramsSeeInTheReleaseIsMissing() throws Exception {
-        var versions = ReleasedVersion.install("interface", Release.LEVEL_4);
+    @ParameterizedTest
+    @EnumSource(names = {"LEVEL_4", "LEVEL_7"})
+    void nothingThatProgramsSeeInTheReleaseIsMissing(Release release) throws Exception {
+        var versions = ReleasedVersion.install("interface-" + release, release);
 
-        var released = collect(versions, Version.RELEASED);
-        var current = collect(versions, Version.CURRENT);
+        var released = collect(release, versions, Version.RELEASED);
+        var current = collect(release, versions, Version.CURRENT);
 
         var report = new StringBuilder();
         for (var kind : Kind.values()) {
@@ -104,7 +131,8 @@ class ReleasedInterfaceIT {
                                     .append(name)
                                     .append('\n'));
         }
-        Files.writeString(AcceptanceSupport.report("released-interface.txt"), report);
+        Files.writeString(
+                AcceptanceSupport.report("released-interface-%s.txt".formatted(release)), report);
         assertSoftly(softly -> {
             for (var kind : Kind.values()) {
                 var missing = new TreeSet<>(released.of(kind));
@@ -115,8 +143,8 @@ class ReleasedInterfaceIT {
         });
     }
 
-    private static InterfaceNames collect(ReleasedVersion versions, Version version)
-            throws Exception {
+    private static InterfaceNames collect(
+            Release release, ReleasedVersion versions, Version version) throws Exception {
         var home = AcceptanceSupport.workDirectory().resolve("interface-" + version);
         Files.createDirectories(AcceptanceSupport.cleanDirectory(home));
         int port = AcceptanceSupport.freePort();
@@ -141,9 +169,13 @@ class ReleasedInterfaceIT {
             createState(probe, node.bootstrap(), passwordFile);
             sendDeniedRequest(saslPort);
             queryWithClientsConnected(probe, node.bootstrap());
+            if (release == Release.LEVEL_7) {
+                runCommandsOfLevel7(probe);
+            }
             runRemainingCommands(probe, passwordFile);
             if (version == Version.RELEASED) {
-                assertThat(probe.commandsNotRun()).isEmpty();
+                assertThat(probe.commandsNotRun())
+                        .isEqualTo(release == Release.LEVEL_7 ? NOT_RUN_IN_LEVEL_7 : Set.of());
             }
             return probe.names();
         }
@@ -250,6 +282,24 @@ class ReleasedInterfaceIT {
             }
             probe.run("transactions abort payments");
         }
+    }
+
+    private static void runCommandsOfLevel7(InterfaceProbe probe) throws Exception {
+        probe.request("/api/v1/openapi.json");
+        probe.run("configs set brokers topic.trash.retention.ms=3600000");
+        probe.query("cluster health");
+        probe.query("balance status");
+        probe.run("balance plan");
+        probe.run("balance pause");
+        probe.run("balance resume");
+        probe.run("partitions move orders 0 --to 1");
+        probe.run("partitions pin orders");
+        probe.run("partitions unpin orders");
+        probe.run("partitions elect orders");
+        probe.run("link list");
+        probe.run("topics delete orders");
+
+        probe.query("topics undelete orders");
     }
 
     private static void runRemainingCommands(InterfaceProbe probe, Path passwordFile)
