@@ -20,6 +20,7 @@ import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.TopicPartitionInfo;
+import org.apache.kafka.common.TopicPartitionReplica;
 import org.assertj.core.api.SoftAssertions;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -186,6 +187,9 @@ class ImpairedNodeIT {
         int controller = cluster.view().controller();
         impaired = role == Role.CONTROLLER ? controller : controller % 3 + 1;
         view = new ClusterView(cluster.node(impaired % 3 + 1).bootstrap());
+        if (mounted.equals(SECOND_LOG_DIR)) {
+            moveALeaderToTheSecondLogDir();
+        }
         group =
                 IntStream.range(0, 100)
                         .mapToObj(i -> "group-" + i)
@@ -199,6 +203,23 @@ class ImpairedNodeIT {
         cluster.awaitFullIsr();
         producers.resetGaps();
         committer.resetGaps();
+    }
+
+    /// A node chooses the directory of a new replica without regard to its leader.
+    private void moveALeaderToTheSecondLogDir() {
+        int led =
+                view.partitions(TOPIC).stream()
+                        .filter(partition -> partition.leader().id() == impaired)
+                        .findFirst()
+                        .orElseThrow()
+                        .partition();
+        var second = cluster.node(impaired).data().resolveSibling(SECOND_LOG_DIR);
+        var replica = new TopicPartitionReplica(TOPIC, led, impaired);
+        ClusterView.get(view.admin().alterReplicaLogDirs(Map.of(replica, second.toString())).all());
+        await().atMost(TIMEOUT)
+                .until(() ->
+                        Files.exists(second.resolve(TOPIC + "-" + led))
+                                && view.leader(TOPIC, led) == impaired);
     }
 
     /// Returns the coordinator.

@@ -205,8 +205,7 @@ class RestoreFailureIT {
             cluster.nodes()
                     .forEach(node ->
                             node.launchRestore(options("--replication-factor", "3"), Map.of()));
-            cluster.nodes()
-                    .forEach(node -> assertExits(node, 1, "cannot be placed on 3 running brokers"));
+            cluster.nodes().forEach(node -> assertExits(node, 1, "cannot be placed on 3 brokers"));
         }
     }
 

@@ -89,7 +89,11 @@ class CleanupIT {
 
         var host = broker(launch(), "--test-host");
 
-        var archives = cacheHome.resolve("moldau").toFile().listFiles();
+        var archives =
+                cacheHome
+                        .resolve("moldau")
+                        .toFile()
+                        .listFiles((directory, name) -> name.endsWith(".jsa"));
         assertThat(archives).hasSize(1);
         assertThat(Path.of("/proc/" + host.pid() + "/maps"))
                 .content()
