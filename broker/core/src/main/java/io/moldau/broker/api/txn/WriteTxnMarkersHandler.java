@@ -71,6 +71,9 @@ public record WriteTxnMarkersHandler(
 
     private CompletableFuture<WritableTxnMarkerPartitionResult> write(
             WritableTxnMarker marker, TopicPartition name) {
+        if (marker.producerId() < 0 || marker.producerEpoch() < 0) {
+            return CompletableFuture.completedFuture(result(name, Errors.INVALID_PRODUCER_EPOCH));
+        }
         var producer = new ProducerEpoch(marker.producerId(), marker.producerEpoch());
         var transaction = replicaManager.image().transactions().byProducerId(marker.producerId());
         if (transaction != null

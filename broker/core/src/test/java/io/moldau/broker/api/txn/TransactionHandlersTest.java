@@ -523,6 +523,17 @@ class TransactionHandlersTest {
         assertThat(stillOpenEpoch).isEqualTo(producer.epoch());
     }
 
+    @Test
+    void aMarkerWithoutAValidProducerIsRejectedAndLeavesTheLogUsable() {
+        assertThat(abortInFirstPartition(new ProducerEpoch(7_000, (short) -1)))
+                .isEqualTo(Errors.INVALID_PRODUCER_EPOCH);
+        assertThat(abortInFirstPartition(new ProducerEpoch(-1, (short) 0)))
+                .isEqualTo(Errors.INVALID_PRODUCER_EPOCH);
+
+        assertThat(abortInFirstPartition(new ProducerEpoch(7_000, (short) 0)))
+                .isEqualTo(Errors.NONE);
+    }
+
     private Errors abortInFirstPartition(ProducerEpoch producer) {
         var topics =
                 List.of(new WritableTxnMarkerTopic().setName("t").setPartitionIndexes(List.of(0)));
