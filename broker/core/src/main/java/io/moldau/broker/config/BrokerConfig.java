@@ -308,7 +308,8 @@ public final class BrokerConfig {
                             .flatMap(topic -> topic.setting().tryParse(override.getValue()))
                             .isPresent();
             if (isValid) {
-                config = config.with(override.getKey(), override.getValue().strip());
+                // Like the validation, this also removes control characters.
+                config = config.with(override.getKey(), override.getValue().trim());
             }
         }
         return config;

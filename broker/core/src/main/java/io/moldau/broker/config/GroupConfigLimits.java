@@ -19,8 +19,7 @@ record GroupConfigLimits(BrokerConfig broker) {
                 .map(ConfigAlteration.Operation::name)
                 .filter(after::containsKey)
                 .filter(name -> boundName("min", name).or(() -> boundName("max", name)).isPresent())
-                .flatMap(
-                        name -> rejection(name, Integer.parseInt(after.get(name).strip())).stream())
+                .flatMap(name -> rejection(name, Integer.parseInt(after.get(name).trim())).stream())
                 .findFirst();
     }
 

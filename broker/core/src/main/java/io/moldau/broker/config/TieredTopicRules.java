@@ -138,6 +138,6 @@ public record TieredTopicRules(BrokerConfig broker, ClusterImage image) {
     }
 
     private static boolean isTiered(Map<String, String> overrides) {
-        return Boolean.parseBoolean(overrides.getOrDefault(ENABLE, "").strip());
+        return Boolean.parseBoolean(overrides.getOrDefault(ENABLE, "").trim());
     }
 }

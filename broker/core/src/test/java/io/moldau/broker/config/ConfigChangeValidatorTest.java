@@ -23,6 +23,13 @@ class ConfigChangeValidatorTest {
     }
 
     @Test
+    void anAcceptedValueWithAControlCharacterCanBeUsed() {
+        var config = BrokerConfig.load(SettingSources.of(Map.of()));
+
+        assertThat(config.topic(Map.of("retention.ms", "\u0001100")).retentionMs()).isEqualTo(100);
+    }
+
+    @Test
     void setsAndDeletes() {
         // given
         var current = Map.of("retention.ms", "1", "segment.ms", "2");

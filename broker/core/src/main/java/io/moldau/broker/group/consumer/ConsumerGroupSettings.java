@@ -45,7 +45,7 @@ public record ConsumerGroupSettings(
 
     private static int intConfig(Map<String, String> groupConfigs, String name, int defaultValue) {
         var value = groupConfigs.get(name);
-        return value == null ? defaultValue : Integer.parseInt(value.strip());
+        return value == null ? defaultValue : Integer.parseInt(value.trim());
     }
 
     int waitingIntervalMs() {

@@ -14,7 +14,7 @@ public enum MigrationPolicy {
 
     /// @param name case-insensitive, as in Kafka
     public static MigrationPolicy of(String name) {
-        return valueOf(name.strip().toUpperCase(Locale.ROOT));
+        return valueOf(name.trim().toUpperCase(Locale.ROOT));
     }
 
     public boolean allowsUpgrade() {

@@ -42,7 +42,7 @@ public record ShareGroupSettings(
 
     private static int value(Map<String, String> configs, String name, int defaultValue) {
         var text = configs.get(name);
-        return text == null ? defaultValue : Integer.parseInt(text.strip());
+        return text == null ? defaultValue : Integer.parseInt(text.trim());
     }
 
     int waitingIntervalMs() {

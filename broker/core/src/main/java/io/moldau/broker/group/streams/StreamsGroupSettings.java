@@ -84,7 +84,7 @@ public record StreamsGroupSettings(
 
     private static long number(Map<String, String> configs, String name, long defaultValue) {
         var value = configs.get(name);
-        return value == null ? defaultValue : Long.parseLong(value.strip());
+        return value == null ? defaultValue : Long.parseLong(value.trim());
     }
 
     private static List<String> items(String list) {

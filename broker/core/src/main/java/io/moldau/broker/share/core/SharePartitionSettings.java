@@ -77,7 +77,7 @@ public record SharePartitionSettings(
     private static <T> T value(
             Map<String, String> configs, String name, Function<String, T> parser, T defaultValue) {
         var text = configs.get(name);
-        return text == null ? defaultValue : parser.apply(text.strip());
+        return text == null ? defaultValue : parser.apply(text.trim());
     }
 
     public boolean hasDeadLetterTopic() {
