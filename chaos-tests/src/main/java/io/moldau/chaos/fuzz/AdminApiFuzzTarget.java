@@ -34,6 +34,10 @@ final class AdminApiFuzzTarget implements FuzzTarget {
     private static final int INPUTS_PER_PROBE = 200;
     private static final String CREDENTIALS =
             Base64.getEncoder().encodeToString("operator:secret".getBytes(UTF_8));
+
+    /// The node delays the logins of the inputs' address after those that fail.
+    private static final InetAddress PROBE_ADDRESS = InetAddress.ofLiteral("127.0.0.2");
+
     private static final JsonType.Struct ERROR = JsonType.of(ApiError.class);
     private static final Pattern RESPONSE =
             Pattern.compile("HTTP/1\\.1 (\\d{3})(.*?)\r\n\r\n(.*)", Pattern.DOTALL);
@@ -89,7 +93,12 @@ final class AdminApiFuzzTarget implements FuzzTarget {
             probe();
         }
         var parts = new String(input, ISO_8859_1).split("\n", 2);
-        var response = RESPONSE.matcher(send(parts[0], parts.length == 2 ? parts[1] : ""));
+        var response =
+                RESPONSE.matcher(
+                        send(
+                                InetAddress.getLoopbackAddress(),
+                                parts[0],
+                                parts.length == 2 ? parts[1] : ""));
         if (!response.matches()) {
             return "closed";
         }
@@ -118,18 +127,18 @@ final class AdminApiFuzzTarget implements FuzzTarget {
     /// Also ensures that the requests pass the authentication and reach the handlers.
     private void probe() {
         RequestFuzzTarget.probe(node);
-        var response = send("GET " + ApiRoutes.PREFIX + "/topics", "");
+        var response = send(PROBE_ADDRESS, "GET " + ApiRoutes.PREFIX + "/topics", "");
         if (!response.startsWith("HTTP/1.1 200")) {
             throw new FuzzFailureException(
                     "the admin API no longer lists topics: " + response, null);
         }
     }
 
-    private String send(String line, String body) {
+    private String send(InetAddress from, String line, String body) {
         var request =
                 "%s HTTP/1.1\r\nHost: 127.0.0.1:%s\r\nAuthorization: Basic %s\r\nConnection: close\r\nContent-Type: application/json\r\nContent-Length: %s\r\n\r\n%s"
                         .formatted(line, port, CREDENTIALS, body.length(), body);
-        try (var socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
+        try (var socket = new Socket(InetAddress.getLoopbackAddress(), port, from, 0)) {
             socket.setSoLinger(true, 0); // Otherwise a long run exhausts the ephemeral ports.
             socket.setSoTimeout(RESPONSE_TIMEOUT_MS);
             socket.getOutputStream().write(request.getBytes(ISO_8859_1));
