@@ -308,7 +308,7 @@ public final class BrokerConfig {
                             .flatMap(topic -> topic.setting().tryParse(override.getValue()))
                             .isPresent();
             if (isValid) {
-                // Like the validation, this also removes control characters.
+                // Earlier versions stored control characters, which the validation ignores.
                 config = config.with(override.getKey(), override.getValue().trim());
             }
         }
@@ -326,7 +326,7 @@ public final class BrokerConfig {
                                 new IllegalArgumentException("unknown topic setting " + name));
         String override = overrides.get(name);
         return topic.setting().tryParse(override).isPresent()
-                ? override.strip()
+                ? override.trim()
                 : topic.fallback(layers::value);
     }
 

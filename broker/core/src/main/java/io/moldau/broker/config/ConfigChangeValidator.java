@@ -217,7 +217,7 @@ public record ConfigChangeValidator(BrokerConfig broker) {
                     case SET ->
                             setting.type() == ConfigDef.Type.LIST
                                     ? normalized(operation.value())
-                                    : operation.value().strip();
+                                    : trimmed(operation.value());
                     case APPEND ->
                             appended(currentList(operation, settings, rules), operation.value());
                     case SUBTRACT ->
@@ -225,12 +225,20 @@ public record ConfigChangeValidator(BrokerConfig broker) {
                     case DELETE -> throw new AssertionError("handled above");
                 };
         try {
-            setting.parse(value);
+            var parsed = setting.parse(value);
+            // The controller reads only digits, whereas `+2` is valid too.
+            boolean isWholeNumber = parsed instanceof Number && !(parsed instanceof Double);
+            settings.put(operation.name(), isWholeNumber ? setting.format(parsed) : value);
         } catch (ConfigException invalid) {
             return Optional.of(new Rejected(rules.error(), invalid.getMessage()));
         }
-        settings.put(operation.name(), value);
         return Optional.empty();
+    }
+
+    /// Removes the white space and control characters around a value. The validation ignores both,
+    /// so they must not reach the code that reads the stored value.
+    private static String trimmed(String value) {
+        return value.strip().trim();
     }
 
     /// Returns the list that APPEND or SUBTRACT starts from: the override, or else the fallback
@@ -260,7 +268,7 @@ public record ConfigChangeValidator(BrokerConfig broker) {
     }
 
     private static List<String> items(String list) {
-        return list.isBlank() ? List.of() : List.of(list.strip().split("\\s*,\\s*", -1));
+        return list.isBlank() ? List.of() : List.of(trimmed(list).split("\\s*,\\s*", -1));
     }
 
     /// Validates the constraints that involve several topic settings.

@@ -26,7 +26,30 @@ class ConfigChangeValidatorTest {
     void anAcceptedValueWithAControlCharacterCanBeUsed() {
         var config = BrokerConfig.load(SettingSources.of(Map.of()));
 
-        assertThat(config.topic(Map.of("retention.ms", "\u0001100")).retentionMs()).isEqualTo(100);
+        var overrides = Map.of("retention.ms", "\u0001100");
+
+        assertThat(config.topic(overrides).retentionMs()).isEqualTo(100);
+        assertThat(config.topicValue("retention.ms", overrides)).isEqualTo("100");
+    }
+
+    @Test
+    void storesValuesInTheFormThatEveryReaderAccepts() {
+        var topic =
+                Map.of(
+                        "min.insync.replicas", "+02",
+                        "unclean.leader.election.enable", "\u0001true",
+                        "cleanup.policy", "\u0001compact\u0002");
+        var metrics = List.of(operation(OpType.SET, "interval.ms", "\u0001500"));
+
+        assertThat(changes.replaceTopic(topic))
+                .isEqualTo(
+                        new Accepted(
+                                Map.of(
+                                        "min.insync.replicas", "2",
+                                        "unclean.leader.election.enable", "true",
+                                        "cleanup.policy", "compact")));
+        assertThat(ConfigChangeValidator.clientMetrics(Map.of(), metrics))
+                .isEqualTo(new Accepted(Map.of("interval.ms", "500")));
     }
 
     @Test

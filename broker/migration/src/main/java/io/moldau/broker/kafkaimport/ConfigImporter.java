@@ -70,7 +70,7 @@ final class ConfigImporter {
             ConfigResource resource, String name, String value, Map<String, String> accepted) {
         var subject = "%s of %s".formatted(name, describe(resource));
         if (name.equals(TopicConfig.REMOTE_LOG_STORAGE_ENABLE_CONFIG)
-                && Boolean.parseBoolean(value.strip())) {
+                && Boolean.parseBoolean(value.trim())) {
             findings.reject(
                     describe(resource),
                     "it uses tiered storage, and Moldau cannot read the objects of a Kafka plug-in: copy it with moldau link, or set remote.storage.enable=false and remote.log.delete.on.disable=true in Kafka, which deletes them");

@@ -194,7 +194,7 @@ final class TopicComparison {
                         .min()
                         .orElse(0);
         var setting = TopicConfigs.valuesOf(config).getOrDefault(TopicConfigs.MIN_ISR, "1");
-        int minIsr = Integer.parseInt(setting.strip());
+        int minIsr = Integer.parseInt(setting.trim());
         if (here < there) {
             (here < minIsr ? differs : note)
                     .accept(

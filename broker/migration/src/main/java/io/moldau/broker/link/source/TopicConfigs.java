@@ -157,6 +157,6 @@ public record TopicConfigs(Map<String, String> overrides, SortedSet<String> unsu
     }
 
     private static long numberOf(String value) {
-        return Long.parseLong(value.strip());
+        return Long.parseLong(value.trim());
     }
 }
