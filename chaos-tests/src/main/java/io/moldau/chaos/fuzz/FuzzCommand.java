@@ -86,7 +86,7 @@ public final class FuzzCommand implements Callable<Integer> {
             long nanosPerTarget = (long) (minutes * 60e9 / selected.size());
             int failed = 0;
             for (var kind : selected) {
-                try (var target = kind.open(scratch.resolve(kind.label()))) {
+                try (var target = new ErrorLogCheck(kind.open(scratch.resolve(kind.label())))) {
                     var inputs = Corpus.open(corpusDirectory.resolve(kind.label()));
                     var fuzzer = new Fuzzer(target, inputs, effectiveSeed);
                     failed += fuzz(kind.label(), fuzzer, nanosPerTarget, out);

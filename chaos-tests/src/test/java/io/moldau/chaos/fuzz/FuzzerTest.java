@@ -14,6 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.slf4j.LoggerFactory;
 
 class FuzzerTest {
     private static final long SEED = Long.getLong("fuzz.seed", 1);
@@ -65,6 +66,23 @@ class FuzzerTest {
         // then
         assertThat(failure).isPresent();
         assertThat(failure.orElseThrow().file()).isNotEmptyFile();
+    }
+
+    @Test
+    void failsIfAnErrorIsLogged() {
+        try (var target = new ErrorLogCheck(new MagicPrefixTarget())) {
+            // given
+            var fuzzer = new Fuzzer(target, Corpus.open(directory), 7);
+            var log = LoggerFactory.getLogger(FuzzerTest.class);
+            log.warn("invalid request");
+            assertThat(fuzzer.run(NO_DEADLINE, 1)).isEmpty();
+
+            // when
+            log.error("log failed");
+
+            // then
+            assertThat(fuzzer.run(NO_DEADLINE, 1).orElseThrow().message()).contains("'log failed'");
+        }
     }
 
     @Test

@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.event.KeyValuePair;
 import org.slf4j.event.Level;
 
@@ -24,6 +25,7 @@ final class LogOutput {
 
     private volatile EventFormat format;
     private volatile Consumer<byte[]> destination = LogOutput::writeLine;
+    private volatile @Nullable Consumer<String> errorListener;
 
     LogOutput(Logging.Format format) {
         this.format = formatter(format);
@@ -41,7 +43,15 @@ final class LogOutput {
         destination = writer::write;
     }
 
+    void errorListener(@Nullable Consumer<String> listener) {
+        errorListener = listener;
+    }
+
     void write(LogEvent event) {
+        var listener = errorListener;
+        if (listener != null && event.level() == Level.ERROR) {
+            listener.accept(event.message());
+        }
         destination.accept(encode(event));
     }
 

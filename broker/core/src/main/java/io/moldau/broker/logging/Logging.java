@@ -3,7 +3,9 @@ package io.moldau.broker.logging;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /// Configures the log format and levels.
@@ -39,6 +41,13 @@ public final class Logging {
     /// once.
     public static void startWriter() {
         OUTPUT.startWriter();
+    }
+
+    /// Passes the message of each error that is logged to `listener`, on the logging thread.
+    ///
+    /// @param listener null to remove the current one
+    public static void setErrorListener(@Nullable Consumer<String> listener) {
+        OUTPUT.errorListener(listener);
     }
 
     static Logger logger(String name) {
