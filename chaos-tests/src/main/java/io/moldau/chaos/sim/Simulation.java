@@ -45,7 +45,7 @@ public final class Simulation {
     private static final long FAULT_REMAINDER_MS = 1_600;
 
     private static final long STEP_MS = 250;
-    private static final int STACK_FRAMES = 6;
+    private static final int STACK_FRAMES = 20;
 
     /// The production invariant that this thread's seed has violated. It is recorded here because
     /// the error may be swallowed before it reaches [#run].

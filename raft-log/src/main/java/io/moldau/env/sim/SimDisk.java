@@ -66,16 +66,23 @@ public final class SimDisk implements Disk {
         return this;
     }
 
+    /// The two states of a path that leads to another directory.
+    ///
+    /// @param undo puts the original back; it must run before a [SimDisk#crash]
+    /// @param redo makes the path lead to the other directory again
+    public record Swap(Runnable undo, Runnable redo) {}
+
     /// Makes the path of a directory lead to another one. Open files stay in the original.
     ///
     /// @param isCopy whether the other directory is a copy of the original, or empty
-    /// @return puts the original back; it must run before a [#crash]
-    public Runnable swap(Path directory, boolean isCopy) {
+    public Swap swap(Path directory, boolean isCopy) {
         var parent = parentOf(directory);
         var name = directory.getFileName().toString();
         var original = (SimDirectory) parent.entries.get(name);
-        parent.entries.put(name, isCopy ? original.copy() : new SimDirectory());
-        return () -> parent.entries.put(name, original);
+        var other = isCopy ? original.copy() : new SimDirectory();
+        parent.entries.put(name, other);
+        return new Swap(
+                () -> parent.entries.put(name, original), () -> parent.entries.put(name, other));
     }
 
     /// Simulates a machine crash and restart. Closes all files and releases all locks.

@@ -245,9 +245,12 @@ public final class SimBroker implements ClusterAccess, ReplicationTransport {
         if (!isServing()) {
             return;
         }
-        for (int logIndex = 0; logIndex < topicPartitions.size(); logIndex++) {
-            node.replica(logIndex).observe(hostedPartitions[logIndex]);
-        }
+        node.disk()
+                .inspect(() -> {
+                    for (int logIndex = 0; logIndex < topicPartitions.size(); logIndex++) {
+                        node.replica(logIndex).observe(hostedPartitions[logIndex]);
+                    }
+                });
     }
 
     /// Starts replication. Called once the node has registered, and has thereby reported any

@@ -40,7 +40,7 @@ public final class NodeDisk {
     private SimDisk disk;
     private Disk visibleDisk;
     private int flips;
-    private @Nullable Runnable undoSwap;
+    private SimDisk.@Nullable Swap swap;
 
     public NodeDisk(int nodeId, Scenario scenario, MutationHooks hooks) {
         this.hooks = hooks;
@@ -95,16 +95,31 @@ public final class NodeDisk {
     /// Leaves an empty mount point or a copy in place of the log directory, until [#endSwap] or the
     /// end of the process.
     public void swap(boolean isCopy) {
-        if (undoSwap == null) {
-            undoSwap = disk.swap(ROOT, isCopy);
+        if (swap == null) {
+            swap = disk.swap(ROOT, isCopy);
+        }
+    }
+
+    /// Lets a checker read the original log directory during a swap.
+    public void inspect(Runnable check) {
+        var current = swap;
+        if (current == null) {
+            check.run();
+            return;
+        }
+        current.undo().run();
+        try {
+            check.run();
+        } finally {
+            current.redo().run();
         }
     }
 
     /// Mounts the original log directory again.
     public void endSwap() {
-        if (undoSwap != null) {
-            undoSwap.run();
-            undoSwap = null;
+        if (swap != null) {
+            swap.undo().run();
+            swap = null;
         }
     }
 
