@@ -8,17 +8,20 @@ import io.moldau.cli.common.CliException;
 import io.moldau.cli.common.ClientOptions;
 import io.moldau.cli.common.DurationConverter;
 import io.moldau.cli.common.ExitStatus;
+import io.moldau.cli.common.FormattedCommand;
 import io.moldau.cli.common.Lookups;
-import io.moldau.cli.common.MoldauCommand;
 import io.moldau.cli.common.PasswordSource;
+import io.moldau.cli.text.Table;
 import io.moldau.cli.text.Words;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.clients.admin.Admin;
@@ -49,8 +52,11 @@ import picocli.CommandLine.Parameters;
             "Create or update the topics, users and ACLs that a JSON file lists.",
             "Topics and users that it does not list are not changed."
         })
-public final class ApplyCommand extends MoldauCommand {
+public final class ApplyCommand extends FormattedCommand {
     private static final Duration RETRY_BACKOFF = Duration.ofSeconds(1);
+    private static final String TOPIC = "topic";
+    private static final String ACLS = "acls";
+    private static final String PASSWORD = "password";
 
     @Parameters(paramLabel = "FILE", description = "the topics and users")
     private Path file;
@@ -65,7 +71,10 @@ public final class ApplyCommand extends MoldauCommand {
 
     @Mixin private ClientOptions client;
 
-    private boolean mayRetry;
+    /// @param result `changed`, `kept` or `failed`
+    private record Outcome(String type, String name, String result, String message) {}
+
+    private final Set<Outcome> outcomes = new LinkedHashSet<>();
     private List<Topic> topics;
     private final Map<String, String> passwordsByUser = new LinkedHashMap<>();
     private final Map<String, List<AclBinding>> aclsByPrincipal = new LinkedHashMap<>();
@@ -73,13 +82,29 @@ public final class ApplyCommand extends MoldauCommand {
     @Override
     protected int run() throws Exception {
         load(ClusterResources.read(file));
+        try {
+            return applyWithRetries();
+        } finally {
+            if (asJson()) {
+                printJson(
+                        Table.of(List.copyOf(outcomes))
+                                .column("type", Outcome::type)
+                                .column("name", Outcome::name)
+                                .column("result", Outcome::result)
+                                .column("message", Outcome::message)
+                                .asObjects());
+            }
+        }
+    }
+
+    private int applyWithRetries() throws Exception {
         long deadlineNanos =
                 System.nanoTime() + TimeUnit.MILLISECONDS.toNanos((long) (waitSeconds * 1000));
         var reported = "";
         while (true) {
-            mayRetry = deadlineNanos - System.nanoTime() > 0;
+            boolean mayRetry = deadlineNanos - System.nanoTime() > 0;
             try (var admin = client.admin()) {
-                return apply(admin);
+                return apply(admin, mayRetry);
             } catch (CliException | ExecutionException failure) {
                 if (!isTemporary(failure) || !mayRetry) {
                     throw failure;
@@ -136,49 +161,61 @@ public final class ApplyCommand extends MoldauCommand {
                 .configs(SettingUnits.toPlain(topic.config()));
     }
 
-    private interface Step {
+    private interface Action {
         void run() throws Exception;
+    }
+
+    /// @param subject the words before the name in a message
+    private record Step(String type, String name, String subject, Action action) {}
+
+    private List<Step> steps(Admin admin) {
+        var steps = new ArrayList<Step>();
+        topics.forEach(topic ->
+                steps.add(
+                        new Step(
+                                TOPIC,
+                                topic.name(),
+                                "the topic",
+                                () -> applyTopic(admin, newTopic(topic)))));
+        aclsByPrincipal.forEach((principal, acls) ->
+                steps.add(
+                        new Step(
+                                ACLS,
+                                principal,
+                                "the ACLs of",
+                                () -> replaceAcls(admin, principal, acls))));
+        passwordsByUser.forEach((user, password) ->
+                steps.add(
+                        new Step(
+                                PASSWORD,
+                                user,
+                                "the password of",
+                                () -> setPassword(admin, user, password))));
+        return steps;
     }
 
     /// An entry that the cluster rejects does not prevent the others, which may revoke access.
     ///
     /// @return the exit status
-    private int apply(Admin admin) throws Exception {
-        boolean isComplete = true;
-        for (var topic : topics) {
-            isComplete &=
-                    attempt("the topic " + topic.name(), () -> applyTopic(admin, newTopic(topic)));
-        }
-        for (var acls : aclsByPrincipal.entrySet()) {
-            isComplete &=
-                    attempt(
-                            "the ACLs of " + acls.getKey(),
-                            () -> replaceAcls(admin, acls.getKey(), acls.getValue()));
-        }
-        for (var user : passwordsByUser.entrySet()) {
-            isComplete &=
-                    attempt(
-                            "the password of " + user.getKey(),
-                            () -> setPassword(admin, user.getKey(), user.getValue()));
-        }
-        return isComplete ? ExitStatus.OK : ExitStatus.FAILURE;
-    }
-
-    /// Returns false if the cluster has rejected the step.
-    private boolean attempt(String subject, Step step) throws Exception {
-        try {
-            step.run();
-            return true;
-        } catch (ExecutionException failure) {
-            if (failure.getCause() instanceof RetriableException
-                    || (mayRetry && isTemporary(failure))) {
-                throw failure;
+    private int apply(Admin admin, boolean mayRetry) throws Exception {
+        int status = ExitStatus.OK;
+        for (var step : steps(admin)) {
+            try {
+                step.action().run();
+            } catch (ExecutionException failure) {
+                if (failure.getCause() instanceof RetriableException
+                        || (mayRetry && isTemporary(failure))) {
+                    throw failure;
+                }
+                var reason = CliErrors.toCliException(failure).getMessage();
+                outcomes.add(new Outcome(step.type(), step.name(), "failed", reason));
+                printNotice(
+                        "moldau: Could not apply %s %s. %s"
+                                .formatted(step.subject(), step.name(), reason));
+                status = ExitStatus.FAILURE;
             }
-            printNotice(
-                    "moldau: Could not apply %s. %s"
-                            .formatted(subject, CliErrors.toCliException(failure).getMessage()));
-            return false;
         }
+        return status;
     }
 
     private void applyTopic(Admin admin, NewTopic wanted) throws Exception {
@@ -188,7 +225,7 @@ public final class ApplyCommand extends MoldauCommand {
                         UnknownTopicOrPartitionException.class);
         if (existing.isEmpty()) {
             admin.createTopics(List.of(wanted)).all().get();
-            report("Created the topic %s.".formatted(wanted.name()));
+            reportChange(TOPIC, wanted.name(), "Created the topic %s.".formatted(wanted.name()));
         } else {
             resize(admin, existing.get(), wanted);
             configure(admin, wanted);
@@ -197,7 +234,7 @@ public final class ApplyCommand extends MoldauCommand {
 
     private void setPassword(Admin admin, String user, String password) throws Exception {
         UsersCommand.upsertCredentials(user, password, UsersCommand.ALL_MECHANISMS, admin);
-        report("Set the password of %s.".formatted(user));
+        reportChange(PASSWORD, user, "Set the password of %s.".formatted(user));
     }
 
     private void resize(Admin admin, TopicDescription existing, NewTopic wanted) throws Exception {
@@ -207,22 +244,26 @@ public final class ApplyCommand extends MoldauCommand {
             admin.createPartitions(Map.of(name, NewPartitions.increaseTo(wanted.numPartitions())))
                     .all()
                     .get();
-            report(
+            reportChange(
+                    TOPIC,
+                    name,
                     "Added %s to %s."
                             .formatted(
                                     Words.count(wanted.numPartitions() - partitions, "partition"),
                                     name));
         } else if (wanted.numPartitions() > 0 && wanted.numPartitions() < partitions) {
-            printNotice(
-                    "moldau: %s keeps its %s partitions, because partitions cannot be removed."
+            reportKept(
+                    name,
+                    "%s keeps its %s partitions, because partitions cannot be removed."
                             .formatted(name, partitions));
         }
         int factor = wanted.replicationFactor();
         if (factor > 0
                 && existing.partitions().stream()
                         .noneMatch(partition -> partition.replicas().size() == factor)) {
-            printNotice(
-                    "moldau: %s keeps its replication factor; change it with: moldau topics alter %s --replication-factor %s"
+            reportKept(
+                    name,
+                    "%s keeps its replication factor; change it with: moldau topics alter %s --replication-factor %s"
                             .formatted(name, name, factor));
         }
     }
@@ -240,7 +281,10 @@ public final class ApplyCommand extends MoldauCommand {
             admin.incrementalAlterConfigs(Map.of(topic, AlterConfigOps.of(changed, List.of())))
                     .all()
                     .get();
-            report("Set %s of %s.".formatted(String.join(", ", changed.keySet()), wanted.name()));
+            reportChange(
+                    TOPIC,
+                    wanted.name(),
+                    "Set %s of %s.".formatted(String.join(", ", changed.keySet()), wanted.name()));
         }
     }
 
@@ -258,7 +302,10 @@ public final class ApplyCommand extends MoldauCommand {
         missing.removeAll(existing);
         if (!missing.isEmpty()) {
             admin.createAcls(missing).all().get();
-            report("Added %s for %s.".formatted(Words.count(missing.size(), "ACL"), principal));
+            reportChange(
+                    ACLS,
+                    principal,
+                    "Added %s for %s.".formatted(Words.count(missing.size(), "ACL"), principal));
         }
         var surplus =
                 existing.stream()
@@ -267,11 +314,20 @@ public final class ApplyCommand extends MoldauCommand {
                         .toList();
         if (!surplus.isEmpty()) {
             admin.deleteAcls(surplus).all().get();
-            report("Removed %s for %s.".formatted(Words.count(surplus.size(), "ACL"), principal));
+            reportChange(
+                    ACLS,
+                    principal,
+                    "Removed %s for %s.".formatted(Words.count(surplus.size(), "ACL"), principal));
         }
     }
 
-    private void report(String line) {
-        session().out().println(line);
+    private void reportChange(String type, String name, String message) {
+        outcomes.add(new Outcome(type, name, "changed", message));
+        printStatus(message);
+    }
+
+    private void reportKept(String topic, String message) {
+        outcomes.add(new Outcome(TOPIC, topic, "kept", message));
+        printNotice("moldau: " + message);
     }
 }

@@ -144,6 +144,23 @@ class ApplyCommandTest {
     }
 
     @Test
+    void printsTheOutcomeOfEachEntryAsJson() throws IOException {
+        run("topics create larger -p 2").assertSuccess();
+        var resources =
+                file(
+                        "{'topics': [{'name': 'new'}, {'name': 'larger', 'partitions': 1}, {'name': 'a/b'}]}");
+
+        var result = run("apply --format json " + resources);
+
+        assertThat(result.status()).isEqualTo(ExitStatus.FAILURE);
+        assertThat(result.text().replace('"', '\'').replaceAll("\\s+", ""))
+                .contains(
+                        "[{'type':'topic','name':'new','result':'changed','message':'Createdthetopicnew.'}",
+                        "'name':'larger','result':'kept'",
+                        "'name':'a/b','result':'failed'");
+    }
+
+    @Test
     void waitsForEnoughBrokersUntilTheDeadline() throws IOException {
         var result =
                 run(
