@@ -9,6 +9,7 @@ import io.moldau.cli.common.ExitStatus;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -37,8 +38,7 @@ class CheckRemovalCommandTest {
                 });
     }
 
-    @Test
-    void onlyDrainedNodesThatLeaveAMajorityCanBeRemoved(@TempDir Path directory) {
+    private void start(Path directory, Map<String, String> overrides) {
         nodes.startAll(
                 3,
                 id -> {
@@ -46,8 +46,30 @@ class CheckRemovalCommandTest {
                     settings.put("node.id", Integer.toString(id));
                     settings.put("log.dir", directory.resolve("node" + id).toString());
                     settings.put("listeners", "PLAINTEXT://127.0.0." + id + ":0");
+                    settings.putAll(overrides);
                     return settings;
                 });
+    }
+
+    @Test
+    void countsTheReplicasOfATopicThatTheUserMayNotDescribe(@TempDir Path directory) {
+        start(
+                directory,
+                Map.of(
+                        "authorizer.class.name",
+                        "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
+                        "allow.everyone.if.no.acl.found",
+                        "true"));
+        awaitResult("topics create hidden -p 3 -r 1", ExitStatus.OK, "hidden");
+        run("acls allow --principal owner --operation Read --topic hidden").assertSuccess();
+        await().until(() -> !run("topics list").text().contains("hidden"));
+
+        awaitResult(FIRST_TWO, ExitStatus.NOT_REMOVABLE, "It holds 1 replica");
+    }
+
+    @Test
+    void onlyDrainedNodesThatLeaveAMajorityCanBeRemoved(@TempDir Path directory) {
+        start(directory, Map.of());
 
         awaitResult("nodes check-removal --keep 127.0.0", ExitStatus.OK, "no other nodes");
         awaitResult(FIRST_TWO, ExitStatus.NOT_REMOVABLE, "can still receive replicas");

@@ -67,6 +67,12 @@ class UsersCommandTest {
     }
 
     @Test
+    void warnsOfANameThatCannotLogIn() {
+        assertThat(run("users add zoë --password-file " + password).text())
+                .contains("Added zoë.", "cannot log in, because SCRAM accepts only ASCII");
+    }
+
+    @Test
     void addsListsChangesAndRemovesAUser() {
         var passwordOption = " --password-file " + password;
 
