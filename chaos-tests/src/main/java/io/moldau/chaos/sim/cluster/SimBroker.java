@@ -50,6 +50,7 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.errors.KafkaStorageException;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
@@ -334,7 +335,13 @@ public final class SimBroker implements ClusterAccess, ReplicationTransport {
     public void deleteRecords(int logIndex) {
         var partition = hostedPartitions[logIndex];
         if (partition != null && partition.replica().isLeader()) {
-            long start = partition.tier().startOffset(partition.log());
+            long start;
+            try {
+                start = partition.tier().startOffset(partition.log());
+            } catch (KafkaStorageException e) {
+                delete(logIndex, partition, 0); // A sole replica still leads after its log fails.
+                return;
+            }
             long end = partition.highWatermark();
             if (end > start) {
                 long offset = random.between(start, end);
