@@ -186,12 +186,11 @@ final class CommittedRecordModel {
     /// records that it lacks.
     void adoptLeaderLog(ReplicaView leader) {
         awaitingUncleanLeader = false;
+        // After an earlier unclean election, the records below a requested deletion are unknown.
         long comparedFrom =
-                scenario.hasTiering()
-                        ? Math.max(
-                                leader.logStartOffset(),
-                                Math.min(requestedDeletionEnd, leader.logEndOffset()))
-                        : leader.logStartOffset();
+                Math.max(
+                        leader.logStartOffset(),
+                        Math.min(requestedDeletionEnd, leader.logEndOffset()));
         int end = (int) Math.min(committedEnd, comparedFrom);
         while (end < Math.min(committedEnd, leader.logEndOffset())
                 && matchesCommitted(leader, end)) {
