@@ -1,7 +1,9 @@
 package io.moldau.env;
 
 import java.io.IOException;
+import java.util.Objects;
 import java.util.concurrent.CompletionException;
+import java.util.stream.Stream;
 
 /// Finds the reason for a failure in a chain of exceptions.
 public final class FailureCauses {
@@ -15,6 +17,12 @@ public final class FailureCauses {
             cause = cause.getCause();
         }
         return cause;
+    }
+
+    public static boolean hasIoError(Throwable failure) {
+        return Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
+                .limit(DEPTH_MAX)
+                .anyMatch(IOException.class::isInstance);
     }
 
     /// The failure without the wrapper that a future adds.

@@ -5,6 +5,7 @@ import io.moldau.broker.disk.DiskSpaceLevel;
 import io.moldau.broker.shard.Shard;
 import io.moldau.env.Clock;
 import io.moldau.env.DiskErrorType;
+import io.moldau.env.FailureCauses;
 import io.moldau.log.LogConfig;
 import io.moldau.log.PartitionLog;
 import io.moldau.log.segment.CorruptLogException;
@@ -462,7 +463,12 @@ public final class ReplicaLogHandle {
             markFailed(cause, true);
             return;
         }
-        markFailed(cause, logProvider.onDiskError(name, cause) == DiskErrorType.FAILED);
+        // A reported loss removes this replica from the ELR, where it may be the only one with all
+        // records. Other errors leave the files intact, and recovery reads them again.
+        markFailed(
+                cause,
+                FailureCauses.hasIoError(cause)
+                        && logProvider.onDiskError(name, cause) == DiskErrorType.FAILED);
     }
 
     private void logFailure(RuntimeException cause) {

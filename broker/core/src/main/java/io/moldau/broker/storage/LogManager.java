@@ -356,7 +356,7 @@ public final class LogManager implements LogProvider, AutoCloseable {
 
     @Override
     public Executor flusher(TopicPartition name) {
-        return directoryByPartition.get(name).flusher;
+        return directoryByPartition.get(name)::executeWrite;
     }
 
     @Override
@@ -459,7 +459,7 @@ public final class LogManager implements LogProvider, AutoCloseable {
         var managed = directoryByPartition.get(name);
         var logs = managed == null ? null : managed.dir.logs();
         if (logs != null && logs.checkpointDue()) {
-            managed.flusher.execute(() -> runIfOnline(managed.dir, LogManager::checkpointIfDue));
+            managed.executeWrite(() -> runIfOnline(managed.dir, LogManager::checkpointIfDue));
         }
     }
 

@@ -6,6 +6,7 @@ import io.moldau.log.LogDirectory;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -40,10 +41,21 @@ final class ManagedDirectory {
         this.createExecutor = new ConcurrencyLimitedExecutor(flusher, 1);
         this.logStartCheckpoint =
                 new CoalescedWrite(
-                        flusher, () -> runIfOnline(dir, LogDirectory::checkpointLogStarts));
+                        this::executeWrite,
+                        () -> runIfOnline(dir, LogDirectory::checkpointLogStarts));
         var logs = dir.logs();
         if (logs != null) {
             logs.setBackgroundExecutor(flusher);
+        }
+    }
+
+    /// Runs a flush or a checkpoint. The shards outlive [#flusher] during a shutdown, and a
+    /// rejection would fail a healthy log, so they then run the task themselves.
+    void executeWrite(Runnable task) {
+        try {
+            flusher.execute(task);
+        } catch (RejectedExecutionException _) {
+            task.run();
         }
     }
 

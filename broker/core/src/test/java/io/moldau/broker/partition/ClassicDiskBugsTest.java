@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.protocol.Errors;
@@ -245,6 +246,40 @@ class ClassicDiskBugsTest {
         eventually(() -> assertThat(cluster.metadata().leader()).isEqualTo(2));
         awaitIsr(1, 2);
         assertThat(corruptNode.values()).containsExactly("a", "b");
+    }
+
+    /// The log of a stopping node fails without a disk error, and the disk of the last in-sync
+    /// replica is then rolled back. The first node has lost nothing, so the partition waits for it.
+    @Test
+    void aLogThatFailsWithoutADiskErrorStaysEligible() {
+        // given
+        cluster.setMinIsr(2);
+        var first = cluster.start(1);
+        var second = cluster.start(2);
+        cluster.createTopic(1, 2);
+        assertAcknowledged(first.produce(true, "a"));
+        var olderDisk = cluster.diskImageOf(2);
+        assertAcknowledged(first.produce(true, "b"));
+        cluster.fence(1);
+        eventually(() ->
+                assertThat(first.<Boolean>onShard(each -> each.replica().isLeader())).isFalse());
+
+        // when
+        var _ =
+                first.onShard(partition -> {
+                    partition.fail(new RejectedExecutionException("the executor is closed"));
+                    return true;
+                });
+        first.close();
+        second.close();
+        olderDisk.restore();
+        var rolledBack = cluster.start(2, false);
+
+        // then
+        assertThat(cluster.metadata().leader()).isEqualTo(PartitionImage.NO_LEADER);
+        cluster.start(1);
+        awaitIsr(1, 2);
+        assertThat(rolledBack.values()).containsExactly("a", "b");
     }
 
     /// Classic bug 18: one node is partitioned, one is paused, and the third loses power with
