@@ -8,6 +8,7 @@ import io.moldau.chaos.sim.cluster.SimNode;
 import io.moldau.chaos.sim.world.InvariantViolation;
 import io.moldau.chaos.sim.world.Scenario;
 import io.moldau.metadata.ClusterImage;
+import io.moldau.metadata.FeatureLevel;
 import io.moldau.metadata.PartitionId;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
@@ -70,7 +71,9 @@ final class SimShareMember implements CoordinatorConnector.Client {
         if (bootstrapNode.isAlive() && group.random().chance(0.3)) {
             metadata = bootstrapNode.image();
         }
-        if (cluster.scheduler().nowMs() >= nextHeartbeatMs) {
+        // Below this level, the request handler rejects heartbeats.
+        boolean isServed = cluster.latestImage().supports(FeatureLevel.SHARE_GROUPS);
+        if (isServed && cluster.scheduler().nowMs() >= nextHeartbeatMs) {
             heartbeat();
         }
         sessions.values().removeIf(SimShareSession::isClosed);
