@@ -115,8 +115,13 @@ final class ProtocolSelector extends ChannelInboundHandlerAdapter {
         }
 
         private void toFrames(FrameService service, int loopIndex) {
+            var loop = service.loopFor(loopIndex);
+            if (loop.isShuttingDown()) {
+                var _ = channel.close();
+                return;
+            }
             selectedService = service;
-            var _ = service.loopFor(loopIndex).register(channel);
+            var _ = loop.register(channel);
         }
 
         private void serve(FrameService service) {

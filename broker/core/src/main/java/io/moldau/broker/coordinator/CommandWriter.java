@@ -1,10 +1,12 @@
 package io.moldau.broker.coordinator;
 
+import io.moldau.env.FailureCauses;
 import io.moldau.env.RateLimitedLogger;
 import io.moldau.metadata.MetadataCommand;
 import io.moldau.metadata.MetadataStore;
 import io.moldau.metadata.Outcome;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
 import org.apache.kafka.common.protocol.Errors;
 import org.slf4j.Logger;
@@ -109,7 +111,9 @@ public final class CommandWriter<S extends CoordinatorEntry> {
     public static void logFailure(CoordinatorEntry entry, CompletableFuture<?> future) {
         var _ =
                 future.exceptionally(failure -> {
-                    LOGGER.atError()
+                    boolean isStopping =
+                            FailureCauses.unwrap(failure) instanceof RejectedExecutionException;
+                    LOGGER.atLevel(isStopping ? Level.DEBUG : Level.ERROR)
                             .addKeyValue("id", entry.id())
                             .setCause(failure)
                             .log("coordinator task failed");
