@@ -491,7 +491,7 @@ public final class PartitionLog {
     }
 
     /// Returns the cause of a failed flush, or null if none has failed.
-    @Nullable UncheckedIOException syncFailure() {
+    public @Nullable UncheckedIOException syncFailure() {
         return flushes.failure();
     }
 

@@ -143,7 +143,7 @@ final class ReplicaLogFlusher {
                     if (awaited != null) {
                         awaited.end();
                     }
-                    shard.execute(() -> onSynced(log, ticket, error));
+                    shard.offer(() -> onSynced(log, ticket, error));
                 });
     }
 
@@ -189,7 +189,6 @@ final class ReplicaLogFlusher {
             log.cancelFlush(ticket);
             shard.schedule(RETRY_BACKOFF_MS, this::start);
         } else {
-            logProvider.onDiskError(name, error);
             onFailed.accept(error);
         }
     }

@@ -98,7 +98,9 @@ public final class ReplicaLogHandle {
                         logProvider,
                         () -> log,
                         listener::onFlushed,
-                        error -> markFailed(error, true));
+                        error ->
+                                markFailed(
+                                        error, isDiskFailure(error) || log.syncFailure() != null));
     }
 
     /// Sets the pending deletion of the previous replica of this name. A timer can run before that
@@ -198,7 +200,7 @@ public final class ReplicaLogHandle {
             storingLogStart = true;
             long requestedOffset = logStartOffset();
             logProvider.storeLogStart(
-                    name, () -> shard.execute(() -> onLogStartStored(requestedOffset)));
+                    name, () -> shard.offer(() -> onLogStartStored(requestedOffset)));
         }
     }
 
@@ -463,12 +465,14 @@ public final class ReplicaLogHandle {
             markFailed(cause, true);
             return;
         }
-        // A reported loss removes this replica from the ELR, where it may be the only one with all
-        // records. Other errors leave the files intact, and recovery reads them again.
-        markFailed(
-                cause,
-                FailureCauses.hasIoError(cause)
-                        && logProvider.onDiskError(name, cause) == DiskErrorType.FAILED);
+        markFailed(cause, isDiskFailure(cause));
+    }
+
+    /// Only a disk failure may be reported as a loss, which removes this replica from the ELR even
+    /// if no other has all records. Other errors leave the files intact for the recovery.
+    private boolean isDiskFailure(RuntimeException cause) {
+        return FailureCauses.hasIoError(cause)
+                && logProvider.onDiskError(name, cause) == DiskErrorType.FAILED;
     }
 
     private void logFailure(RuntimeException cause) {

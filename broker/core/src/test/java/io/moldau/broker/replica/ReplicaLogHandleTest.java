@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.moldau.broker.disk.DataDir;
+import io.moldau.broker.disk.FaultyDisk;
 import io.moldau.broker.shard.Shards;
 import io.moldau.broker.storage.LogManager;
 import io.moldau.env.Clock;
@@ -12,6 +13,8 @@ import io.moldau.log.LogConfig;
 import io.moldau.log.LogDirectory;
 import io.moldau.log.PartitionLog;
 import io.moldau.log.segment.LogCorruption;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -31,6 +34,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Tests the effect of `flush.messages` and `flush.ms` on one replica's log, on a real disk.
 class ReplicaLogHandleTest implements ReplicaLogHandle.Listener {
@@ -45,6 +50,7 @@ class ReplicaLogHandleTest implements ReplicaLogHandle.Listener {
     private ReplicaLogHandle logHandle;
     private volatile LogConfig config = LogConfig.defaults();
     private final List<Long> ackableOffsets = new ArrayList<>();
+    private final CompletableFuture<Boolean> reportedLoss = new CompletableFuture<>();
     private int finishedAsyncOpens;
 
     @BeforeEach
@@ -100,6 +106,7 @@ class ReplicaLogHandleTest implements ReplicaLogHandle.Listener {
     @Override
     public void onFailed(RuntimeException cause, boolean mayHaveLostRecords) {
         ackableOffsets.add(-1L);
+        reportedLoss.complete(mayHaveLostRecords);
     }
 
     private <T> T onShard(Supplier<T> query) {
@@ -149,6 +156,31 @@ class ReplicaLogHandleTest implements ReplicaLogHandle.Listener {
         await().atMost(Duration.ofSeconds(20))
                 .until(() -> onShard(logHandle::ackableEndOffset) == 2);
         assertThat(durableEnd()).isEqualTo(2);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aFailedFlushReportsALossOnlyAfterAnIoError(boolean isIoError) {
+        // given
+        var disk = new FaultyDisk();
+        disk.observe(call -> {
+            if (call.thread().startsWith("flush-") && call.method().equals("syncDirectory")) {
+                throw isIoError
+                        ? new UncheckedIOException(new IOException(FaultyDisk.IO_ERROR))
+                        : new IllegalStateException("a bug");
+            }
+        });
+        try (var other = LogDirectory.open(root.resolve("other"), disk, Clock.system(), 16);
+                var logs = new LogManager(List.of(DataDir.of(other)))) {
+            logHandle = newLogHandle(logs);
+            config = LogConfig.defaults().with("flush.messages", "1");
+
+            // when
+            append("a");
+
+            // then
+            assertThat(reportedLoss).succeedsWithin(Duration.ofSeconds(20)).isEqualTo(isIoError);
+        }
     }
 
     @Test
