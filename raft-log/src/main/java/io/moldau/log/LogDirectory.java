@@ -465,9 +465,10 @@ public final class LogDirectory implements AutoCloseable {
         }
         closed = true;
         fileDeleter.close();
-        // A log that was never opened is clean only if the previous shutdown was.
+        // A log that is not open is clean only if it has not failed, and the previous shutdown was.
         boolean clean =
-                abandoned.isEmpty() && (cleanShutdown || logs.size() == partitions().size());
+                logs.keySet().containsAll(abandoned)
+                        && (cleanShutdown || logs.size() == partitions().size());
         try {
             clean &= CleanShutdown.closeLogs(logs.values(), closers);
             syncFailures

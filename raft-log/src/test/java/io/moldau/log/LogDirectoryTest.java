@@ -268,6 +268,25 @@ class LogDirectoryTest {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aShutdownAfterAFailedLogIsCleanOnlyIfTheLogWasRecovered(boolean isRecovered) {
+        // given
+        try (var directory = directory(10)) {
+            var log = directory.openLog(partition(0), ID, CONFIG);
+            append(log, 5);
+            directory.abandonLog(log);
+            if (isRecovered) {
+                directory.openLog(partition(0), ID, CONFIG);
+            }
+        }
+
+        // then
+        try (var directory = directory(10)) {
+            assertThat(directory.cleanShutdown()).isEqualTo(isRecovered);
+        }
+    }
+
     @Test
     void writesCheckpointsInKafkaFormat() throws Exception {
         // given
