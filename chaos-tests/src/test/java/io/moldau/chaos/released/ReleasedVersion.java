@@ -120,7 +120,7 @@ public final class ReleasedVersion {
                     exec "$JAVA_HOME/bin/java" -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Xmx300m \\
                         -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote \\
                         --sun-misc-unsafe-memory-access=allow --enable-native-access=ALL-UNNAMED \\
-                        -cp "%1$s/%2$s:%3$s" io.moldau.cli.Main "$@"
+                        $MOLDAU_JVM_OPTS -cp "%1$s/%2$s:%3$s" io.moldau.cli.Main "$@"
                 fi
                 exec "%3$s" "$@"
                 """
