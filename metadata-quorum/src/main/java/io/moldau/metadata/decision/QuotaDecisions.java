@@ -23,6 +23,12 @@ final class QuotaDecisions {
 
     static Decision alter(AlterQuotas command, ClusterImage image) {
         var entity = command.entity();
+        if (entity.ip() != null && (entity.user() != null || entity.clientId() != null)) {
+            return rejected(
+                    image,
+                    Errors.INVALID_REQUEST,
+                    "An IP entity cannot be combined with a user or client ID entity.");
+        }
         PMap<QuotaKey, Double> before =
                 image.parts().quotas().getOrDefault(entity, HashTreePMap.empty());
         var after = before;
@@ -42,13 +48,11 @@ final class QuotaDecisions {
     }
 
     private static @Nullable String validationError(QuotaEntity entity, QuotaChange change) {
-        boolean isIpEntity = entity.ip() != null;
-        if (isIpEntity && (entity.user() != null || entity.clientId() != null)) {
-            return "An IP entity cannot be combined with a user or client ID entity.";
-        }
+
         if (change.value() == null) {
             return null;
         }
+        boolean isIpEntity = entity.ip() != null;
         var key = change.key();
         double value = change.value();
         if (isIpEntity != (key == QuotaKey.CONNECTION_CREATION_RATE)) {

@@ -123,6 +123,12 @@ class ClientQuotasHandlersTest {
     }
 
     @Test
+    void rejectsAnInvalidEntityThatChangesNothing() {
+        assertThat(alter(entry(1, "ip", null, "user", "edu").setOps(List.of())))
+                .containsExactly(Errors.INVALID_REQUEST);
+    }
+
+    @Test
     void rejectsADuplicateEntity() {
         assertThat(alter(entry(7, "user", "eva"), entry(8, "user", "eva")))
                 .containsOnly(Errors.INVALID_REQUEST);
