@@ -85,6 +85,18 @@ final class AdminPermissionCases {
                         new MetadataRequestData()
                                 .setTopics(List.of(new MetadataRequestTopic().setName("shut"))),
                         topic(DESCRIBE, "shut")),
+                needs(
+                        12,
+                        ApiKeys.METADATA,
+                        ids ->
+                                new MetadataRequestData()
+                                        .setTopics(
+                                                List.of(
+                                                        new MetadataRequestTopic().setName("shut"),
+                                                        new MetadataRequestTopic()
+                                                                .setName(null)
+                                                                .setTopicId(ids.apply("open")))),
+                        topic(DESCRIBE, "shut")),
                 needs(9, metadata(false), topic(DESCRIBE, "shut"))
                         .or(cluster(DESCRIBE))
                         .or(cluster(ALL), topic(ALL, "shut")),

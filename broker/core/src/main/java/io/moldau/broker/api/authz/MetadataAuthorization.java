@@ -74,11 +74,8 @@ final class MetadataAuthorization {
                     if (isAllTopics(context, request)) {
                         return ALL_TOPICS.apply(context, request, next);
                     }
-                    if (context.client().apiVersion() < TOPIC_ID_VERSION
-                            && request.topics().stream()
-                                    .anyMatch(topic -> !topic.topicId().equals(Uuid.ZERO_UUID))) {
-                        return CompletableFuture.completedFuture(
-                                context.errorResponse(request, Errors.INVALID_REQUEST));
+                    if (request.topics().stream().anyMatch(MetadataAuthorization::hasId)) {
+                        return authorizeById(context, request, next);
                     }
                     boolean mayCreate =
                             request.allowAutoTopicCreation() && autoCreateTopics.getAsBoolean();
@@ -90,6 +87,26 @@ final class MetadataAuthorization {
                                     request,
                                     allowed -> forwardRequestedTopics(allowed, next));
                 });
+    }
+
+    private static boolean hasId(MetadataRequestTopic topic) {
+        return !topic.topicId().equals(Uuid.ZERO_UUID);
+    }
+
+    /// A request with any topic id is a lookup by id, which ignores the other topics and creates
+    /// none.
+    private static CompletableFuture<MetadataResponseData> authorizeById(
+            AuthorizationContext<MetadataRequestData, MetadataResponseData> context,
+            MetadataRequestData request,
+            Function<MetadataRequestData, CompletableFuture<MetadataResponseData>> next) {
+        if (context.client().apiVersion() < TOPIC_ID_VERSION) {
+            return CompletableFuture.completedFuture(
+                    context.errorResponse(request, Errors.INVALID_REQUEST));
+        }
+        var byId = request.duplicate();
+        byId.topics().removeIf(topic -> !hasId(topic));
+        return REQUESTED_TOPICS.apply(
+                context, byId, allowed -> forwardRequestedTopics(allowed, next));
     }
 
     private static boolean isAllTopics(
