@@ -44,6 +44,7 @@ final class StreamsGroupEntry extends HeartbeatGroupEntry implements ClassicRequ
         var inputs =
                 new StreamsHeartbeatProcessor.Inputs(
                         StreamsGroupType.partitionCounts(image),
+                        StreamsGroupType.topicIds(image),
                         type.settings(id(), image),
                         type.offsetBudget().spare());
         return group.heartbeat(heartbeat, inputs, context.nowMs());

@@ -8,8 +8,10 @@ import io.moldau.metadata.streams.StreamsGroupImage;
 import io.moldau.metadata.streams.Topology;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.function.Function;
 import java.util.function.ToIntFunction;
 import java.util.zip.CRC32C;
+import org.apache.kafka.common.Uuid;
 
 /// The state that the parts of a [StreamsGroup] share, and the transitions that several of them
 /// use.
@@ -30,6 +32,10 @@ final class StreamsGroupState {
     private long inputsHash;
 
     private long currentInputsHash;
+
+    /// The ids of the topology's topics at the last heartbeat. They are not saved, because a topic
+    /// that is created again with the same partition count changes only the epoch, and no task.
+    private List<Uuid> lastTopicIds = List.of();
 
     /// If a deadline is extended, the timer still fires early, which costs one scan of the members.
     private long wakeAtMs = StreamsMember.NEVER;
@@ -72,13 +78,18 @@ final class StreamsGroupState {
     // ---- topics and settings ----
 
     /// Prepares an empty group for its first member, whose topology replaces an earlier one.
-    void onFirstMember(Topology joined, ToIntFunction<String> partitionCounts, long nowMs) {
+    void onFirstMember(
+            Topology joined,
+            ToIntFunction<String> partitionCounts,
+            Function<String, Uuid> topicIds,
+            long nowMs) {
         if (joined.epoch() >= topology.topology().epoch() && !joined.equals(topology.topology())) {
             topology = TopologyResolver.resolve(joined, partitionCounts);
             description = ByteString.EMPTY;
             unsaved.markTopology();
         }
         currentInputsHash = hashInputs();
+        lastTopicIds = idsOfTopics(topicIds);
         // If no task can run, the first rebalance records the cause.
         inputsHash = topology.isReady() ? currentInputsHash : ~currentInputsHash;
         stateSinceMs = nowMs;
@@ -88,8 +99,11 @@ final class StreamsGroupState {
         assignment.onFirstMember(settings.initialDelayMs(), nowMs);
     }
 
-    /// Reads the current partition counts and settings.
-    void refresh(ToIntFunction<String> partitionCounts, StreamsGroupSettings current) {
+    /// Reads the current topics and settings.
+    void refresh(
+            ToIntFunction<String> partitionCounts,
+            Function<String, Uuid> topicIds,
+            StreamsGroupSettings current) {
         boolean hasChanged = !current.replicas().equals(settings.replicas());
         settings = current;
         if (!topology.isCurrent(partitionCounts)) {
@@ -100,6 +114,15 @@ final class StreamsGroupState {
         if (hasChanged) {
             currentInputsHash = hashInputs();
         }
+        var ids = idsOfTopics(topicIds);
+        if (!lastTopicIds.isEmpty() && !ids.equals(lastTopicIds)) {
+            inputsHash = ~currentInputsHash;
+        }
+        lastTopicIds = ids;
+    }
+
+    private List<Uuid> idsOfTopics(Function<String, Uuid> topicIds) {
+        return topology.partitionCounts().keySet().stream().map(topicIds).toList();
     }
 
     boolean hasNewInputs() {

@@ -9,7 +9,9 @@ import io.moldau.metadata.ClusterImage;
 import java.util.Collection;
 import java.util.Optional;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Function;
 import java.util.function.ToIntFunction;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigResource;
 
 /// The `streams` group type (KIP-1071). Thread-safe.
@@ -84,6 +86,13 @@ public final class StreamsGroupType implements GroupType {
         return name -> {
             var topic = image.topic(name);
             return topic == null ? 0 : topic.partitions().size();
+        };
+    }
+
+    static Function<String, Uuid> topicIds(ClusterImage image) {
+        return name -> {
+            var topic = image.topic(name);
+            return topic == null ? Uuid.ZERO_UUID : topic.id();
         };
     }
 

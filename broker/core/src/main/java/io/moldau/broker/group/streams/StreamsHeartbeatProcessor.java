@@ -11,7 +11,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.ToIntFunction;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.StreamsGroupHeartbeatResponse.Status;
 import org.jspecify.annotations.Nullable;
@@ -38,9 +40,11 @@ final class StreamsHeartbeatProcessor {
 
     /// The state outside the group, which it reads only for a heartbeat that it accepts.
     ///
+    /// @param topicIds returns the zero id for a topic that does not exist
     /// @param spareOffsets see [ReportedOffsetBudget#spare()]
     record Inputs(
             ToIntFunction<String> partitionCounts,
+            Function<String, Uuid> topicIds,
             StreamsGroupSettings settings,
             long spareOffsets) {}
 
@@ -80,10 +84,10 @@ final class StreamsHeartbeatProcessor {
         if (rejection.isPresent()) {
             return rejection.get();
         }
-        state.refresh(inputs.partitionCounts(), inputs.settings());
+        state.refresh(inputs.partitionCounts(), inputs.topicIds(), inputs.settings());
         if (member == null) {
             if (members.isEmpty()) {
-                state.onFirstMember(topology, inputs.partitionCounts(), nowMs);
+                state.onFirstMember(topology, inputs.partitionCounts(), inputs.topicIds(), nowMs);
             }
             member = new StreamsMember(heartbeat.memberId(), metadata);
             members.add(member);
@@ -226,7 +230,7 @@ final class StreamsHeartbeatProcessor {
                     "The member epoch is %s, but the request has epoch %s; the member must rejoin."
                             .formatted(member.epoch, heartbeat.memberEpoch()));
         }
-        state.refresh(inputs.partitionCounts(), inputs.settings());
+        state.refresh(inputs.partitionCounts(), inputs.topicIds(), inputs.settings());
         var metadata = heartbeat.applyTo(member.metadata);
         var rejection =
                 validateOwnedTasks(member, owned).or(() -> validateSize(heartbeat, metadata));

@@ -34,6 +34,8 @@ final class StreamsGroupFixture {
     /// The partition count of each existing topic.
     final Map<String, Integer> topics = new HashMap<>();
 
+    final Map<String, Uuid> topicIds = new HashMap<>();
+
     final Map<String, String> configs =
             new HashMap<>(
                     Map.of(
@@ -235,6 +237,7 @@ final class StreamsGroupFixture {
             var inputs =
                     new StreamsHeartbeatProcessor.Inputs(
                             StreamsGroupFixture.this::partitionCount,
+                            name -> topicIds.getOrDefault(name, Uuid.ONE_UUID),
                             settings(),
                             offsetBudget - group.reportedOffsetCount());
             var result = group.heartbeat(heartbeat, inputs, nowMs);

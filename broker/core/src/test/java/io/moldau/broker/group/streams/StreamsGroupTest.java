@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.StreamsGroupHeartbeatResponse.Status;
 import org.junit.jupiter.api.Test;
@@ -61,6 +62,18 @@ class StreamsGroupTest {
         assertThat(result.assignment()).isEqualTo(MemberTasks.NONE);
         assertThat(result.details().missingTopics())
                 .containsExactly(StreamsGroupFixture.internal("changelog", 2));
+    }
+
+    @Test
+    void topicThatIsCreatedAgainStartsOneNewEpoch() {
+        var member = app.join("a");
+        int before = member.epoch;
+        app.topicIds.put("in", new Uuid(7, 7));
+
+        member.heartbeat();
+        member.heartbeat();
+
+        assertThat(member.epoch).isEqualTo(before + 1);
     }
 
     @Test
