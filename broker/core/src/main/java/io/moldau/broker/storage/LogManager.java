@@ -185,14 +185,13 @@ public final class LogManager implements LogProvider, AutoCloseable {
                             "a disk error interrupted the move of %s to another directory: restart the node"
                                     .formatted(name)));
         }
-        try {
-            return directoryByPartition
-                    .computeIfAbsent(name, _ -> directoryFor(name, topicId))
-                    .logs()
-                    .openLog(name, topicId, config);
-        } finally {
-            assigned.add(new AssignedReplicas.Id(topicId, name.partition()));
-        }
+        var log =
+                directoryByPartition
+                        .computeIfAbsent(name, _ -> directoryFor(name, topicId))
+                        .logs()
+                        .openLog(name, topicId, config);
+        assigned.add(new AssignedReplicas.Id(topicId, name.partition()));
+        return log;
     }
 
     @Override
@@ -212,14 +211,13 @@ public final class LogManager implements LogProvider, AutoCloseable {
                 .execute(() -> {
                     if (!unresolvedMoves.contains(name)) {
                         preload(managed, name, topicId, config, isAssigned);
-                        assigned.add(new AssignedReplicas.Id(topicId, name.partition()));
                     }
                     done.run();
                 });
     }
 
     @SuppressWarnings("CatchingUnchecked") // The next caller of open gets the same error.
-    private static void preload(
+    private void preload(
             ManagedDirectory managed,
             TopicPartition name,
             Uuid topicId,
@@ -227,6 +225,7 @@ public final class LogManager implements LogProvider, AutoCloseable {
             BooleanSupplier isAssigned) {
         try {
             managed.logs().preloadLog(name, topicId, config, isAssigned);
+            assigned.add(new AssignedReplicas.Id(topicId, name.partition()));
         } catch (RuntimeException | Error e) {
             LOGGER.atDebug()
                     .addKeyValue("partition", name)

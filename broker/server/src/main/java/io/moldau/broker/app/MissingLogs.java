@@ -2,6 +2,8 @@ package io.moldau.broker.app;
 
 import io.moldau.broker.disk.DataDir;
 import io.moldau.broker.storage.AssignedReplicas;
+import io.moldau.log.FutureLog;
+import io.moldau.log.LogName;
 import io.moldau.log.LogTrash;
 import io.moldau.log.layout.PartitionDirectoryName;
 import io.moldau.metadata.ClusterImage;
@@ -26,7 +28,7 @@ final class MissingLogs {
                 var name = new TopicPartition(topic.name(), i);
                 if (isCandidate(topic.partitions().get(i), nodeId)
                         && assigned.contains(topic.id(), i)
-                        && directories.stream().noneMatch(dir -> mayHave(dir, name, topic.id()))) {
+                        && !mayExist(new LogName(name, topic.id()), directories)) {
                     return Optional.of(name);
                 }
             }
@@ -37,6 +39,17 @@ final class MissingLogs {
     private static boolean isCandidate(PartitionImage partition, int nodeId) {
         return partition.replicas().size() > 1
                 && (partition.isr().contains(nodeId) || partition.elr().contains(nodeId));
+    }
+
+    static boolean mayExist(LogName log, List<DataDir> directories) {
+        return directories.stream().anyMatch(dir -> mayHave(dir, log.partition(), log.topicId()))
+                || directories.stream().anyMatch(dir -> hasCompleteCopy(dir, log));
+    }
+
+    /// A move that was interrupted between its two renames is finished later during the start.
+    private static boolean hasCompleteCopy(DataDir directory, LogName log) {
+        return FutureLog.load(directory.logs()).stream()
+                .anyMatch(copy -> copy.isComplete() && copy.name().equals(log));
     }
 
     private static boolean mayHave(DataDir directory, TopicPartition name, Uuid topicId) {
