@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.util.Objects;
 import java.util.concurrent.CompletionException;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// Finds the reason for a failure in a chain of exceptions.
 public final class FailureCauses {
@@ -19,10 +20,11 @@ public final class FailureCauses {
         return cause;
     }
 
-    public static boolean hasIoError(Throwable failure) {
+    /// Returns true if the failure or one of its causes has the type.
+    public static boolean hasCause(@Nullable Throwable failure, Class<? extends Throwable> type) {
         return Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
                 .limit(DEPTH_MAX)
-                .anyMatch(IOException.class::isInstance);
+                .anyMatch(type::isInstance);
     }
 
     /// The failure without the wrapper that a future adds.

@@ -1,6 +1,7 @@
 package io.moldau.cli.common;
 
 import io.moldau.cli.common.ListenerProbe.UnreachableException;
+import io.moldau.env.FailureCauses;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.SocketTimeoutException;
@@ -10,7 +11,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
-import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLException;
 import org.apache.kafka.clients.admin.AdminClientConfig;
@@ -191,8 +191,7 @@ final class ConnectionCheck {
     }
 
     private static boolean isCertificateFailure(@Nullable Throwable failure) {
-        return Stream.iterate(failure, cause -> cause != null, Throwable::getCause)
-                .anyMatch(CertificateException.class::isInstance);
+        return FailureCauses.hasCause(failure, CertificateException.class);
     }
 
     private static Optional<AbstractResponse> response(

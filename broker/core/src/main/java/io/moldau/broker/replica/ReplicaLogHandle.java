@@ -10,6 +10,7 @@ import io.moldau.log.LogConfig;
 import io.moldau.log.PartitionLog;
 import io.moldau.log.segment.CorruptLogException;
 import io.moldau.log.segment.LogCorruption;
+import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -94,13 +95,7 @@ public final class ReplicaLogHandle {
                 new AsyncLogOpener(context, logProvider, config, listener::onAsyncOpenFinished);
         this.flusher =
                 new ReplicaLogFlusher(
-                        context,
-                        logProvider,
-                        () -> log,
-                        listener::onFlushed,
-                        error ->
-                                markFailed(
-                                        error, isDiskFailure(error) || log.syncFailure() != null));
+                        context, logProvider, () -> log, listener::onFlushed, this::onFlushFailed);
     }
 
     /// Sets the pending deletion of the previous replica of this name. A timer can run before that
@@ -465,13 +460,20 @@ public final class ReplicaLogHandle {
             markFailed(cause, true);
             return;
         }
-        markFailed(cause, isDiskFailure(cause));
+        markFailed(cause, reportToDirectory(cause));
+    }
+
+    private void onFlushFailed(RuntimeException cause) {
+        boolean isDiskFailure = reportToDirectory(cause);
+        markFailed(cause, isDiskFailure || log.syncFailure() != null);
     }
 
     /// Only a disk failure may be reported as a loss, which removes this replica from the ELR even
     /// if no other has all records. Other errors leave the files intact for the recovery.
-    private boolean isDiskFailure(RuntimeException cause) {
-        return FailureCauses.hasIoError(cause)
+    ///
+    /// @return true if the error is a disk failure
+    private boolean reportToDirectory(RuntimeException cause) {
+        return FailureCauses.hasCause(cause, IOException.class)
                 && logProvider.onDiskError(name, cause) == DiskErrorType.FAILED;
     }
 
