@@ -19,6 +19,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -54,9 +55,19 @@ import picocli.CommandLine.Parameters;
         })
 public final class ApplyCommand extends FormattedCommand {
     private static final Duration RETRY_BACKOFF = Duration.ofSeconds(1);
-    private static final String TOPIC = "topic";
-    private static final String ACLS = "acls";
-    private static final String PASSWORD = "password";
+
+    private enum EntryType {
+        TOPIC("the topic"),
+        ACLS("the ACLs of"),
+        PASSWORD("the password of");
+
+        /// The words before the entry's name in a message.
+        final String subject;
+
+        EntryType(String subject) {
+            this.subject = subject;
+        }
+    }
 
     @Parameters(paramLabel = "FILE", description = "the topics and users")
     private Path file;
@@ -72,7 +83,7 @@ public final class ApplyCommand extends FormattedCommand {
     @Mixin private ClientOptions client;
 
     /// @param result `changed`, `kept` or `failed`
-    private record Outcome(String type, String name, String result, String message) {}
+    private record Outcome(EntryType type, String name, String result, String message) {}
 
     private final Set<Outcome> outcomes = new LinkedHashSet<>();
     private List<Topic> topics;
@@ -88,7 +99,9 @@ public final class ApplyCommand extends FormattedCommand {
             if (asJson()) {
                 printJson(
                         Table.of(List.copyOf(outcomes))
-                                .column("type", Outcome::type)
+                                .column(
+                                        "type",
+                                        outcome -> outcome.type().name().toLowerCase(Locale.ROOT))
                                 .column("name", Outcome::name)
                                 .column("result", Outcome::result)
                                 .column("message", Outcome::message)
@@ -165,31 +178,27 @@ public final class ApplyCommand extends FormattedCommand {
         void run() throws Exception;
     }
 
-    /// @param subject the words before the name in a message
-    private record Step(String type, String name, String subject, Action action) {}
+    private record Step(EntryType type, String name, Action action) {}
 
     private List<Step> steps(Admin admin) {
         var steps = new ArrayList<Step>();
         topics.forEach(topic ->
                 steps.add(
                         new Step(
-                                TOPIC,
+                                EntryType.TOPIC,
                                 topic.name(),
-                                "the topic",
                                 () -> applyTopic(admin, newTopic(topic)))));
         aclsByPrincipal.forEach((principal, acls) ->
                 steps.add(
                         new Step(
-                                ACLS,
+                                EntryType.ACLS,
                                 principal,
-                                "the ACLs of",
                                 () -> replaceAcls(admin, principal, acls))));
         passwordsByUser.forEach((user, password) ->
                 steps.add(
                         new Step(
-                                PASSWORD,
+                                EntryType.PASSWORD,
                                 user,
-                                "the password of",
                                 () -> setPassword(admin, user, password))));
         return steps;
     }
@@ -199,6 +208,8 @@ public final class ApplyCommand extends FormattedCommand {
     /// @return the exit status
     private int apply(Admin admin, boolean mayRetry) throws Exception {
         int status = ExitStatus.OK;
+        outcomes.removeIf(outcome -> outcome.result().equals("failed")); // They are tried again.
+
         for (var step : steps(admin)) {
             try {
                 step.action().run();
@@ -211,7 +222,7 @@ public final class ApplyCommand extends FormattedCommand {
                 outcomes.add(new Outcome(step.type(), step.name(), "failed", reason));
                 printNotice(
                         "moldau: Could not apply %s %s. %s"
-                                .formatted(step.subject(), step.name(), reason));
+                                .formatted(step.type().subject, step.name(), reason));
                 status = ExitStatus.FAILURE;
             }
         }
@@ -225,7 +236,10 @@ public final class ApplyCommand extends FormattedCommand {
                         UnknownTopicOrPartitionException.class);
         if (existing.isEmpty()) {
             admin.createTopics(List.of(wanted)).all().get();
-            reportChange(TOPIC, wanted.name(), "Created the topic %s.".formatted(wanted.name()));
+            reportChange(
+                    EntryType.TOPIC,
+                    wanted.name(),
+                    "Created the topic %s.".formatted(wanted.name()));
         } else {
             resize(admin, existing.get(), wanted);
             configure(admin, wanted);
@@ -234,7 +248,7 @@ public final class ApplyCommand extends FormattedCommand {
 
     private void setPassword(Admin admin, String user, String password) throws Exception {
         UsersCommand.upsertCredentials(user, password, UsersCommand.ALL_MECHANISMS, admin);
-        reportChange(PASSWORD, user, "Set the password of %s.".formatted(user));
+        reportChange(EntryType.PASSWORD, user, "Set the password of %s.".formatted(user));
     }
 
     private void resize(Admin admin, TopicDescription existing, NewTopic wanted) throws Exception {
@@ -245,7 +259,7 @@ public final class ApplyCommand extends FormattedCommand {
                     .all()
                     .get();
             reportChange(
-                    TOPIC,
+                    EntryType.TOPIC,
                     name,
                     "Added %s to %s."
                             .formatted(
@@ -282,7 +296,7 @@ public final class ApplyCommand extends FormattedCommand {
                     .all()
                     .get();
             reportChange(
-                    TOPIC,
+                    EntryType.TOPIC,
                     wanted.name(),
                     "Set %s of %s.".formatted(String.join(", ", changed.keySet()), wanted.name()));
         }
@@ -303,7 +317,7 @@ public final class ApplyCommand extends FormattedCommand {
         if (!missing.isEmpty()) {
             admin.createAcls(missing).all().get();
             reportChange(
-                    ACLS,
+                    EntryType.ACLS,
                     principal,
                     "Added %s for %s.".formatted(Words.count(missing.size(), "ACL"), principal));
         }
@@ -315,19 +329,19 @@ public final class ApplyCommand extends FormattedCommand {
         if (!surplus.isEmpty()) {
             admin.deleteAcls(surplus).all().get();
             reportChange(
-                    ACLS,
+                    EntryType.ACLS,
                     principal,
                     "Removed %s for %s.".formatted(Words.count(surplus.size(), "ACL"), principal));
         }
     }
 
-    private void reportChange(String type, String name, String message) {
+    private void reportChange(EntryType type, String name, String message) {
         outcomes.add(new Outcome(type, name, "changed", message));
         printStatus(message);
     }
 
     private void reportKept(String topic, String message) {
-        outcomes.add(new Outcome(TOPIC, topic, "kept", message));
+        outcomes.add(new Outcome(EntryType.TOPIC, topic, "kept", message));
         printNotice("moldau: " + message);
     }
 }
