@@ -336,6 +336,9 @@ public final class ChaosRun {
                 HistoryFileChecker.check(result.history(), result.metadataHistory(), spans);
         problems.addAll(progress.failures());
         problems.addAll(result.problems());
+        if (cluster.nodes() instanceof ManagedCluster managed) {
+            problems.addAll(managed.loggedBugs());
+        }
         if (plannedFaults > 0
                 && spans.size() < Math.max(1, plannedFaults / PLANNED_PER_INJECTED_MAX)) {
             problems.add(

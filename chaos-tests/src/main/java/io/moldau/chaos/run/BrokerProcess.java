@@ -11,6 +11,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /// A broker in its own process, with a data directory that persists across restarts.
@@ -26,6 +27,7 @@ public final class BrokerProcess implements AutoCloseable {
 
     private Launch launch;
     private int starts;
+    private int startsOfEarlierExecutables;
     private long startNanos;
     private Process process;
     private boolean isRestoring;
@@ -136,6 +138,7 @@ public final class BrokerProcess implements AutoCloseable {
 
     /// Sets the executable of all later starts.
     public void replaceExecutable(Path executable) {
+        startsOfEarlierExecutables = starts;
         launch =
                 new Launch(
                         executable,
@@ -316,7 +319,18 @@ public final class BrokerProcess implements AutoCloseable {
 
     /// Returns the log file of the most recent start.
     public Path log() {
-        return launch.home().resolve("broker-" + starts + ".log");
+        return log(starts);
+    }
+
+    private Path log(int start) {
+        return launch.home().resolve("broker-" + start + ".log");
+    }
+
+    /// Returns the logs of all processes of the current executable.
+    List<Path> logsOfExecutable() {
+        return IntStream.rangeClosed(startsOfEarlierExecutables + 1, starts)
+                .mapToObj(this::log)
+                .toList();
     }
 
     public String logText() {

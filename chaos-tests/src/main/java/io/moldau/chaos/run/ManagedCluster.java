@@ -333,6 +333,14 @@ public final class ManagedCluster implements ClusterControl {
         }
     }
 
+    /// Describes the errors that the nodes have logged and no fault explains; see [LoggedBugs].
+    public List<String> loggedBugs() {
+        return LoggedBugs.findIn(
+                processes.nodes().stream()
+                        .flatMap(node -> node.logsOfExecutable().stream())
+                        .toList());
+    }
+
     @Override
     public void close() {
         stopAll();

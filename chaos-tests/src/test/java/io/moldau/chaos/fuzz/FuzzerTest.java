@@ -130,7 +130,7 @@ class FuzzerTest {
     @Test
     void brokerSurvivesMalformedRequests() {
         // given
-        try (var node = RequestFuzzTarget.start(directory.resolve("data"))) {
+        try (var node = new ErrorLogCheck(RequestFuzzTarget.start(directory.resolve("data")))) {
             // when
             var failure =
                     new Fuzzer(node, Corpus.open(directory.resolve("corpus")), SEED)
@@ -153,7 +153,7 @@ class FuzzerTest {
     })
     @Tag(Tier.FULL)
     void targetSurvivesMalformedInput(FuzzTargetKind kind, int inputs) throws IOException {
-        try (var target = kind.open(directory.resolve("data"))) {
+        try (var target = new ErrorLogCheck(kind.open(directory.resolve("data")))) {
             var fuzzer = new Fuzzer(target, Corpus.open(directory.resolve("corpus")), 7);
 
             assertThat(fuzzer.run(NO_DEADLINE, inputs)).isEmpty();
@@ -164,7 +164,8 @@ class FuzzerTest {
     @Test
     void brokerSurvivesMalformedHandshakes() throws IOException {
         // given
-        try (var handshakes = HandshakeFuzzTarget.start(directory.resolve("data"))) {
+        try (var handshakes =
+                new ErrorLogCheck(HandshakeFuzzTarget.start(directory.resolve("data")))) {
             // when
             var fuzzer = new Fuzzer(handshakes, Corpus.open(directory.resolve("corpus")), SEED);
             var failure = fuzzer.run(NO_DEADLINE, Long.getLong("fuzz.inputs", 200));
