@@ -153,9 +153,7 @@ final class ClassicGroupPeers {
                         .apply(each.client())
                         .awaitResponse(each.correlationId(), each.key(), each.version());
         completed.add(each);
-        if (response instanceof JoinGroupResponseData) {
-            state.onResponse(each.client(), each.request(), response);
-        }
+        state.onResponse(each.client(), each.request(), response);
         return response;
     }
 

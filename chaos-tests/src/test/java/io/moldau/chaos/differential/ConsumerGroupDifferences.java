@@ -158,6 +158,27 @@ final class ConsumerGroupDifferences {
                                         || DifferenceConditions.isHigher(each))
                         .thenDiverges(),
                 safer(
+                                "After a consumer group has become a classic group, a member's last generation stays valid until the next one is formed, so that it can commit before it rejoins. Kafka returns ILLEGAL_GENERATION, and the records are consumed again.")
+                        .rule("OffsetCommit|TxnOffsetCommit", ERROR, "ILLEGAL_GENERATION", "NONE")
+                        .when(fact("(generation before a downgrade)"))
+                        .thenDiverges()
+                        .rule(
+                                "Heartbeat|SyncGroup",
+                                ERROR,
+                                "ILLEGAL_GENERATION",
+                                "REBALANCE_IN_PROGRESS")
+                        .when(fact("(generation before a downgrade)")),
+                byDesign(
+                                "When a consumer group becomes a classic group, its members keep the partitions that they own. Kafka records their target assignments instead, so a consumer that joins next waits for partitions that no member has received.")
+                        .rule(
+                                "ConsumerGroupHeartbeat",
+                                "\\(consumer group\\)=Former",
+                                "assignment\\.topic_partitions\\[[^]]*]",
+                                NOTHING,
+                                SOMETHING)
+                        .when(fact("(unreceived partitions)"))
+                        .thenDiverges(),
+                safer(
                                 "A rejected JoinGroup leaves an empty consumer group unchanged. Kafka deletes the group.")
                         .withoutRule("JoinGroup"),
                 byDesign(

@@ -75,7 +75,7 @@ final class ConsumerMembers {
             groups.computeIfAbsent(group, _ -> new HashMap<>())
                     .put(client, after(before, request, response));
         } else if (before.hasJoined()
-                && error == Errors.UNKNOWN_MEMBER_ID
+                && (error == Errors.UNKNOWN_MEMBER_ID || error == Errors.GROUP_ID_NOT_FOUND)
                 && before.id().equals(request.memberId())) {
             groups.get(group).remove(client);
         }

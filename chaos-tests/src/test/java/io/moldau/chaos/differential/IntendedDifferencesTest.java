@@ -28,6 +28,8 @@ class IntendedDifferencesTest {
         "FETCH, error_code, FENCED_LEADER_EPOCH, NOT_LEADER_OR_FOLLOWER, '', false",
         "OFFSET_COMMIT, error_code, NONE, STALE_MEMBER_EPOCH, (streams group), false",
         "STREAMS_GROUP_HEARTBEAT, error_code, NONE, STREAMS_INVALID_TOPOLOGY, topology.epoch, false",
+        "OFFSET_COMMIT, error_code, ILLEGAL_GENERATION, NONE, (generation before a downgrade), true",
+        "OFFSET_COMMIT, error_code, ILLEGAL_GENERATION, NONE, '', false",
         "FETCH, high_watermark, -1, 7, '', false"
     })
     void aRuleAppliesOnlyInTheCaseThatItDescribes(

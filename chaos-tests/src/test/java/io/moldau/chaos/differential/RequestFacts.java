@@ -9,10 +9,12 @@ import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.HeartbeatRequestData;
 import org.apache.kafka.common.message.JoinGroupRequestData;
 import org.apache.kafka.common.message.ListGroupsRequestData;
+import org.apache.kafka.common.message.OffsetCommitRequestData;
 import org.apache.kafka.common.message.OffsetFetchRequestData;
 import org.apache.kafka.common.message.OffsetFetchResponseData;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.SyncGroupRequestData;
+import org.apache.kafka.common.message.TxnOffsetCommitRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.requests.FindCoordinatorRequest.CoordinatorType;
@@ -47,6 +49,7 @@ record RequestFacts(
         add(
                 "(no offsets for the empty group id)",
                 GROUP_LOOKUPS.contains(step.key()) && !hasOffsets(""));
+        add("(generation before a downgrade)", hasGenerationBeforeDowngrade(request));
         if (step.key() == ApiKeys.LIST_OFFSETS) {
             state.logStartOffsets()
                     .forEach((partition, offset) ->
@@ -68,6 +71,40 @@ record RequestFacts(
         }
     }
 
+    private boolean hasGenerationBeforeDowngrade(ApiMessage request) {
+        return switch (request) {
+            case OffsetCommitRequestData commit ->
+                    mustRejoinAfterDowngrade(
+                            commit.groupId(),
+                            commit.memberId(),
+                            commit.generationIdOrMemberEpoch());
+            case TxnOffsetCommitRequestData commit ->
+                    mustRejoinAfterDowngrade(
+                            commit.groupId(),
+                            commit.memberId(),
+                            commit.generationIdOrMemberEpoch());
+            case HeartbeatRequestData heartbeat ->
+                    mustRejoinAfterDowngrade(
+                            heartbeat.groupId(), heartbeat.memberId(), heartbeat.generationId());
+            case SyncGroupRequestData sync ->
+                    mustRejoinAfterDowngrade(sync.groupId(), sync.memberId(), sync.generationId());
+            default -> false;
+        };
+    }
+
+    /// Returns true if `generation` is the last one that the member has received, and its group has
+    /// been a consumer group and is waiting for its classic members.
+    private boolean mustRejoinAfterDowngrade(String onWire, String memberId, int generation) {
+        var group = names.withoutPrefix(onWire);
+        return state.consumers().hasHadMembers(group)
+                && state.members(group).values().stream()
+                        .anyMatch(member ->
+                                member.id().equals(memberId) && member.generation() == generation)
+                && ProtocolChanges.describeClassicGroup(onWire, cluster)
+                        .groupState()
+                        .equals("PreparingRebalance");
+    }
+
     private boolean hasOffsets(String group) {
         var request = new OffsetFetchRequestData().setGroupId(group).setTopics(null);
         var response =
@@ -82,7 +119,7 @@ record RequestFacts(
     }
 
     /// @param node the index of the node that has responded
-    void addAfter(ApiMessage request, Map<String, String> response, int node) {
+    void addAfter(String client, ApiMessage request, Map<String, String> response, int node) {
         boolean isWaiting = "500".equals(response.get("heartbeat_interval_ms"));
         switch (request) {
             case ConsumerGroupHeartbeatRequestData heartbeat -> {
@@ -93,6 +130,18 @@ record RequestFacts(
                                 && !cluster.describeConsumerGroup(group)
                                         .groupState()
                                         .equals("Stable"));
+                add(
+                        "(unreceived partitions)",
+                        state
+                                .consumers()
+                                .get(names.withoutPrefix(group), client)
+                                .assigned()
+                                .stream()
+                                .noneMatch(topic ->
+                                        topic.partitions().stream()
+                                                .anyMatch(index ->
+                                                        state.wasAssignedToClassicMember(
+                                                                topic.topicId(), index))));
                 add(
                         "(classic group)",
                         response.containsValue("UNKNOWN_MEMBER_ID")

@@ -169,7 +169,7 @@ final class SequenceSession implements AutoCloseable {
             }
         }
         state.shares().addFacts(step.key(), requestFields);
-        facts.addAfter(request, response, key.node());
+        facts.addAfter(step.client(), request, response, key.node());
         facts.add(
                 "(unchanged tasks)",
                 step.key() == ApiKeys.STREAMS_GROUP_HEARTBEAT

@@ -1,5 +1,7 @@
 package io.moldau.chaos.differential;
 
+import com.google.protobuf.ByteString;
+import io.moldau.broker.group.classic.ClassicAssignments;
 import io.moldau.chaos.differential.RequestStep.About;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -31,6 +33,7 @@ import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.message.ProduceResponseData;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatResponseData;
+import org.apache.kafka.common.message.SyncGroupResponseData;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
@@ -40,6 +43,7 @@ import org.apache.kafka.common.record.internal.MemoryRecords;
 ///
 /// Topics and groups have short names here. On the wire, each name has the sequence's prefix.
 final class SequenceState {
+
     /// The id used for a topic that was never created.
     private static final Uuid NO_SUCH_ID = new Uuid(7, 7);
 
@@ -58,6 +62,7 @@ final class SequenceState {
 
     private final Set<String> pastEvents = new HashSet<>();
     private final Map<String, Set<String>> groupLeaders = new HashMap<>();
+    private final Set<About.Partition> classicPartitions = new HashSet<>();
     private final ConsumerMembers consumers;
     private final StreamsClients streams;
     private final ShareClients shares;
@@ -124,6 +129,11 @@ final class SequenceState {
     /// Returns the [RequestFacts] that hold for the rest of the sequence.
     Set<String> pastEvents() {
         return pastEvents;
+    }
+
+    /// Returns true if any SyncGroup response has had the partition.
+    boolean wasAssignedToClassicMember(Uuid topicId, int index) {
+        return classicPartitions.contains(partition("", topicId, index));
     }
 
     boolean hasHadSeveralLeaders(String group) {
@@ -225,6 +235,16 @@ final class SequenceState {
                             new FetchSession(
                                     fetched.sessionId(), fetchSession(client).epoch() + 1));
             case FetchResponseData _ -> fetchSessions.remove(client);
+            case SyncGroupResponseData synced when synced.errorCode() == 0 ->
+                    ClassicAssignments.read(ByteString.copyFrom(synced.assignment()))
+                            .forEach(topic ->
+                                    topic.partitions()
+                                            .forEach(index ->
+                                                    classicPartitions.add(
+                                                            new About.Partition(
+                                                                    names.withoutPrefix(
+                                                                            topic.topic()),
+                                                                    index))));
             case JoinGroupResponseData joined ->
                     onJoinGroupResponse(client, (JoinGroupRequestData) request, joined);
             default -> {}

@@ -46,9 +46,11 @@ final class StreamsClients {
     /// The group's assignment epoch before the current request.
     private int assignmentEpoch;
 
-    private boolean isCreatingTopics;
+    /// The group, on the wire, whose last heartbeat has started to create internal topics.
+    private Optional<String> creatingGroup = Optional.empty();
 
     private boolean hasBeenEmpty;
+    private int acceptedHeartbeats;
 
     /// The epochs that members had before they joined again, by member id.
     private final Map<String, Integer> epochsBeforeRejoin = new HashMap<>();
@@ -94,6 +96,9 @@ final class StreamsClients {
                         epochsBeforeRejoin.get(heartbeat.memberId()), heartbeat.memberEpoch())) {
             fields.put("(epoch before a rejoin)", "true");
         }
+        if (acceptedHeartbeats == 1) {
+            fields.put("(new streams group)", "true");
+        }
         if (!hasHadMembers() || !(step.about() instanceof RequestStep.About.Group)) {
             return;
         }
@@ -121,10 +126,10 @@ final class StreamsClients {
             StreamsGroupHeartbeatRequestData request,
             StreamsGroupHeartbeatResponseData response) {
         var before = get(client);
+        creatingGroup = Optional.of(request.groupId()).filter(_ -> createsTopics(response));
         if (!request.groupId().equals(groupId())) {
             return;
         }
-        isCreatingTopics = createsTopics(response);
         requestsDescription = response.topologyDescriptionRequired();
         hasBeenEmpty &= !requestsDescription;
         if (requestsDescription && firstDescriptionRequestNs.isEmpty()) {
@@ -139,6 +144,7 @@ final class StreamsClients {
                     && before.epoch() != response.memberEpoch()) {
                 epochsBeforeRejoin.put(before.id(), before.epoch());
             }
+            acceptedHeartbeats++;
             joined.put(response.memberId(), instanceId);
             members.put(
                     client,
@@ -190,11 +196,16 @@ final class StreamsClients {
 
     /// Describes the group as a super user.
     StreamsGroupDescribeResponseData.DescribedGroup describe(ComparedCluster cluster) {
-        var request = new StreamsGroupDescribeRequestData().setGroupIds(List.of(groupId()));
+        return describe(groupId(), cluster);
+    }
+
+    private static StreamsGroupDescribeResponseData.DescribedGroup describe(
+            String group, ComparedCluster cluster) {
+        var request = new StreamsGroupDescribeRequestData().setGroupIds(List.of(group));
         var response =
                 cluster.sendToCoordinator(
                         CoordinatorType.GROUP,
-                        groupId(),
+                        group,
                         ApiKeys.STREAMS_GROUP_DESCRIBE,
                         request,
                         (short) 1);
@@ -245,12 +256,13 @@ final class StreamsClients {
     ///
     /// @return false if no creation was started
     boolean awaitInternalTopics(ComparedCluster cluster) {
-        if (!isCreatingTopics) {
+        if (creatingGroup.isEmpty()) {
             return false;
         }
-        isCreatingTopics = false;
+        var group = creatingGroup.get();
+        creatingGroup = Optional.empty();
         var request = new MetadataRequestData().setAllowAutoTopicCreation(false);
-        internalTopics(cluster)
+        internalTopics(group, cluster)
                 .forEach(name ->
                         request.topics()
                                 .add(new MetadataRequestData.MetadataRequestTopic().setName(name)));
@@ -267,8 +279,8 @@ final class StreamsClients {
         return true;
     }
 
-    private List<String> internalTopics(ComparedCluster cluster) {
-        var topology = describe(cluster).topology();
+    private static List<String> internalTopics(String group, ComparedCluster cluster) {
+        var topology = describe(group, cluster).topology();
         return topology == null
                 ? List.of()
                 : topology.subtopologies().stream()

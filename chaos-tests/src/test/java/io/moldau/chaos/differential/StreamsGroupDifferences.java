@@ -84,14 +84,20 @@ final class StreamsGroupDifferences {
                         .rule(HEARTBEAT, "topology_description_required", "false", "true")
                         .when(fact("(no description since empty)")),
                 byDesign(
-                                "An empty streams group is described with the current partition counts of its internal topics. Kafka returns those of the last heartbeat.")
+                                "An empty or new streams group is described with the current partition counts of its internal topics. Kafka returns those of the last heartbeat, and 0 before the second one.")
                         .rule(
                                 "StreamsGroupDescribe",
                                 "\\(streams group\\)=Empty",
                                 ".*(state_changelog|repartition_source)_topics.*\\.partitions",
                                 NUMBER,
                                 NUMBER)
-                        .when(each -> each.expected().equals("0") || each.actual().equals("0")),
+                        .when(each -> each.expected().equals("0") || each.actual().equals("0"))
+                        .rule(
+                                "StreamsGroupDescribe",
+                                "\\(new streams group\\)",
+                                ".*(state_changelog|repartition_source)_topics.*\\.partitions",
+                                "0",
+                                NUMBER),
                 safer(
                                 "A request to shut the application down ends when only static members that have left remain, so that they can start again. In Kafka it lasts until their sessions have timed out.")
                         .rule(
