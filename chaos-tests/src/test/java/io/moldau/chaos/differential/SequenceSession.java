@@ -174,6 +174,14 @@ final class SequenceSession implements AutoCloseable {
                 "(unchanged tasks)",
                 step.key() == ApiKeys.STREAMS_GROUP_HEARTBEAT
                         && thread.assigned().equals(state.streams().get(step.client()).assigned()));
+        facts.add(
+                "(second revocation)",
+                step.key() == ApiKeys.STREAMS_GROUP_HEARTBEAT
+                        && thread.assigned().lacksAnyOf(thread.owned())
+                        && state.streams()
+                                .get(step.client())
+                                .assigned()
+                                .lacksAnyOf(thread.assigned()));
         // The broker mutes a throttled connection for some time, and a handshake starts a
         // re-authentication.
         if (response.containsValue(MessageFields.THROTTLED)

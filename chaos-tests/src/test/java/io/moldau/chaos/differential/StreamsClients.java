@@ -24,6 +24,7 @@ import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.FindCoordinatorRequest.CoordinatorType;
 import org.apache.kafka.common.requests.StreamsGroupHeartbeatResponse.Status;
+import org.jspecify.annotations.Nullable;
 
 /// The state of a sequence's stream threads on one cluster, as the clients would keep it. All are
 /// members of [StreamsGroupSteps#GROUP].
@@ -60,6 +61,21 @@ final class StreamsClients {
 
     record Tasks(List<TaskIds> active, List<TaskIds> standby) {
         static final Tasks NONE = new Tasks(List.of(), List.of());
+
+        /// Returns true if `earlier` has a task in a role in which this does not.
+        boolean lacksAnyOf(Tasks earlier) {
+            return !ids(active).containsAll(ids(earlier.active))
+                    || !ids(standby).containsAll(ids(earlier.standby));
+        }
+
+        private static List<String> ids(@Nullable List<TaskIds> tasks) {
+            return Stream.ofNullable(tasks)
+                    .flatMap(List::stream)
+                    .flatMap(ids ->
+                            ids.partitions().stream()
+                                    .map(partition -> ids.subtopologyId() + "_" + partition))
+                    .toList();
+        }
     }
 
     /// @param assigned the last assignment that the member received

@@ -75,6 +75,14 @@ final class StreamsGroupDifferences {
                                 "NONE",
                                 "FENCED_MEMBER_EPOCH")
                         .thenDiverges(),
+                byDesign(
+                                "A stream thread that has revoked tasks and must revoke more keeps its epoch, like a consumer. Kafka increments it.")
+                        .rule(HEARTBEAT, "member_epoch", NUMBER, NUMBER)
+                        .when(fact("(second revocation)"))
+                        .when(each ->
+                                Long.parseLong(each.expected())
+                                        == Long.parseLong(each.actual()) + 1)
+                        .thenDiverges(),
                 safer(
                                 "A topology is validated completely when a member joins. One that reads a topic twice or a repartition topic that nothing writes, or has a negative epoch or partition count or a very long subtopology id, gets STREAMS_INVALID_TOPOLOGY.")
                         .rule(HEARTBEAT, INVALID_TOPOLOGY, ERROR, ANY, "STREAMS_INVALID_TOPOLOGY")
