@@ -48,7 +48,6 @@ final class QuotaDecisions {
     }
 
     private static @Nullable String validationError(QuotaEntity entity, QuotaChange change) {
-
         if (change.value() == null) {
             return null;
         }
