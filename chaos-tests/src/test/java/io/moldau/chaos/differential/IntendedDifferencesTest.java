@@ -30,6 +30,12 @@ class IntendedDifferencesTest {
         "STREAMS_GROUP_HEARTBEAT, error_code, NONE, STREAMS_INVALID_TOPOLOGY, topology.epoch, false",
         "OFFSET_COMMIT, error_code, ILLEGAL_GENERATION, NONE, (generation before a downgrade), true",
         "OFFSET_COMMIT, error_code, ILLEGAL_GENERATION, NONE, '', false",
+        "STREAMS_GROUP_HEARTBEAT, member_epoch, 4, 3, (second revocation), true",
+        "STREAMS_GROUP_HEARTBEAT, member_epoch, 5, 3, (second revocation), false",
+        "STREAMS_GROUP_HEARTBEAT, member_epoch, 4, 3, '', false",
+        "STREAMS_GROUP_DESCRIBE, state_changelog_topics[c].partitions, 0, 2, (new streams group), true",
+        "STREAMS_GROUP_DESCRIBE, state_changelog_topics[c].partitions, 1, 2, (new streams group), false",
+        "STREAMS_GROUP_DESCRIBE, state_changelog_topics[c].partitions, 0, 2, '', false",
         "FETCH, high_watermark, -1, 7, '', false"
     })
     void aRuleAppliesOnlyInTheCaseThatItDescribes(
@@ -51,6 +57,31 @@ class IntendedDifferencesTest {
                         Map.of(field, kafka),
                         facts,
                         Map.of(field, moldau));
+
+        assertThat(IntendedDifferences.unexplained(List.of(difference)).isEmpty())
+                .isEqualTo(isIntended);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "Former, (unreceived partitions), true",
+        "Former, '', false",
+        "Stable, (unreceived partitions), false"
+    })
+    void onlyADowngradeExplainsAnEarlierAssignment(String state, String fact, boolean isIntended) {
+        var field = "assignment.topic_partitions[a]";
+        var request = Map.of("(consumer group)", state, fact, "true");
+        var difference =
+                new ResponseDifference(
+                        ApiKeys.CONSUMER_GROUP_HEARTBEAT,
+                        (short) 1,
+                        field,
+                        "(nothing)",
+                        "(there)",
+                        request,
+                        Map.of(),
+                        request,
+                        Map.of(field, "(there)"));
 
         assertThat(IntendedDifferences.unexplained(List.of(difference)).isEmpty())
                 .isEqualTo(isIntended);

@@ -92,11 +92,11 @@ record RequestFacts(
         };
     }
 
-    /// Returns true if `generation` is the last one that the member has received, and its group has
-    /// been a consumer group and is waiting for its classic members.
+    /// Returns true if `generation` is the last one that the member has received before its group
+    /// became a classic group, which is waiting for its members.
     private boolean mustRejoinAfterDowngrade(String onWire, String memberId, int generation) {
         var group = names.withoutPrefix(onWire);
-        return state.consumers().hasHadMembers(group)
+        return state.hasNotRejoinedSinceDowngrade(group, memberId)
                 && state.members(group).values().stream()
                         .anyMatch(member ->
                                 member.id().equals(memberId) && member.generation() == generation)

@@ -43,7 +43,6 @@ import org.apache.kafka.common.record.internal.MemoryRecords;
 ///
 /// Topics and groups have short names here. On the wire, each name has the sequence's prefix.
 final class SequenceState {
-
     /// The id used for a topic that was never created.
     private static final Uuid NO_SUCH_ID = new Uuid(7, 7);
 
@@ -63,6 +62,11 @@ final class SequenceState {
     private final Set<String> pastEvents = new HashSet<>();
     private final Map<String, Set<String>> groupLeaders = new HashMap<>();
     private final Set<About.Partition> classicPartitions = new HashSet<>();
+
+    /// By group, the ids of the members that have joined a generation of the classic protocol since
+    /// the last accepted heartbeat of a consumer.
+    private final Map<String, Set<String>> membersOfClassicGeneration = new HashMap<>();
+
     private final ConsumerMembers consumers;
     private final StreamsClients streams;
     private final ShareClients shares;
@@ -136,6 +140,12 @@ final class SequenceState {
         return classicPartitions.contains(partition("", topicId, index));
     }
 
+    /// Returns true if the member has received no generation since its group was a consumer group.
+    boolean hasNotRejoinedSinceDowngrade(String group, String memberId) {
+        return consumers.hasHadMembers(group)
+                && !membersOfClassicGeneration.getOrDefault(group, Set.of()).contains(memberId);
+    }
+
     boolean hasHadSeveralLeaders(String group) {
         return groupLeaders.getOrDefault(group, Set.of()).size() > 1;
     }
@@ -194,7 +204,7 @@ final class SequenceState {
                             new Producer(
                                     ended.producerId(), ended.producerEpoch(), new HashMap<>()));
             case ConsumerGroupHeartbeatResponseData heartbeat ->
-                    consumers.onResponse(
+                    onConsumerResponse(
                             client, (ConsumerGroupHeartbeatRequestData) request, heartbeat);
             case StreamsGroupHeartbeatResponseData heartbeat ->
                     streams.onResponse(
@@ -205,18 +215,7 @@ final class SequenceState {
                 names.register(
                         HexFormat.of().formatHex(token.hmac()), "(HMAC " + tokens.size() + ")");
             }
-            case DeleteRecordsResponseData deleted ->
-                    deleted.topics()
-                            .forEach(topic ->
-                                    topic.partitions()
-                                            .forEach(each ->
-                                                    logStartOffsets.merge(
-                                                            new About.Partition(
-                                                                    names.withoutPrefix(
-                                                                            topic.name()),
-                                                                    each.partitionIndex()),
-                                                            each.lowWatermark(),
-                                                            Math::max)));
+            case DeleteRecordsResponseData deleted -> recordLogStartOffsets(deleted);
             case DeleteTopicsResponseData deleted ->
                     deleted.responses().stream()
                             .filter(topic -> topic.errorCode() == 0)
@@ -236,18 +235,41 @@ final class SequenceState {
                                     fetched.sessionId(), fetchSession(client).epoch() + 1));
             case FetchResponseData _ -> fetchSessions.remove(client);
             case SyncGroupResponseData synced when synced.errorCode() == 0 ->
-                    ClassicAssignments.read(ByteString.copyFrom(synced.assignment()))
-                            .forEach(topic ->
-                                    topic.partitions()
-                                            .forEach(index ->
-                                                    classicPartitions.add(
-                                                            new About.Partition(
-                                                                    names.withoutPrefix(
-                                                                            topic.topic()),
-                                                                    index))));
+                    recordClassicPartitions(synced);
             case JoinGroupResponseData joined ->
                     onJoinGroupResponse(client, (JoinGroupRequestData) request, joined);
             default -> {}
+        }
+    }
+
+    private void onConsumerResponse(
+            String client,
+            ConsumerGroupHeartbeatRequestData request,
+            ConsumerGroupHeartbeatResponseData response) {
+        consumers.onResponse(client, request, response);
+        if (response.errorCode() == 0) {
+            membersOfClassicGeneration.remove(names.withoutPrefix(request.groupId()));
+        }
+    }
+
+    private void recordLogStartOffsets(DeleteRecordsResponseData response) {
+        for (var topic : response.topics()) {
+            for (var each : topic.partitions()) {
+                logStartOffsets.merge(
+                        new About.Partition(
+                                names.withoutPrefix(topic.name()), each.partitionIndex()),
+                        each.lowWatermark(),
+                        Math::max);
+            }
+        }
+    }
+
+    private void recordClassicPartitions(SyncGroupResponseData response) {
+        for (var topic : ClassicAssignments.read(ByteString.copyFrom(response.assignment()))) {
+            for (int index : topic.partitions()) {
+                classicPartitions.add(
+                        new About.Partition(names.withoutPrefix(topic.topic()), index));
+            }
         }
     }
 
@@ -351,6 +373,12 @@ final class SequenceState {
         var members = groups.computeIfAbsent(group, _ -> new TreeMap<>());
         if (response.errorCode() == 0) {
             groupLeaders.computeIfAbsent(group, _ -> new HashSet<>()).add(response.leader());
+            // A consumer group has no leader.
+            if (!response.leader().isEmpty()) {
+                membersOfClassicGeneration
+                        .computeIfAbsent(group, _ -> new HashSet<>())
+                        .add(response.memberId());
+            }
         }
         switch (Errors.forCode(response.errorCode())) {
             case NONE, MEMBER_ID_REQUIRED -> {
