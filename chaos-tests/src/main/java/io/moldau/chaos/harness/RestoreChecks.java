@@ -114,6 +114,7 @@ final class RestoreChecks {
                     .anomalies()
                     .forEach(anomaly -> problems.add("backup %s: %s".formatted(id, anomaly)));
             reader.verifyNewTransaction(state);
+            cluster.loggedBugs().forEach(bug -> problems.add("backup %s: %s".formatted(id, bug)));
         } catch (IOException | UncheckedIOException | IllegalStateException | KafkaException e) {
             var reason = e.toString().lines().findFirst().orElse("");
             problems.add(
