@@ -1,10 +1,10 @@
 package io.moldau.quorum;
 
+import io.moldau.env.FailureCauses;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
@@ -230,14 +230,10 @@ public final class QuorumMembership {
 
     private static @Nullable Throwable failureOf(
             @Nullable RaftClientReply reply, @Nullable Throwable thrown) {
-        var failure = thrown;
-        while (failure instanceof CompletionException && failure.getCause() != null) {
-            failure = failure.getCause();
+        if (thrown != null) {
+            return FailureCauses.unwrap(thrown);
         }
-        if (failure == null && reply != null && !reply.isSuccess()) {
-            failure = reply.getException();
-        }
-        return failure;
+        return reply == null || reply.isSuccess() ? null : reply.getException();
     }
 
     private io.moldau.quorum.NotLeaderException notLeader() {

@@ -27,10 +27,10 @@ public final class FailureCauses {
                 .anyMatch(type::isInstance);
     }
 
-    /// The failure without the wrapper that a future adds.
+    /// The failure without the wrappers that futures add.
     public static Throwable unwrap(Throwable failure) {
         return failure instanceof CompletionException && failure.getCause() != null
-                ? failure.getCause()
+                ? unwrap(failure.getCause())
                 : failure;
     }
 

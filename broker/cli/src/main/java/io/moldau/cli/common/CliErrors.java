@@ -2,6 +2,7 @@ package io.moldau.cli.common;
 
 import io.moldau.broker.config.InvalidSettingException;
 import io.moldau.broker.records.value.CodecException;
+import io.moldau.env.FailureCauses;
 import java.io.UncheckedIOException;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
@@ -42,7 +43,8 @@ public final class CliErrors {
                                     .formatted(withoutPeriod(unexpected.getMessage())));
             case SslAuthenticationException failed ->
                     CliException.failure(
-                            "The TLS handshake failed: " + messageOf(rootCause(failed)));
+                            "The TLS handshake failed: "
+                                    + messageOf(FailureCauses.rootCause(failed)));
             case AuthenticationException rejected ->
                     CliException.failure(
                             "Authentication failed (%s)."
@@ -79,10 +81,6 @@ public final class CliErrors {
             inner = inner.getCause();
         }
         return inner;
-    }
-
-    static Throwable rootCause(Throwable failure) {
-        return failure.getCause() == null ? failure : rootCause(failure.getCause());
     }
 
     private static String messageOf(Throwable failure) {

@@ -148,7 +148,7 @@ final class ConnectionCheck {
         }
         if (usesTls && isCertificateFailure(failure)) {
             return "The certificate of %s is not trusted (%s): name its certificate authority with --trust FILE or ssl.truststore.location."
-                    .formatted(probe, CliErrors.rootCause(failure).getMessage());
+                    .formatted(probe, FailureCauses.rootCause(failure).getMessage());
         }
         if (usesTls && isPlaintext(probe.address())) {
             return notTls(probe);

@@ -1,5 +1,6 @@
 package io.moldau.broker.config;
 
+import io.moldau.env.FailureCauses;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.reflect.InvocationTargetException;
@@ -93,7 +94,11 @@ public final class Plugins {
         } catch (LinkageError linkageError) {
             throw new InvalidSettingException(
                     "%s names the class %s, which cannot be loaded (%s); add the jars that it depends on to CLASSPATH or %s."
-                            .formatted(setting, className, rootCause(linkageError), PATH));
+                            .formatted(
+                                    setting,
+                                    className,
+                                    FailureCauses.rootCause(linkageError),
+                                    PATH));
         }
     }
 
@@ -108,7 +113,7 @@ public final class Plugins {
             } catch (InvocationTargetException | LinkageError failed) {
                 throw new InvalidSettingException(
                         "%s names %s, whose constructor failed: %s."
-                                .formatted(setting, className, rootCause(failed)));
+                                .formatted(setting, className, FailureCauses.rootCause(failed)));
             } catch (ReflectiveOperationException unusable) {
                 throw new InvalidSettingException(
                         "%s names %s, which has no public constructor without arguments."
@@ -128,13 +133,5 @@ public final class Plugins {
         } finally {
             thread.setContextClassLoader(before);
         }
-    }
-
-    private static Throwable rootCause(Throwable failure) {
-        Throwable cause = failure;
-        while (cause.getCause() != null) {
-            cause = cause.getCause();
-        }
-        return cause;
     }
 }

@@ -1,5 +1,6 @@
 package io.moldau.broker.access;
 
+import io.moldau.env.FailureCauses;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -105,7 +106,7 @@ public final class PluginAuthorizer {
 
     private static AuthorizationResult failed(Throwable failure) {
         return new AuthorizationResult.PluginFailed(
-                PluginExecutor.causeOf(failure).getClass().getSimpleName());
+                FailureCauses.unwrap(failure).getClass().getSimpleName());
     }
 
     public CompletableFuture<List<AclBinding>> acls(AclBindingFilter filter) {

@@ -1,10 +1,10 @@
 package io.moldau.broker.access;
 
+import io.moldau.env.FailureCauses;
 import io.moldau.env.RateLimitedLogger;
 import io.moldau.env.TimeLimitedExecutor;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
@@ -49,7 +49,7 @@ public final class PluginExecutor implements AutoCloseable {
                 .whenCompleteAsync(
                         (_, failure) -> {
                             if (failure != null) {
-                                logFailure(causeOf(failure));
+                                logFailure(FailureCauses.unwrap(failure));
                             }
                         },
                         Thread::startVirtualThread);
@@ -61,15 +61,6 @@ public final class PluginExecutor implements AutoCloseable {
                 .addKeyValue("timeoutMs", timeoutMs)
                 .setCause(cause)
                 .log("plug-in call failed");
-    }
-
-    /// The exception inside the wrappers of `CompletableFuture`.
-    public static Throwable causeOf(Throwable failure) {
-        var cause = failure;
-        while (cause instanceof CompletionException && cause.getCause() != null) {
-            cause = cause.getCause();
-        }
-        return cause;
     }
 
     /// Interrupts the calls in progress. Queued calls fail at their time limit.

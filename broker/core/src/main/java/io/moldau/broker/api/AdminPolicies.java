@@ -1,6 +1,7 @@
 package io.moldau.broker.api;
 
 import io.moldau.broker.access.PluginExecutor;
+import io.moldau.env.FailureCauses;
 import io.moldau.env.RateLimitedLogger;
 import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.MetadataCommand;
@@ -152,7 +153,7 @@ public final class AdminPolicies {
                         return rejected(name, rejection);
                     }
                 })
-                .exceptionally(failure -> failed(policy, PluginExecutor.causeOf(failure)));
+                .exceptionally(failure -> failed(policy, FailureCauses.unwrap(failure)));
     }
 
     /// Logged because the client of an automatically created topic does not receive the message.

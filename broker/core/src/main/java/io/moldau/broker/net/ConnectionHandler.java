@@ -9,6 +9,7 @@ import io.moldau.broker.security.SaslAuthenticator;
 import io.moldau.broker.shard.WorkTime;
 import io.moldau.broker.traffic.ClientObserver.ConnectionEvent;
 import io.moldau.broker.traffic.RequestTimes;
+import io.moldau.env.FailureCauses;
 import io.moldau.env.RateLimitedLogger;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
@@ -23,7 +24,6 @@ import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLException;
@@ -151,7 +151,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter implements Fr
             setPrincipal(principal);
             frames.unpause(ReadGate.NO_PRINCIPAL, handlerContext);
         } else {
-            var cause = failure instanceof CompletionException ? failure.getCause() : failure;
+            var cause = FailureCauses.unwrap(failure);
             onLoginFailed(LoginFailure.NO_PRINCIPAL);
             shutdown.reject("failed to build the principal: " + cause);
         }

@@ -10,6 +10,7 @@ import io.moldau.broker.config.Plugins;
 import io.moldau.broker.config.definition.AccessSettings;
 import io.moldau.broker.config.definition.Setting;
 import io.moldau.broker.net.BoundListener;
+import io.moldau.env.FailureCauses;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -174,7 +175,7 @@ final class AccessPlugins implements AutoCloseable {
                                 setting,
                                 plugin.getClass().getName(),
                                 method,
-                                PluginExecutor.causeOf(failure)));
+                                FailureCauses.unwrap(failure)));
     }
 
     private record ServerInfo(

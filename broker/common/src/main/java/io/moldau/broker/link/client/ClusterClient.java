@@ -1,5 +1,6 @@
 package io.moldau.broker.link.client;
 
+import io.moldau.env.FailureCauses;
 import io.moldau.env.HostPort;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -340,10 +341,7 @@ public final class ClusterClient implements AutoCloseable {
     }
 
     static String rootMessage(Throwable failure) {
-        var root = failure;
-        while (root.getCause() != null) {
-            root = root.getCause();
-        }
+        var root = FailureCauses.rootCause(failure);
         return root.getMessage() == null || root.getMessage().isBlank()
                 ? root.getClass().getSimpleName()
                 : root.getMessage().strip().replaceAll("\\.$", "");
