@@ -100,18 +100,22 @@ public final class NodeDisk {
         }
     }
 
-    /// Lets a checker read the original log directory during a swap.
+    /// Lets a checker read the original log directory during a swap. It also has free space, which
+    /// a read needs if it rebuilds an index.
     public void inspect(Runnable check) {
         var current = swap;
-        if (current == null) {
-            check.run();
-            return;
+        long freeBytes = disk.usableBytes(ROOT);
+        disk.resetFreeBytes();
+        if (current != null) {
+            current.undo().run();
         }
-        current.undo().run();
         try {
             check.run();
         } finally {
-            current.redo().run();
+            if (current != null) {
+                current.redo().run();
+            }
+            disk.setFreeBytes(freeBytes);
         }
     }
 
