@@ -128,13 +128,14 @@ public final class ReplicationChecker implements ReplicaView.Listener {
             // No other replica could lead, so this one leads despite its data loss.
             model.onUncleanElection(replica.leaderEpoch());
         }
+        boolean uploads = scenario.hasTiering() || scenario.hasBackups();
         if (model.isAwaitingUncleanLeader()) {
             model.adoptLeaderLog(replica);
-            if (scenario.hasTiering()) {
+            if (uploads) {
                 // The leader uploads up to the high watermark that it had before.
                 model.commit(replica, replica.currentHighWatermark());
             }
-        } else if (scenario.hasTiering() && current.isr().size() == 1) {
+        } else if (uploads && current.isr().size() == 1) {
             // The only ISR member can open its log and commit records in the same step.
             if (model.commit(replica, replica.currentHighWatermark())) {
                 checkElectable(latestImage);
