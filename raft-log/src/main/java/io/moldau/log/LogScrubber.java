@@ -75,7 +75,12 @@ public final class LogScrubber {
         if (end <= offset) {
             return null;
         }
-        var check = segment.checkUpTo(end, epochs.rebuildIfCorrupt(segments).snapshot());
+        var leaderEpochs = epochs.rebuildIfCorrupt(segments).snapshot();
+        // A corrupt header can end the lookup of `end` early, unnoticed if the log may have gaps.
+        var check =
+                cleaning.mayHaveGaps() && end == bounds.endOffset()
+                        ? segment.check(end, leaderEpochs, _ -> {})
+                        : segment.checkUpTo(end, leaderEpochs);
         return new ScrubTicket(segment, withGapPolicy(check), null, flushes.truncations(), end);
     }
 

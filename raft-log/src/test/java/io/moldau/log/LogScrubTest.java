@@ -13,6 +13,10 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
+import org.apache.kafka.common.compress.Compression;
+import org.apache.kafka.common.record.internal.DefaultRecordBatch;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -177,6 +181,30 @@ class LogScrubTest {
         assertThat(fixture.log.scrubber().complete(ticket))
                 .isEqualTo(new LogCorruption(segment(12), 0, 12, 15, "CRC mismatch"));
         assertThat(fixture.log.scrubber().beginTail(ticket.endOffset())).isNull();
+    }
+
+    /// The lookup of the end offset stops at this batch, and missing offsets are valid here.
+    @Test
+    void findsACorruptLastOffsetInTheLastSegmentOfACompactedLog(@TempDir Path other)
+            throws Exception {
+        // given
+        try (var compacted =
+                LogFixture.on(other, LogConfig.defaults().with("cleanup.policy", "compact"))) {
+            var record = new SimpleRecord(compacted.clock.wallMs(), new byte[1], new byte[1]);
+            compacted.append(MemoryRecords.withRecords(Compression.NONE, record).buffer());
+            compacted.log.flush();
+            var file = compacted.partitionDirectory().resolve(segment(0).getFileName());
+            flip(file, DefaultRecordBatch.LAST_OFFSET_DELTA_OFFSET);
+
+            // when
+            var ticket = compacted.log.scrubber().beginTail(0);
+            readAll(ticket);
+
+            // then
+            assertThat(compacted.log.scrubber().complete(ticket))
+                    .extracting(LogCorruption::file, LogCorruption::fromOffset)
+                    .containsExactly(file, 0L);
+        }
     }
 
     @Test

@@ -382,7 +382,7 @@ public final class Segment {
                         scanner.error()));
     }
 
-    /// Starts a verification of the whole segment, which must be closed and end at `endOffset`.
+    /// Starts a verification of the whole segment, which must end at `endOffset`.
     ///
     /// @param epochs maps an offset to its leader epoch, or to -1 if that is unknown
     /// @param visitor receives every valid batch
