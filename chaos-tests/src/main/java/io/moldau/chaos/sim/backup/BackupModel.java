@@ -140,15 +140,14 @@ final class BackupModel {
                 restored.log().logEndOffset(),
                 source.getStartOffset(),
                 source.getEndOffset());
-        restored.checkShape(
-                subject, source.getEndOffset(), !name.startsWith(Scenario.COMPACTED_TOPIC));
+        var cut = cuts.get(backup.manifest().getNumber());
+        restored.checkShape(subject, source.getEndOffset(), gaplessFrom(name, partition, cut));
         int logIndex =
                 switch (name) {
                     case Scenario.TOPIC -> partition;
                     case Scenario.COMPACTED_TOPIC -> cluster.scenario().compactedLog();
                     default -> -1;
                 };
-        var cut = cuts.get(backup.manifest().getNumber());
         if (logIndex >= 0 && cut.atEnd().get(logIndex).continues(cut.atCut().get(logIndex))) {
             checkRange(subject, source, cut.atCut().get(logIndex), cut.atEnd().get(logIndex));
             var uncommitted = checkTransactions(subject, restored, cut.index());
@@ -164,6 +163,14 @@ final class BackupModel {
                                                 && !uncommitted.contains(offset)));
             }
         }
+    }
+
+    /// A tiered log has a gap if one leader has uploaded records that the next had already deleted.
+    private long gaplessFrom(String topic, int partition, Cut cut) {
+        if (topic.startsWith(Scenario.COMPACTED_TOPIC)) {
+            return Long.MAX_VALUE;
+        }
+        return cluster.scenario().hasTiering() ? cut.atEnd().get(partition).deletedBelow() : 0;
     }
 
     /// Retention does not wait until its node has seen the cut, but DeleteRecords does.

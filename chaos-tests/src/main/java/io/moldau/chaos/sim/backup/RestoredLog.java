@@ -85,12 +85,14 @@ record RestoredLog(PartitionLog log, long startOffset, List<ByteBuffer> batches)
     }
 
     /// Checks that only markers follow the backup's records, and that no transaction is open.
-    void checkShape(String subject, long sourceEnd, boolean isGapless) {
+    ///
+    /// @param gaplessFrom the offset from which no record may be missing
+    void checkShape(String subject, long sourceEnd, long gaplessFrom) {
         long next = startOffset;
         for (var batch : batches) {
             long base = BatchLayout.baseOffset(batch, 0);
             require(
-                    !isGapless || base == next || (base < next && next == startOffset),
+                    base >= next ? base == next || base <= gaplessFrom : next == startOffset,
                     "%s continues offset %s with a batch at %s",
                     subject,
                     next,
