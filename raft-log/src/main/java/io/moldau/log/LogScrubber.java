@@ -12,6 +12,8 @@ import org.jspecify.annotations.Nullable;
 /// Detects corruption in the files of one log, during background scrubs and on reads. Confined to
 /// the partition's shard thread.
 public final class LogScrubber {
+    private static final int GAP_CHECK_BYTES = 4096;
+
     private final LogContext context;
     private final LogBounds bounds;
     private final LogCleaning cleaning;
@@ -191,7 +193,8 @@ public final class LogScrubber {
 
     /// Handles a read that found no records at `offset`, although it is within the log.
     ///
-    /// @throws CorruptLogException unless compaction may have removed the records
+    /// @throws CorruptLogException unless compaction may have removed the records, and the batches
+    ///   around `offset` are valid
     void onMissing(long offset) {
         if (!cleaning.mayHaveGaps()) {
             var segment = segments.get(segments.floor(offset));
@@ -199,6 +202,10 @@ public final class LogScrubber {
             var reason = "cannot locate offset " + offset;
             throw new CorruptLogException(
                     new LogCorruption(segment.file().path(), 0, from, -1, reason));
+        }
+        var corruption = findCorruptionNear(offset, GAP_CHECK_BYTES);
+        if (corruption != null) {
+            throw new CorruptLogException(corruption);
         }
     }
 

@@ -188,10 +188,7 @@ class LogScrubTest {
     void findsACorruptLastOffsetInTheLastSegmentOfACompactedLog(@TempDir Path other)
             throws Exception {
         // given
-        try (var compacted =
-                LogFixture.on(other, LogConfig.defaults().with("cleanup.policy", "compact"))) {
-            var record = new SimpleRecord(compacted.clock.wallMs(), new byte[1], new byte[1]);
-            compacted.append(MemoryRecords.withRecords(Compression.NONE, record).buffer());
+        try (var compacted = compactedLog(other)) {
             compacted.log.flush();
             var file = compacted.partitionDirectory().resolve(segment(0).getFileName());
             flip(file, DefaultRecordBatch.LAST_OFFSET_DELTA_OFFSET);
@@ -205,6 +202,32 @@ class LogScrubTest {
                     .extracting(LogCorruption::file, LogCorruption::fromOffset)
                     .containsExactly(file, 0L);
         }
+    }
+
+    @Test
+    void readOfACompactedLogReportsTheCorruptLastOffsetThatHidesItsRecords(@TempDir Path other)
+            throws Exception {
+        // given
+        try (var compacted = compactedLog(other)) {
+            compacted.log.roll();
+            compacted.reopenCleanly();
+            var file = compacted.partitionDirectory().resolve(segment(0).getFileName());
+            flip(file, DefaultRecordBatch.LAST_OFFSET_DELTA_OFFSET);
+
+            // when, then
+            assertThatThrownBy(() -> compacted.log.read(0, 1, 1_000, true))
+                    .isInstanceOf(CorruptLogException.class);
+        }
+    }
+
+    /// Returns a log with two batches of one record.
+    private static LogFixture compactedLog(Path root) {
+        var compacted = LogFixture.on(root, LogConfig.defaults().with("cleanup.policy", "compact"));
+        var record = new SimpleRecord(compacted.clock.wallMs(), new byte[1], new byte[1]);
+        for (int i = 0; i < 2; i++) {
+            compacted.append(MemoryRecords.withRecords(Compression.NONE, record).buffer());
+        }
+        return compacted;
     }
 
     @Test
