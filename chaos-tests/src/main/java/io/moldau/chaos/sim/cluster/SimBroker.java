@@ -244,6 +244,10 @@ public final class SimBroker implements ClusterAccess, ReplicationTransport {
 
     private void observeReplicas() {
         if (!isServing()) {
+            // Retention also runs before the registration, when tiering is disabled.
+            for (int logIndex = 0; logIndex < hostedPartitions.length; logIndex++) {
+                reportRetention(logIndex, 0);
+            }
             return;
         }
         node.disk()
@@ -442,13 +446,18 @@ public final class SimBroker implements ClusterAccess, ReplicationTransport {
                                     log -> log.maintain(node.nowMs(), partition.highWatermark()),
                                     false);
                 }
-                long after = logStartOf(partition);
-                if (after > before
-                        && partition.tier().state() == null
-                        && context.scenario().has(SimFault.RETENTION)) {
-                    environment.replicationChecker().onDeletion(node.replica(logIndex), after);
-                }
+                reportRetention(logIndex, before);
             }
+        }
+    }
+
+    private void reportRetention(int logIndex, long earlierStart) {
+        var partition = hostedPartitions[logIndex];
+        long start = partition == null ? 0 : logStartOf(partition);
+        if (start > earlierStart
+                && partition.tier().state() == null
+                && context.scenario().has(SimFault.RETENTION)) {
+            environment.replicationChecker().onDeletion(node.replica(logIndex), start);
         }
     }
 
