@@ -89,6 +89,29 @@ class IntendedDifferencesTest {
 
     @ParameterizedTest
     @CsvSource({
+        "(not created again), '', true",
+        "'', (not created again), false",
+        "(not created again), (not created again), false"
+    })
+    void onlyKafkaMayOmitASecondCreation(String kafkaFact, String moldauFact, boolean isIntended) {
+        var difference =
+                new ResponseDifference(
+                        ApiKeys.STREAMS_GROUP_HEARTBEAT,
+                        (short) 1,
+                        "member_epoch",
+                        "2",
+                        "3",
+                        Map.of(kafkaFact, "true"),
+                        Map.of(),
+                        Map.of(moldauFact, "true"),
+                        Map.of());
+
+        assertThat(IntendedDifferences.unexplained(List.of(difference)).isEmpty())
+                .isEqualTo(isIntended);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
         "0:2 1:2 2:2, 0:2 1:2, true",
         "0:2 1:2 2:2, 0:2, false",
         "0:2 1:2 2:2, 0:2 2:2, false",

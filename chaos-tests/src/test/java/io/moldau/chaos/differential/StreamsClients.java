@@ -50,6 +50,10 @@ final class StreamsClients {
     /// The group, on the wire, whose last heartbeat has started to create internal topics.
     private Optional<String> creatingGroup = Optional.empty();
 
+    /// Whether the last accepted heartbeat has created the internal topics.
+    private boolean hasJustCreatedTopics;
+
+    private boolean hasSkippedSecondCreation;
     private boolean hasBeenEmpty;
     private int acceptedHeartbeats;
 
@@ -112,6 +116,9 @@ final class StreamsClients {
                         epochsBeforeRejoin.get(heartbeat.memberId()), heartbeat.memberEpoch())) {
             fields.put("(epoch before a rejoin)", "true");
         }
+        if (hasSkippedSecondCreation) {
+            fields.put("(not created again)", "true");
+        }
         if (acceptedHeartbeats == 1) {
             fields.put("(new streams group)", "true");
         }
@@ -161,6 +168,7 @@ final class StreamsClients {
                 epochsBeforeRejoin.put(before.id(), before.epoch());
             }
             acceptedHeartbeats++;
+            hasJustCreatedTopics &= creatingGroup.isPresent();
             joined.put(response.memberId(), instanceId);
             members.put(
                     client,
@@ -290,7 +298,10 @@ final class StreamsClients {
                             cluster.sendAndReceive(ApiKeys.METADATA, request, (short) 12);
             isCreated = response.topics().stream().allMatch(topic -> topic.errorCode() == 0);
         }
-
+        if (group.equals(groupId())) {
+            hasSkippedSecondCreation |= hasJustCreatedTopics && !isCreated;
+            hasJustCreatedTopics = isCreated;
+        }
         cluster.awaitMetadataPropagation();
         return true;
     }
