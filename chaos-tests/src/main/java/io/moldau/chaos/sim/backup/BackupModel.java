@@ -141,7 +141,14 @@ final class BackupModel {
                 source.getStartOffset(),
                 source.getEndOffset());
         var cut = cuts.get(backup.manifest().getNumber());
-        restored.checkShape(subject, source.getEndOffset(), gaplessFrom(name, partition, cut));
+        restored.checkShape(subject, source.getEndOffset());
+        if (!name.startsWith(Scenario.COMPACTED_TOPIC)) {
+            restored.checkContinuity(
+                    subject,
+                    cluster.scenario().hasTiering()
+                            ? cut.atEnd().get(partition).deletedBelow()
+                            : 0);
+        }
         int logIndex =
                 switch (name) {
                     case Scenario.TOPIC -> partition;
@@ -163,14 +170,6 @@ final class BackupModel {
                                                 && !uncommitted.contains(offset)));
             }
         }
-    }
-
-    /// A tiered log has a gap if one leader has uploaded records that the next had already deleted.
-    private long gaplessFrom(String topic, int partition, Cut cut) {
-        if (topic.startsWith(Scenario.COMPACTED_TOPIC)) {
-            return Long.MAX_VALUE;
-        }
-        return cluster.scenario().hasTiering() ? cut.atEnd().get(partition).deletedBelow() : 0;
     }
 
     /// Retention does not wait until its node has seen the cut, but DeleteRecords does.

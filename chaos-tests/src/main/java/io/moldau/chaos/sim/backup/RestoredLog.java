@@ -16,6 +16,7 @@ import io.moldau.proto.tiering.TieredLog;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
@@ -24,7 +25,10 @@ import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.RecordBatch;
 
 /// The batches of a restored replica: those in tiered storage, and then the local ones.
-record RestoredLog(PartitionLog log, long startOffset, List<ByteBuffer> batches) {
+///
+/// @param firstBatches the positions in `batches` at which an object or the local log starts
+record RestoredLog(
+        PartitionLog log, long startOffset, List<ByteBuffer> batches, BitSet firstBatches) {
     private static final int READ_BYTES = 100_000;
 
     /// @param image the latest one of the replica's cluster
@@ -35,10 +39,12 @@ record RestoredLog(PartitionLog log, long startOffset, List<ByteBuffer> batches)
                 new RestoredLog(
                         log,
                         PartitionTier.startOffset(tier, log.logStartOffset()),
-                        new ArrayList<>());
+                        new ArrayList<>(),
+                        new BitSet());
         if (tier != null) {
             restored.addTiered(tier, new SegmentReader(store, image.clusterId(), 1 << 20));
         }
+        restored.firstBatches.set(restored.batches.size());
         for (long offset = log.logStartOffset();
                 offset < log.logEndOffset();
                 offset = restored.endOffset()) {
@@ -57,6 +63,7 @@ record RestoredLog(PartitionLog log, long startOffset, List<ByteBuffer> batches)
                     tier,
                     _ -> true,
                     segment -> {
+                        firstBatches.set(batches.size());
                         for (var chunk : reader.index(tier, segment).getChunksList()) {
                             var bytes = ByteBuffer.allocate(chunk.getSizeBytes());
                             reader.readChunk(tier, segment, chunk, bytes);
@@ -85,15 +92,13 @@ record RestoredLog(PartitionLog log, long startOffset, List<ByteBuffer> batches)
     }
 
     /// Checks that only markers follow the backup's records, and that no transaction is open.
-    ///
-    /// @param gaplessFrom the offset from which no record may be missing
-    void checkShape(String subject, long sourceEnd, long gaplessFrom) {
+    void checkShape(String subject, long sourceEnd) {
         long next = startOffset;
         for (var batch : batches) {
             long base = BatchLayout.baseOffset(batch, 0);
             require(
-                    base >= next ? base == next || base <= gaplessFrom : next == startOffset,
-                    "%s continues offset %s with a batch at %s",
+                    base >= next || next == startOffset,
+                    "%s repeats the offsets below %s with a batch at %s",
                     subject,
                     next,
                     base);
@@ -112,6 +117,25 @@ record RestoredLog(PartitionLog log, long startOffset, List<ByteBuffer> batches)
                 log.logEndOffset(),
                 next,
                 stable);
+    }
+
+    /// Checks that a log without compaction lacks no offset. Only the start of an object or of the
+    /// local log may follow a gap: one leader has uploaded records that the next had deleted.
+    ///
+    /// @param deletedBelow the offset below which such a gap must lie
+    void checkContinuity(String subject, long deletedBelow) {
+        long next = startOffset;
+        for (int index = 0; index < batches.size(); index++) {
+            long base = BatchLayout.baseOffset(batches.get(index), 0);
+            boolean mayFollowGap = firstBatches.get(index) && base <= deletedBelow;
+            require(
+                    base <= next || mayFollowGap,
+                    "%s continues offset %s with a batch at %s",
+                    subject,
+                    next,
+                    base);
+            next = BatchLayout.lastOffset(batches.get(index), 0) + 1;
+        }
     }
 
     /// Checks the records of the data topic below `sourceEnd`.
