@@ -454,10 +454,10 @@ public final class SimBroker implements ClusterAccess, ReplicationTransport {
     private void reportRetention(int logIndex, long earlierStart) {
         var partition = hostedPartitions[logIndex];
         long start = partition == null ? 0 : logStartOf(partition);
-        if (start > earlierStart
-                && partition.tier().state() == null
-                && context.scenario().has(SimFault.RETENTION)) {
-            environment.replicationChecker().onDeletion(node.replica(logIndex), start);
+        if (start > earlierStart && partition.tier().state() == null) {
+            environment
+                    .replicationChecker()
+                    .onRetention(node.replica(logIndex), partition.topicId(), start);
         }
     }
 

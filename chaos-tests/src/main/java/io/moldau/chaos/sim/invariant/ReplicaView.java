@@ -89,8 +89,12 @@ public final class ReplicaView {
     /// Returns whether the replica belongs to the current topic, and not to a deleted topic with
     /// the same name.
     public boolean hasCurrentTopicId() {
+        return isCurrentTopicId(topicId());
+    }
+
+    boolean isCurrentTopicId(@Nullable Uuid topicId) {
         var topicImage = latestImage.get().topic(topic);
-        return topicImage != null && topicImage.id().equals(topicId());
+        return topicImage != null && topicImage.id().equals(topicId);
     }
 
     /// Returns the log, or null if it is not open.

@@ -84,8 +84,8 @@ public final class ReplicationChecker implements ReplicaView.Listener {
     @Override
     public void onLogStartChanged(ReplicaView replica) {
         if (replica.hasCurrentTopicId()) {
-            if (!replica.isTiered() && scenario.has(SimFault.RETENTION)) {
-                onDeletion(replica, replica.logStartOffset());
+            if (!replica.isTiered()) {
+                onRetention(replica, replica.topicId(), replica.logStartOffset());
             }
             model(replica).checkLocalStart(replica);
         }
@@ -170,6 +170,13 @@ public final class ReplicationChecker implements ReplicaView.Listener {
     /// Called when a client or retention requests the deletion of the records below `offset`.
     public void onDeletion(ReplicaView replica, long offset) {
         model(replica).onDeletion(offset);
+    }
+
+    /// Called when a log that is not tiered starts at `offset`, which retention may have caused.
+    public void onRetention(ReplicaView replica, Uuid topicId, long offset) {
+        if (scenario.has(SimFault.RETENTION) && replica.isCurrentTopicId(topicId)) {
+            onDeletion(replica, offset);
+        }
     }
 
     /// Called when this leader has acknowledged the deletion of the records below `offset`.
