@@ -36,6 +36,9 @@ class IntendedDifferencesTest {
         "STREAMS_GROUP_DESCRIBE, state_changelog_topics[c].partitions, 0, 2, (new streams group), true",
         "STREAMS_GROUP_DESCRIBE, state_changelog_topics[c].partitions, 1, 2, (new streams group), false",
         "STREAMS_GROUP_DESCRIBE, state_changelog_topics[c].partitions, 0, 2, '', false",
+        "STREAMS_GROUP_HEARTBEAT, (not created again), true, (nothing), '', true",
+        "STREAMS_GROUP_HEARTBEAT, (not created again), (nothing), true, '', false",
+        "STREAMS_GROUP_HEARTBEAT, member_epoch, 2, 3, (not created again), false",
         "FETCH, high_watermark, -1, 7, '', false"
     })
     void aRuleAppliesOnlyInTheCaseThatItDescribes(
@@ -46,20 +49,8 @@ class IntendedDifferencesTest {
             String fact,
             boolean isIntended) {
         var facts = Map.of(fact, "true");
-        var difference =
-                new ResponseDifference(
-                        key,
-                        (short) 1,
-                        field,
-                        kafka,
-                        moldau,
-                        facts,
-                        Map.of(field, kafka),
-                        facts,
-                        Map.of(field, moldau));
 
-        assertThat(IntendedDifferences.unexplained(List.of(difference)).isEmpty())
-                .isEqualTo(isIntended);
+        assertThat(isExplained(key, field, kafka, moldau, facts)).isEqualTo(isIntended);
     }
 
     @ParameterizedTest
@@ -71,42 +62,14 @@ class IntendedDifferencesTest {
     void onlyADowngradeExplainsAnEarlierAssignment(String state, String fact, boolean isIntended) {
         var field = "assignment.topic_partitions[a]";
         var request = Map.of("(consumer group)", state, fact, "true");
-        var difference =
-                new ResponseDifference(
-                        ApiKeys.CONSUMER_GROUP_HEARTBEAT,
-                        (short) 1,
-                        field,
-                        "(nothing)",
-                        "(there)",
-                        request,
-                        Map.of(),
-                        request,
-                        Map.of(field, "(there)"));
 
-        assertThat(IntendedDifferences.unexplained(List.of(difference)).isEmpty())
-                .isEqualTo(isIntended);
-    }
-
-    @ParameterizedTest
-    @CsvSource({
-        "(not created again), '', true",
-        "'', (not created again), false",
-        "(not created again), (not created again), false"
-    })
-    void onlyKafkaMayOmitASecondCreation(String kafkaFact, String moldauFact, boolean isIntended) {
-        var difference =
-                new ResponseDifference(
-                        ApiKeys.STREAMS_GROUP_HEARTBEAT,
-                        (short) 1,
-                        "member_epoch",
-                        "2",
-                        "3",
-                        Map.of(kafkaFact, "true"),
-                        Map.of(),
-                        Map.of(moldauFact, "true"),
-                        Map.of());
-
-        assertThat(IntendedDifferences.unexplained(List.of(difference)).isEmpty())
+        assertThat(
+                        isExplained(
+                                ApiKeys.CONSUMER_GROUP_HEARTBEAT,
+                                field,
+                                "(nothing)",
+                                "(there)",
+                                request))
                 .isEqualTo(isIntended);
     }
 
@@ -124,19 +87,28 @@ class IntendedDifferencesTest {
         var field = "partitions[0].acquired_records";
         var request =
                 Map.of("max_records", "2", "share_acquire_mode", "1", "(delivery limit)", "5");
+
+        assertThat(isExplained(ApiKeys.SHARE_FETCH, field, kafka, moldau, request))
+                .isEqualTo(isIntended);
+    }
+
+    private static boolean isExplained(
+            ApiKeys key, String field, String kafka, String moldau, Map<String, String> request) {
         var difference =
                 new ResponseDifference(
-                        ApiKeys.SHARE_FETCH,
-                        (short) 2,
+                        key,
+                        (short) 1,
                         field,
                         kafka,
                         moldau,
                         request,
-                        Map.of(field, kafka),
+                        response(field, kafka),
                         request,
-                        Map.of(field, moldau));
+                        response(field, moldau));
+        return IntendedDifferences.unexplained(List.of(difference)).isEmpty();
+    }
 
-        assertThat(IntendedDifferences.unexplained(List.of(difference)).isEmpty())
-                .isEqualTo(isIntended);
+    private static Map<String, String> response(String field, String value) {
+        return value.equals("(nothing)") ? Map.of() : Map.of(field, value);
     }
 }

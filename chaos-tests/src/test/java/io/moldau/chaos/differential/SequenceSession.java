@@ -206,6 +206,10 @@ final class SequenceSession implements AutoCloseable {
             divergence = Optional.of("rejected JoinGroup for an empty consumer group");
         }
         awaitEffects(step, request, succeeded);
+        if (state.streams().hasSkippedSecondCreation()) {
+            response = new LinkedHashMap<>(response);
+            response.put("(not created again)", "true");
+        }
         if (requestFields.containsKey("group_id")
                 && response.values().stream().anyMatch(ERRORS_AFTER_GROUP_CREATION::contains)) {
             cluster.awaitCreatedGroup(names.onWire(requestFields.get("group_id")));

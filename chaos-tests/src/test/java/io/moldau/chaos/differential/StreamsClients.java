@@ -116,9 +116,6 @@ final class StreamsClients {
                         epochsBeforeRejoin.get(heartbeat.memberId()), heartbeat.memberEpoch())) {
             fields.put("(epoch before a rejoin)", "true");
         }
-        if (hasSkippedSecondCreation) {
-            fields.put("(not created again)", "true");
-        }
         if (acceptedHeartbeats == 1) {
             fields.put("(new streams group)", "true");
         }
@@ -280,6 +277,7 @@ final class StreamsClients {
     ///
     /// @return false if no creation was started
     boolean awaitInternalTopics(ComparedCluster cluster) {
+        hasSkippedSecondCreation = false;
         if (creatingGroup.isEmpty()) {
             return false;
         }
@@ -299,11 +297,17 @@ final class StreamsClients {
             isCreated = response.topics().stream().allMatch(topic -> topic.errorCode() == 0);
         }
         if (group.equals(groupId())) {
-            hasSkippedSecondCreation |= hasJustCreatedTopics && !isCreated;
+            hasSkippedSecondCreation = hasJustCreatedTopics && !isCreated;
             hasJustCreatedTopics = isCreated;
         }
         cluster.awaitMetadataPropagation();
         return true;
+    }
+
+    /// Returns true if the last request has not created the internal topics that the heartbeat
+    /// before it had created, although it has reported them as missing.
+    boolean hasSkippedSecondCreation() {
+        return hasSkippedSecondCreation;
     }
 
     private static List<String> internalTopics(String group, ComparedCluster cluster) {

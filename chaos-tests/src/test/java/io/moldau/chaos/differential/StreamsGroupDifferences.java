@@ -85,8 +85,7 @@ final class StreamsGroupDifferences {
                         .thenDiverges(),
                 safer(
                                 "An internal topic that is deleted before the heartbeat after its creation is created again. Kafka can keep reporting it as missing without creating it.")
-                        .rule(ANY, "\\(not created again\\)", ANY, ANY, ANY)
-                        .when(fact("(not created again)").negate())
+                        .rule(HEARTBEAT, "\\(not created again\\)", "true", NOTHING)
                         .thenDiverges(),
                 safer(
                                 "A topology is validated completely when a member joins. One that reads a topic twice or a repartition topic that nothing writes, or has a negative epoch or partition count or a very long subtopology id, gets STREAMS_INVALID_TOPOLOGY.")
