@@ -63,6 +63,7 @@ final class DirectoryCheckpoints {
         /// The offsets of logs that are not open. Entries for open logs are stale.
         private final Map<TopicPartition, Long> loaded;
 
+        private final boolean wasEmpty;
         private @Nullable Map<TopicPartition, Long> written;
 
         Checkpoint(Disk disk, Path file, ToLongFunction<PartitionLog> offsetOf) {
@@ -70,6 +71,7 @@ final class DirectoryCheckpoints {
             this.file = file;
             this.offsetOf = offsetOf;
             this.loaded = new ConcurrentHashMap<>(OffsetCheckpoint.read(disk, file));
+            this.wasEmpty = loaded.isEmpty();
         }
 
         String name() {
@@ -83,6 +85,15 @@ final class DirectoryCheckpoints {
 
         void retain(PartitionLog log) {
             loaded.put(log.partition(), offsetOf.applyAsLong(log));
+        }
+
+        /// Retains the log's offset and returns true if it is below the loaded one.
+        boolean lower(PartitionLog log) {
+            boolean isLower = offsetOf.applyAsLong(log) < get(log.partition()).orElse(0);
+            if (isLower) {
+                retain(log);
+            }
+            return isLower;
         }
 
         boolean remove(TopicPartition partition) {
@@ -134,14 +145,12 @@ final class DirectoryCheckpoints {
         return dataLosses.get(partition).orElse(0);
     }
 
-    /// Lowers the stored recovery point if the log has lost flushed records. Returns true if the
-    /// checkpoint must be rewritten.
-    boolean lowerRecoveryPoint(PartitionLog log) {
-        boolean lower = log.recoveryPoint() < recoveryPoint(log.partition()).orElse(0);
-        if (lower) {
-            recoveryPoints.retain(log);
-        }
-        return lower;
+    /// Lowers the stored recovery point and compaction progress if the log has lost records below
+    /// them. Returns true if the checkpoint must be rewritten.
+    boolean lowerAfterLoss(PartitionLog log) {
+        boolean lowered = recoveryPoints.lower(log);
+        lowered |= cleaned.lower(log);
+        return lowered;
     }
 
     /// Retains the offsets of a log that is being released and will be reopened.
@@ -201,14 +210,13 @@ final class DirectoryCheckpoints {
         }
     }
 
-    /// Removes the offsets of a deleted log. Returns true if a recovery point, log start offset or
-    /// high watermark was stored for it.
+    /// Removes the offsets of a deleted log. Returns true if any was stored.
     boolean remove(TopicPartition partition) {
         boolean removed = recoveryPoints.remove(partition);
         removed |= logStarts.remove(partition);
         removed |= highWatermarks.remove(partition);
-        cleaned.remove(partition);
-        dataLosses.remove(partition);
+        removed |= cleaned.remove(partition);
+        removed |= dataLosses.remove(partition);
         return removed;
     }
 
@@ -242,7 +250,7 @@ final class DirectoryCheckpoints {
     /// Writes a checkpoint file only if it has or had entries. Most directories never need it.
     private static void writeIfAny(Checkpoint checkpoint, Collection<PartitionLog> open) {
         var offsets = checkpoint.aboveZero(open);
-        if (checkpoint.written != null || !checkpoint.loaded.isEmpty() || !offsets.isEmpty()) {
+        if (checkpoint.written != null || !checkpoint.wasEmpty || !offsets.isEmpty()) {
             checkpoint.write(offsets, true);
         }
     }

@@ -101,6 +101,13 @@ public final class LogCleaning {
         cleanedUpTo = Math.max(cleanedUpTo, 1);
     }
 
+    /// Lowers the compaction progress for the checkpoint that precedes a truncation to `offset`.
+    /// Otherwise the records that are appended next would count as compacted after a crash. The
+    /// marker of [#onGap()] remains, because the log keeps its gaps until it is truncated.
+    void beforeTruncation(long offset) {
+        cleanedUpTo = Math.min(cleanedUpTo, Math.max(offset, 1));
+    }
+
     /// Invalidates running jobs and lowers the compaction progress after a truncation to `offset`.
     void onTruncated(long offset) {
         generation++;

@@ -161,9 +161,9 @@ public final class LogDirectory implements AutoCloseable {
                     "log of %s is open with topic id %s, but %s was requested"
                             .formatted(partition, log.topicId(), topicId));
         }
-        // If flushed records were lost, checkpoint the lower recovery point now. Otherwise the next
-        // recovery would treat the records appended at those offsets as flushed.
-        if (checkpoints.lowerRecoveryPoint(log)) {
+        // If flushed records were lost, checkpoint the lower offsets now. Otherwise the next
+        // recovery would treat the records appended at those offsets as flushed and compacted.
+        if (checkpoints.lowerAfterLoss(log)) {
             checkpoint();
         }
         return log;

@@ -46,6 +46,7 @@ final class LogTruncation {
         // Lower the recovery point before the files change, so that recovery validates everything
         // after the truncation point.
         flushes.onTruncation(offset);
+        cleaning.beforeTruncation(offset);
         context.checkpoint().run();
         producers.truncateTo(offset);
         segments.dropFrom(index + 1);
@@ -87,6 +88,7 @@ final class LogTruncation {
         segments.deferredOps().runPending();
         long nowMs = context.clock().wallMs();
         flushes.onTruncation(Math.min(offset, bounds.startOffset()));
+        cleaning.beforeTruncation(offset);
         context.checkpoint().run();
         producers.clear();
         segments.dropFrom(0);

@@ -1,0 +1,97 @@
+package io.moldau.log;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.moldau.log.batch.TestBatches;
+import io.moldau.log.layout.OffsetCheckpoint;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Tests that new records at offsets that were once compacted do not count as compacted after a
+/// kill. Otherwise a tombstone among them expires without removing the values of its key.
+class CleanerCheckpointTest {
+    private static final LogConfig CONFIG =
+            LogConfig.defaults()
+                    .with("cleanup.policy", "compact")
+                    .with("segment.bytes", "500")
+                    .with("delete.retention.ms", "0");
+
+    @TempDir private Path root;
+    private LogFixture fixture;
+
+    @BeforeEach
+    void compact() {
+        fixture = LogFixture.on(root, CONFIG);
+        putUniqueKeys();
+        CompactionTestUtils.clean(fixture);
+        assertThat(fixture.log.cleaning().cleanedUpTo()).isGreaterThan(10);
+    }
+
+    @AfterEach
+    void close() {
+        fixture.close();
+    }
+
+    @Test
+    void keyStaysDeletedAfterATruncation() {
+        fixture.log.truncateTo(3);
+
+        assertThat(recordsOfAKeyDeletedBeforeAKill()).isEmpty();
+    }
+
+    @Test
+    void keyStaysDeletedAfterTheLossOfSegmentsAndTheRecoveryPoint() throws IOException {
+        fixture.close();
+        var segments = fixture.files(".log");
+        for (var name : segments.subList(1, segments.size())) {
+            Files.delete(fixture.partitionDirectory().resolve(name));
+        }
+        Files.delete(root.resolve(OffsetCheckpoint.RECOVERY_POINTS));
+        fixture.open();
+
+        assertThat(recordsOfAKeyDeletedBeforeAKill()).isEmpty();
+    }
+
+    /// A kill has interrupted the checkpoint that followed the deletion, before its last file.
+    @Test
+    void keyStaysDeletedInANewLogWithTheNameOfADeletedOne() throws IOException {
+        var checkpoint = root.resolve(OffsetCheckpoint.CLEANED);
+        var outdated = Files.readAllBytes(checkpoint);
+        fixture.directory().deleteLog(fixture.log);
+        fixture.close();
+        Files.write(checkpoint, outdated);
+        fixture.open();
+
+        assertThat(recordsOfAKeyDeletedBeforeAKill()).isEmpty();
+    }
+
+    private List<String> recordsOfAKeyDeletedBeforeAKill() {
+        put("deleted", "value");
+        put("deleted", null);
+        putUniqueKeys();
+        fixture.reopenAfterKill();
+        for (int round = 0; round < 3; round++) {
+            putUniqueKeys();
+            CompactionTestUtils.clean(fixture);
+        }
+        return CompactionTestUtils.texts(fixture.log).stream()
+                .filter(text -> text.contains("deleted"))
+                .toList();
+    }
+
+    private void putUniqueKeys() {
+        for (int i = 0; i < 30; i++) {
+            put("key-" + fixture.log.logEndOffset(), "value");
+        }
+    }
+
+    private void put(String key, String value) {
+        fixture.append(TestBatches.batch().record(fixture.clock.wallMs(), key, value).build());
+    }
+}
