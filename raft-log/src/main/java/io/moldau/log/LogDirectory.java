@@ -356,6 +356,16 @@ public final class LogDirectory implements AutoCloseable {
         release(log);
     }
 
+    /// Like [#abandonLog], for whichever log of the partition is open or being loaded, if any.
+    public void abandonIfOpen(TopicPartition partition) {
+        synchronized (lockFor(partition)) {
+            var log = logs.get(partition);
+            if (log != null) {
+                abandonLog(log);
+            }
+        }
+    }
+
     /// Releases the log. The next open of the partition waits for any file operation that is still
     /// running in its directory.
     private List<PooledFile> release(PartitionLog log) {

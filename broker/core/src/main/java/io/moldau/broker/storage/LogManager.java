@@ -423,12 +423,17 @@ public final class LogManager implements LogProvider, AutoCloseable {
     }
 
     /// If a partition is deleted while its directory is offline, its files are deleted at the first
-    /// start at which the directory is online again.
+    /// start at which the directory is online again. Its log is released now, because the directory
+    /// may recover and receive a partition of the same name.
     @Override
     public void unregister(TopicPartition name) {
         unresolvedMoves.remove(name);
         var managed = directoryByPartition.remove(name);
         if (managed != null) {
+            var logs = managed.dir.logs();
+            if (logs != null) {
+                logs.abandonIfOpen(name);
+            }
             synchronized (this) {
                 managed.partitions--;
                 check(
