@@ -29,6 +29,8 @@ public final class CoordinatorOwnership {
     /// previous incarnation.
     private volatile boolean open;
 
+    private volatile boolean closed;
+
     private CoordinatorOwnership(String topic, int nodeId, MetadataStore store) {
         this.topic = topic;
         this.nodeId = nodeId;
@@ -44,9 +46,15 @@ public final class CoordinatorOwnership {
         open = true;
     }
 
+    /// Ends ownership permanently. An entry that is unloaded with commands in flight must not be
+    /// loaded again in the same epoch, because the store would lack their changes.
+    public void close() {
+        closed = true;
+    }
+
     /// Returns the epoch in which this node coordinates `id`, or [#NOT_OWNED].
     public int epochOf(String id) {
-        if (!open) {
+        if (!open || closed) {
             return NOT_OWNED;
         }
         return CoordinatorPartition.inTopic(topic, id, store.image())

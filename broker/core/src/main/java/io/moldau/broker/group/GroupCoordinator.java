@@ -178,7 +178,7 @@ public final class GroupCoordinator implements ImageListener, AutoCloseable {
 
     /// Returns true if this node coordinates the group, which is sufficient to read its offsets.
     public boolean coordinates(String groupId) {
-        return !closing && ownership.owns(groupId);
+        return ownership.owns(groupId);
     }
 
     /// Returns the groups whose offsets will expire soon, with current values. Only groups that the
@@ -509,6 +509,7 @@ public final class GroupCoordinator implements ImageListener, AutoCloseable {
     @Override
     public void close() {
         closing = true;
+        ownership.close();
         groupShards.forEach(
                 groupShard -> groupShard.executor().execute(groupShard.runtime()::resign));
     }
