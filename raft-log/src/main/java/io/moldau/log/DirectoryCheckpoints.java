@@ -63,7 +63,10 @@ final class DirectoryCheckpoints {
         /// The offsets of logs that are not open. Entries for open logs are stale.
         private final Map<TopicPartition, Long> loaded;
 
+        /// Whether the file had no entries at startup. Otherwise it must be written even after the
+        /// last entry was removed.
         private final boolean wasEmpty;
+
         private @Nullable Map<TopicPartition, Long> written;
 
         Checkpoint(Disk disk, Path file, ToLongFunction<PartitionLog> offsetOf) {
@@ -87,13 +90,8 @@ final class DirectoryCheckpoints {
             loaded.put(log.partition(), offsetOf.applyAsLong(log));
         }
 
-        /// Retains the log's offset and returns true if it is below the loaded one.
-        boolean lower(PartitionLog log) {
-            boolean isLower = offsetOf.applyAsLong(log) < get(log.partition()).orElse(0);
-            if (isLower) {
-                retain(log);
-            }
-            return isLower;
+        boolean isAbove(PartitionLog log) {
+            return get(log.partition()).orElse(0) > offsetOf.applyAsLong(log);
         }
 
         boolean remove(TopicPartition partition) {
@@ -146,11 +144,15 @@ final class DirectoryCheckpoints {
     }
 
     /// Lowers the stored recovery point and compaction progress if the log has lost records below
-    /// them. Returns true if the checkpoint must be rewritten.
-    boolean lowerAfterLoss(PartitionLog log) {
-        boolean lowered = recoveryPoints.lower(log);
-        lowered |= cleaned.lower(log);
-        return lowered;
+    /// them.
+    ///
+    /// @param write writes the offsets of the open logs; if it fails, the next call repeats it
+    void lowerAfterLoss(PartitionLog log, Runnable write) {
+        if (recoveryPoints.isAbove(log) || cleaned.isAbove(log)) {
+            write.run();
+            recoveryPoints.retain(log);
+            cleaned.retain(log);
+        }
     }
 
     /// Retains the offsets of a log that is being released and will be reopened.

@@ -163,9 +163,7 @@ public final class LogDirectory implements AutoCloseable {
         }
         // If flushed records were lost, checkpoint the lower offsets now. Otherwise the next
         // recovery would treat the records appended at those offsets as flushed and compacted.
-        if (checkpoints.lowerAfterLoss(log)) {
-            checkpoint();
-        }
+        checkpoints.lowerAfterLoss(log, this::checkpoint);
         return log;
     }
 

@@ -1,10 +1,15 @@
 package io.moldau.log;
 
+import static io.moldau.log.LogFixture.ORDERS;
+import static io.moldau.log.LogFixture.ORDERS_ID;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.moldau.env.Disk;
 import io.moldau.log.batch.TestBatches;
 import io.moldau.log.layout.OffsetCheckpoint;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -47,15 +52,28 @@ class CleanerCheckpointTest {
 
     @Test
     void keyStaysDeletedAfterTheLossOfSegmentsAndTheRecoveryPoint() throws IOException {
-        fixture.close();
-        var segments = fixture.files(".log");
-        for (var name : segments.subList(1, segments.size())) {
-            Files.delete(fixture.partitionDirectory().resolve(name));
-        }
+        closeAndKeepOneSegment();
         Files.delete(root.resolve(OffsetCheckpoint.RECOVERY_POINTS));
         fixture.open();
 
         assertThat(recordsOfAKeyDeletedBeforeAKill()).isEmpty();
+    }
+
+    @Test
+    void aFailedCheckpointAfterALossIsRepeated() throws IOException {
+        closeAndKeepOneSegment();
+        var directory = LogDirectory.open(root, fixture.clock, 16);
+        var temporary = Files.createDirectory(root.resolve(OffsetCheckpoint.CLEANED + ".tmp"));
+        var obstacle = Files.createFile(temporary.resolve("file"));
+        assertThatThrownBy(() -> directory.openLog(ORDERS, ORDERS_ID, CONFIG))
+                .isInstanceOf(UncheckedIOException.class);
+        Files.delete(obstacle);
+
+        var log = directory.openLog(ORDERS, ORDERS_ID, CONFIG);
+
+        var stored = OffsetCheckpoint.read(Disk.system(), root.resolve(OffsetCheckpoint.CLEANED));
+        directory.close();
+        assertThat(stored.getOrDefault(ORDERS, 0L)).isLessThanOrEqualTo(log.logEndOffset());
     }
 
     /// A kill has interrupted the checkpoint that followed the deletion, before its last file.
@@ -69,6 +87,14 @@ class CleanerCheckpointTest {
         fixture.open();
 
         assertThat(recordsOfAKeyDeletedBeforeAKill()).isEmpty();
+    }
+
+    private void closeAndKeepOneSegment() throws IOException {
+        fixture.close();
+        var segments = fixture.files(".log");
+        for (var name : segments.subList(1, segments.size())) {
+            Files.delete(fixture.partitionDirectory().resolve(name));
+        }
     }
 
     private List<String> recordsOfAKeyDeletedBeforeAKill() {
