@@ -24,13 +24,12 @@ final class HighWatermarkTracker {
     /// @param isOnlyReplica whether this is the only replica, in which case every record below the
     ///   ackable end offset is committed
     void onOpened(PartitionLog log, boolean isOnlyReplica) {
-        if (isOnlyReplica) {
-            log.updateHighWatermark(Long.MAX_VALUE);
-        }
         long checkpointed = log.highWatermark();
-        long committed =
-                isOnlyReplica ? Math.min(checkpointed, logHandle.ackableEndOffset()) : checkpointed;
+        long committed = isOnlyReplica ? logHandle.ackableEndOffset() : checkpointed;
         offset = Math.max(committed, log.logStartOffset()); // Deleted records were committed.
+        if (offset > checkpointed) {
+            log.updateHighWatermark(offset);
+        }
     }
 
     /// Lowers the high watermark to the log end offset after a repair has truncated corrupt
@@ -46,9 +45,18 @@ final class HighWatermarkTracker {
         logHandle.log().updateHighWatermark(offset);
     }
 
+    /// Raises and stores the high watermark of the only replica.
+    void raiseToAckableEnd() {
+        long ackable = logHandle.ackableEndOffset();
+        if (ackable > offset) {
+            logHandle.log().updateHighWatermark(ackable);
+            raise(ackable);
+        }
+    }
+
     /// Raises the high watermark to `newOffset` and notifies the listener. Ignores an offset that
     /// is not higher.
-    void raise(long newOffset) {
+    private void raise(long newOffset) {
         if (newOffset > offset) {
             long end = logHandle.log().logEndOffset();
             Invariant.check(

@@ -70,13 +70,12 @@ sealed interface ReplicaRole
 
         @Override
         public void onAckableEndAdvanced() {
-            highWatermark.raise(logHandle.ackableEndOffset());
+            highWatermark.raiseToAckableEnd();
         }
 
         @Override
         public void start(PartitionView view) {
             if (logHandle.isOpen()) {
-                logHandle.log().updateHighWatermark(Long.MAX_VALUE);
                 onAckableEndAdvanced();
             }
         }

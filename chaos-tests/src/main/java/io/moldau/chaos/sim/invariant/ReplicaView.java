@@ -240,10 +240,6 @@ public final class ReplicaView {
     private void observeLastCommit() {
         if (log != null && activeLeaderEpoch != NONE && !mayHaveStaleHighWatermark()) {
             long committed = Math.min(log.highWatermark(), contents.end());
-            if (observed.leadership().replicas().size() == 1) {
-                // The log of an only replica reports its end, even if that awaits a flush.
-                committed = Math.min(committed, observed.replica().logHandle().ackableEndOffset());
-            }
             if (committed > highWatermark) {
                 listener.onCommitted(this, committed);
             }
