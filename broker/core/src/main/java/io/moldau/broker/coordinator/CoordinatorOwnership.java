@@ -52,6 +52,10 @@ public final class CoordinatorOwnership {
         closed = true;
     }
 
+    public boolean isClosed() {
+        return closed;
+    }
+
     /// Returns the epoch in which this node coordinates `id`, or [#NOT_OWNED].
     public int epochOf(String id) {
         if (!open || closed) {

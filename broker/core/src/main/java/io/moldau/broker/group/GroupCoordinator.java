@@ -76,7 +76,6 @@ public final class GroupCoordinator implements ImageListener, AutoCloseable {
     private final GroupTypes types;
     private final List<GroupCoordinatorShard> groupShards;
     private final AtomicReference<TopicsSnapshot> topics;
-    private volatile boolean closing;
 
     /// @param nodeId this node's id
     /// @param shards may be shared; this class does not close them
@@ -494,7 +493,10 @@ public final class GroupCoordinator implements ImageListener, AutoCloseable {
         var done = CompletableFuture.<Void>completedFuture(null);
         try {
             return done.thenComposeAsync(
-                    _ -> closing ? CompletableFuture.failedFuture(shuttingDown()) : task.get(),
+                    _ ->
+                            ownership.isClosed()
+                                    ? CompletableFuture.failedFuture(shuttingDown())
+                                    : task.get(),
                     executor);
         } catch (RejectedExecutionException shardClosed) {
             return CompletableFuture.failedFuture(shuttingDown());
@@ -508,7 +510,6 @@ public final class GroupCoordinator implements ImageListener, AutoCloseable {
     /// Fails all pending requests. Must be called before the shards are closed.
     @Override
     public void close() {
-        closing = true;
         ownership.close();
         groupShards.forEach(
                 groupShard -> groupShard.executor().execute(groupShard.runtime()::resign));
