@@ -424,7 +424,7 @@ public final class LogManager implements LogProvider, AutoCloseable {
 
     /// If a partition is deleted while its directory is offline, its files are deleted at the first
     /// start at which the directory is online again. Its log is released now, because the directory
-    /// may recover and receive a partition of the same name.
+    /// may recover and receive a partition of the same name, which sets the files aside as a stray.
     @Override
     public void unregister(TopicPartition name) {
         unresolvedMoves.remove(name);

@@ -32,6 +32,7 @@ class FailedDeletionTest {
             // then
             assertThat(created.topicId()).isEqualTo(topicId);
             assertThat(created.logEndOffset()).isZero();
+            assertThat(fixture.logManager.strayCount()).isOne();
         }
     }
 }
