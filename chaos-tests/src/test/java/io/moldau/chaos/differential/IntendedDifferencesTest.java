@@ -50,7 +50,7 @@ class IntendedDifferencesTest {
             boolean isIntended) {
         var facts = Map.of(fact, "true");
 
-        assertThat(isExplained(key, field, kafka, moldau, facts)).isEqualTo(isIntended);
+        assertThat(isExplained(key, 1, field, kafka, moldau, facts)).isEqualTo(isIntended);
     }
 
     @ParameterizedTest
@@ -66,6 +66,7 @@ class IntendedDifferencesTest {
         assertThat(
                         isExplained(
                                 ApiKeys.CONSUMER_GROUP_HEARTBEAT,
+                                1,
                                 field,
                                 "(nothing)",
                                 "(there)",
@@ -88,16 +89,21 @@ class IntendedDifferencesTest {
         var request =
                 Map.of("max_records", "2", "share_acquire_mode", "1", "(delivery limit)", "5");
 
-        assertThat(isExplained(ApiKeys.SHARE_FETCH, field, kafka, moldau, request))
+        assertThat(isExplained(ApiKeys.SHARE_FETCH, 2, field, kafka, moldau, request))
                 .isEqualTo(isIntended);
     }
 
     private static boolean isExplained(
-            ApiKeys key, String field, String kafka, String moldau, Map<String, String> request) {
+            ApiKeys key,
+            int version,
+            String field,
+            String kafka,
+            String moldau,
+            Map<String, String> request) {
         var difference =
                 new ResponseDifference(
                         key,
-                        (short) 1,
+                        (short) version,
                         field,
                         kafka,
                         moldau,
