@@ -101,12 +101,20 @@ final class BalancerChecker {
                 "%s moved a pinned partition",
                 move);
         require(
-                now.isr().size() >= Math.min(old.isr().size(), move.target().size())
+                now.isr().size() >= Math.min(lastingIsrSize(old), move.target().size())
                         || move.target().size() < old.targetReplicas().size(),
                 "%s reduced the ISR from %s to %s",
                 move,
                 old.isr(),
                 now.isr());
+    }
+
+    /// During a reassignment, the ISR may hold both a new replica and the one that it replaces. Only
+    /// one of them remains, whether the reassignment is completed or cancelled.
+    private static long lastingIsrSize(PartitionImage partition) {
+        return Math.max(
+                partition.originalReplicas().stream().filter(partition.isr()::contains).count(),
+                partition.targetReplicas().stream().filter(partition.isr()::contains).count());
     }
 
     /// Describes why the balancer is not idle, or returns null if it is.
