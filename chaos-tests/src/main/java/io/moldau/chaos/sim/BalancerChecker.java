@@ -109,8 +109,8 @@ final class BalancerChecker {
                 now.isr());
     }
 
-    /// During a reassignment, the ISR may hold both a new replica and the one that it replaces. Only
-    /// one of them remains, whether the reassignment is completed or cancelled.
+    /// During a reassignment, the ISR may hold both a new replica and the one that it replaces.
+    /// Only one of them remains, whether the reassignment is completed or cancelled.
     private static long lastingIsrSize(PartitionImage partition) {
         return Math.max(
                 partition.originalReplicas().stream().filter(partition.isr()::contains).count(),
