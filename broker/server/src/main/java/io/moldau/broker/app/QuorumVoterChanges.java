@@ -26,38 +26,53 @@ record QuorumVoterChanges(ClusterMembership cluster) implements VoterChanges {
         boolean isVoter =
                 cluster.quorum().membership().voters().stream()
                         .anyMatch(voter -> voter.nodeId() == nodeId);
-        if (!isVoter && CommonSettings.isBrokerOnly(nodeId, cluster.quorum().image())) {
-            return CompletableFuture.completedFuture(
-                    new Result(
-                            Errors.INVALID_REQUEST,
-                            ("Node %s has process.roles=broker and cannot vote; restart it with"
-                                            + " process.roles=broker,controller first.")
-                                    .formatted(nodeId)));
+        if (!CommonSettings.isBrokerOnly(nodeId, cluster.quorum().image())) {
+            return promote(
+                    cluster.quorum(), nodeId, () -> change(Change.PROMOTE, nodeId, directoryId));
         }
-        return withObserverOnly(
-                cluster.quorum(), nodeId, false, () -> change(Change.PROMOTE, nodeId, directoryId));
+        return isVoter
+                ? change(Change.PROMOTE, nodeId, directoryId)
+                : CompletableFuture.completedFuture(
+                        new Result(
+                                Errors.INVALID_REQUEST,
+                                ("Node %s has process.roles=broker and cannot vote; restart it with"
+                                                + " process.roles=broker,controller first.")
+                                        .formatted(nodeId)));
+    }
+
+    /// Clears the node's observer-only flag once it is a voter. If the flag were cleared earlier,
+    /// the controller could promote the node first, and the request would fail.
+    static CompletableFuture<Result> promote(
+            MetadataStore store, int nodeId, Supplier<CompletableFuture<Result>> change) {
+        return change.get()
+                .thenCompose(result -> {
+                    boolean isVoter =
+                            result.error() == Errors.NONE
+                                    || result.error() == Errors.DUPLICATE_VOTER;
+                    var node = store.image().node(nodeId);
+                    return isVoter && node != null && node.observerOnly()
+                            ? store.submit(new SetObserverOnly(nodeId, false))
+                                    .thenApply(_ -> result)
+                            : CompletableFuture.completedFuture(result);
+                });
     }
 
     @Override
     public CompletableFuture<Result> removeVoter(int nodeId, Optional<Uuid> directoryId) {
-        return withObserverOnly(
-                cluster.quorum(), nodeId, true, () -> change(Change.DEMOTE, nodeId, directoryId));
+        return demote(cluster.quorum(), nodeId, () -> change(Change.DEMOTE, nodeId, directoryId));
     }
 
-    /// Commits the node's observer-only flag before the change, so that the controller, which
-    /// maintains the number of voters, does not undo it. Restores the flag if the change returns an
+    /// Sets the node's observer-only flag before the change, so that the controller, which
+    /// maintains the number of voters, does not undo it. Clears the flag if the change returns an
     /// error or fails, so that the controller does not complete a change that the client saw fail.
-    static CompletableFuture<Result> withObserverOnly(
-            MetadataStore store,
-            int nodeId,
-            boolean observerOnly,
-            Supplier<CompletableFuture<Result>> change) {
+    static CompletableFuture<Result> demote(
+            MetadataStore store, int nodeId, Supplier<CompletableFuture<Result>> change) {
         var node = store.image().node(nodeId);
-        if (node == null || node.observerOnly() == observerOnly) {
+        if (node == null || node.observerOnly()) {
             return change.get();
         }
-        var restore = new SetObserverOnly(nodeId, !observerOnly);
-        return store.submit(new SetObserverOnly(nodeId, observerOnly))
+        var restore = new SetObserverOnly(nodeId, false);
+        return store.submit(new SetObserverOnly(nodeId, true))
                 .thenCompose(_ -> submitOnFailure(store, restore, change.get()));
     }
 

@@ -7,6 +7,7 @@ import io.moldau.broker.api.cluster.VoterChanges.Result;
 import io.moldau.broker.group.InMemoryMetadataStore;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.Test;
 
@@ -14,7 +15,17 @@ class QuorumVoterChangesTest {
     private final InMemoryMetadataStore store = new InMemoryMetadataStore().withNode(2);
 
     private CompletableFuture<Result> demote(CompletableFuture<Result> change) {
-        return QuorumVoterChanges.withObserverOnly(store, 2, true, () -> change);
+        return QuorumVoterChanges.demote(store, 2, () -> change);
+    }
+
+    /// Adds node 2 after an earlier removal.
+    private Errors addAgain(Supplier<Errors> outcome) {
+        demote(completed(Errors.NONE)).join();
+        return QuorumVoterChanges.promote(store, 2, () -> completed(outcome.get())).join().error();
+    }
+
+    private static CompletableFuture<Result> completed(Errors error) {
+        return CompletableFuture.completedFuture(new Result(error, ""));
     }
 
     private boolean isObserverOnly() {
@@ -43,6 +54,25 @@ class QuorumVoterChangesTest {
         var failure = new IllegalStateException("unreachable");
 
         assertThatThrownBy(demote(CompletableFuture.failedFuture(failure))::join).hasCause(failure);
+        assertThat(isObserverOnly()).isFalse();
+    }
+
+    @Test
+    void theControllerCannotPromoteAnAddedVoterFirst() {
+        assertThat(addAgain(() -> isObserverOnly() ? Errors.NONE : Errors.DUPLICATE_VOTER))
+                .isEqualTo(Errors.NONE);
+        assertThat(isObserverOnly()).isFalse();
+    }
+
+    @Test
+    void aRejectedAdditionKeepsTheFlag() {
+        assertThat(addAgain(() -> Errors.INVALID_REQUEST)).isEqualTo(Errors.INVALID_REQUEST);
+        assertThat(isObserverOnly()).isTrue();
+    }
+
+    @Test
+    void theRetryOfAnAdditionThatHasCompletedClearsTheFlag() {
+        assertThat(addAgain(() -> Errors.DUPLICATE_VOTER)).isEqualTo(Errors.DUPLICATE_VOTER);
         assertThat(isObserverOnly()).isFalse();
     }
 }
