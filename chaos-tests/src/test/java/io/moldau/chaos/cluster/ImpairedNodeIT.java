@@ -14,13 +14,14 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
+import org.apache.kafka.clients.admin.NewPartitionReassignment;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.TopicPartitionInfo;
-import org.apache.kafka.common.TopicPartitionReplica;
 import org.assertj.core.api.SoftAssertions;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -87,9 +88,7 @@ class ImpairedNodeIT {
     @Test
     void onlyTheReplicasOnAHungLogDirectoryAreDemoted() throws IOException {
         start("hung-log-dir", Role.FOLLOWER, SECOND_LOG_DIR);
-        var hung = cluster.node(impaired).data().resolveSibling(SECOND_LOG_DIR);
-        Predicate<TopicPartitionInfo> isOnHungDisk =
-                partition -> Files.exists(hung.resolve(TOPIC + "-" + partition.partition()));
+        Predicate<TopicPartitionInfo> isOnHungDisk = this::isOnSecondLogDir;
         var before = view.partitions(TOPIC);
         assertThat(before)
                 .filteredOn(isOnHungDisk)
@@ -188,7 +187,7 @@ class ImpairedNodeIT {
         impaired = role == Role.CONTROLLER ? controller : controller % 3 + 1;
         view = new ClusterView(cluster.node(impaired % 3 + 1).bootstrap());
         if (mounted.equals(SECOND_LOG_DIR)) {
-            moveALeaderToTheSecondLogDir();
+            leadAPartitionOfTheSecondLogDir();
         }
         group =
                 IntStream.range(0, 100)
@@ -205,21 +204,31 @@ class ImpairedNodeIT {
         committer.resetGaps();
     }
 
-    /// A node chooses the directory of a new replica without regard to its leader.
-    private void moveALeaderToTheSecondLogDir() {
-        int led =
-                view.partitions(TOPIC).stream()
-                        .filter(partition -> partition.leader().id() == impaired)
-                        .findFirst()
+    private boolean isOnSecondLogDir(TopicPartitionInfo partition) {
+        var second = cluster.node(impaired).data().resolveSibling(SECOND_LOG_DIR);
+        return Files.exists(second.resolve(TOPIC + "-" + partition.partition()));
+    }
+
+    /// A node chooses the directory of a new replica without regard to its leader. Moving a replica
+    /// instead would leave it on a shard of the first directory; see `docs/impairments.md`.
+    private void leadAPartitionOfTheSecondLogDir() {
+        int index =
+                await().atMost(TIMEOUT)
+                        .until(
+                                () ->
+                                        view.partitions(TOPIC).stream()
+                                                .filter(this::isOnSecondLogDir)
+                                                .findFirst(),
+                                Optional::isPresent)
                         .orElseThrow()
                         .partition();
-        var second = cluster.node(impaired).data().resolveSibling(SECOND_LOG_DIR);
-        var replica = new TopicPartitionReplica(TOPIC, led, impaired);
-        ClusterView.get(view.admin().alterReplicaLogDirs(Map.of(replica, second.toString())).all());
-        await().atMost(TIMEOUT)
-                .until(() ->
-                        Files.exists(second.resolve(TOPIC + "-" + led))
-                                && view.leader(TOPIC, led) == impaired);
+        var order = List.of(impaired, impaired % 3 + 1, (impaired + 1) % 3 + 1);
+        var reassignment =
+                Map.of(
+                        new TopicPartition(TOPIC, index),
+                        Optional.of(new NewPartitionReassignment(order)));
+        ClusterView.get(view.admin().alterPartitionReassignments(reassignment).all());
+        view.awaitLeader(TOPIC, index, impaired);
     }
 
     /// Returns the coordinator.
