@@ -23,13 +23,12 @@ record QuorumVoterChanges(ClusterMembership cluster) implements VoterChanges {
 
     @Override
     public CompletableFuture<Result> addVoter(int nodeId, Optional<Uuid> directoryId) {
+        if (!CommonSettings.isBrokerOnly(nodeId, cluster.quorum().image())) {
+            return promote(cluster.quorum(), nodeId, change(Change.PROMOTE, nodeId, directoryId));
+        }
         boolean isVoter =
                 cluster.quorum().membership().voters().stream()
                         .anyMatch(voter -> voter.nodeId() == nodeId);
-        if (!CommonSettings.isBrokerOnly(nodeId, cluster.quorum().image())) {
-            return promote(
-                    cluster.quorum(), nodeId, () -> change(Change.PROMOTE, nodeId, directoryId));
-        }
         return isVoter
                 ? change(Change.PROMOTE, nodeId, directoryId)
                 : CompletableFuture.completedFuture(
@@ -40,21 +39,17 @@ record QuorumVoterChanges(ClusterMembership cluster) implements VoterChanges {
                                         .formatted(nodeId)));
     }
 
-    /// Clears the node's observer-only flag once it is a voter. If the flag were cleared earlier,
-    /// the controller could promote the node first, and the request would fail.
+    /// Clears the node's observer-only flag once `change` has succeeded. If the flag were cleared
+    /// earlier, the controller could promote the node first, and the request would fail.
+    /// `DUPLICATE_VOTER` leaves the flag, which a removal in progress may have set.
     static CompletableFuture<Result> promote(
-            MetadataStore store, int nodeId, Supplier<CompletableFuture<Result>> change) {
-        return change.get()
-                .thenCompose(result -> {
-                    boolean isVoter =
-                            result.error() == Errors.NONE
-                                    || result.error() == Errors.DUPLICATE_VOTER;
-                    var node = store.image().node(nodeId);
-                    return isVoter && node != null && node.observerOnly()
-                            ? store.submit(new SetObserverOnly(nodeId, false))
-                                    .thenApply(_ -> result)
-                            : CompletableFuture.completedFuture(result);
-                });
+            MetadataStore store, int nodeId, CompletableFuture<Result> change) {
+        return change.thenCompose(result -> {
+            var node = store.image().node(nodeId);
+            return result.error() == Errors.NONE && node != null && node.observerOnly()
+                    ? store.submit(new SetObserverOnly(nodeId, false)).thenApply(_ -> result)
+                    : change;
+        });
     }
 
     @Override

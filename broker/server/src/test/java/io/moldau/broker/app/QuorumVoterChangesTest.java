@@ -7,7 +7,6 @@ import io.moldau.broker.api.cluster.VoterChanges.Result;
 import io.moldau.broker.group.InMemoryMetadataStore;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Supplier;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.Test;
 
@@ -18,10 +17,8 @@ class QuorumVoterChangesTest {
         return QuorumVoterChanges.demote(store, 2, () -> change);
     }
 
-    /// Adds node 2 after an earlier removal.
-    private Errors addAgain(Supplier<Errors> outcome) {
-        demote(completed(Errors.NONE)).join();
-        return QuorumVoterChanges.promote(store, 2, () -> completed(outcome.get())).join().error();
+    private CompletableFuture<Result> promote(CompletableFuture<Result> change) {
+        return QuorumVoterChanges.promote(store, 2, change);
     }
 
     private static CompletableFuture<Result> completed(Errors error) {
@@ -58,21 +55,28 @@ class QuorumVoterChangesTest {
     }
 
     @Test
-    void theControllerCannotPromoteAnAddedVoterFirst() {
-        assertThat(addAgain(() -> isObserverOnly() ? Errors.NONE : Errors.DUPLICATE_VOTER))
-                .isEqualTo(Errors.NONE);
-        assertThat(isObserverOnly()).isFalse();
-    }
+    void anAdditionClearsTheFlagOnlyAfterItHasSucceeded() {
+        demote(completed(Errors.NONE)).join();
+        var change = new CompletableFuture<Result>();
 
-    @Test
-    void aRejectedAdditionKeepsTheFlag() {
-        assertThat(addAgain(() -> Errors.INVALID_REQUEST)).isEqualTo(Errors.INVALID_REQUEST);
+        var addition = promote(change);
         assertThat(isObserverOnly()).isTrue();
+        change.complete(new Result(Errors.NONE, ""));
+
+        assertThat(addition.join().error()).isEqualTo(Errors.NONE);
+        assertThat(isObserverOnly()).isFalse();
     }
 
     @Test
-    void theRetryOfAnAdditionThatHasCompletedClearsTheFlag() {
-        assertThat(addAgain(() -> Errors.DUPLICATE_VOTER)).isEqualTo(Errors.DUPLICATE_VOTER);
-        assertThat(isObserverOnly()).isFalse();
+    void aDuplicateAdditionKeepsTheFlagOfARemovalInProgress() {
+        var change = new CompletableFuture<Result>();
+        var removal = demote(change);
+
+        var addition = promote(completed(Errors.DUPLICATE_VOTER));
+        change.complete(new Result(Errors.NONE, ""));
+
+        assertThat(addition.join().error()).isEqualTo(Errors.DUPLICATE_VOTER);
+        assertThat(removal.join().error()).isEqualTo(Errors.NONE);
+        assertThat(isObserverOnly()).isTrue();
     }
 }
