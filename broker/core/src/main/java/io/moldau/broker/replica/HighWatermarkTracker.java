@@ -49,9 +49,13 @@ final class HighWatermarkTracker {
     void raiseToAckableEnd() {
         long ackable = logHandle.ackableEndOffset();
         if (ackable > offset) {
-            logHandle.log().updateHighWatermark(ackable);
-            raise(ackable);
+            storeAndRaise(ackable);
         }
+    }
+
+    private void storeAndRaise(long newOffset) {
+        logHandle.log().updateHighWatermark(newOffset);
+        raise(newOffset);
     }
 
     /// Raises the high watermark to `newOffset` and notifies the listener. Ignores an offset that
@@ -79,8 +83,7 @@ final class HighWatermarkTracker {
                 newOffset,
                 offset,
                 epoch);
-        logHandle.log().updateHighWatermark(newOffset);
-        raise(newOffset);
+        storeAndRaise(newOffset);
     }
 
     /// Sets the high watermark on a follower. It decreases only after a truncation.
