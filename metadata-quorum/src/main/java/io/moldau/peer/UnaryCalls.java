@@ -3,6 +3,7 @@ package io.moldau.peer;
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -52,7 +53,7 @@ public final class UnaryCalls {
             return;
         }
         var _ =
-                handler.get()
+                start(handler)
                         .whenComplete((response, failure) -> {
                             if (failure == null) {
                                 observer.onNext(response);
@@ -62,5 +63,14 @@ public final class UnaryCalls {
                                         Status.UNAVAILABLE.withCause(failure).asRuntimeException());
                             }
                         });
+    }
+
+    /// Returns a failed future if the handler's executor has stopped, as it does during shutdown.
+    private static <T> CompletableFuture<T> start(Supplier<CompletableFuture<T>> handler) {
+        try {
+            return handler.get();
+        } catch (RejectedExecutionException stopped) {
+            return CompletableFuture.failedFuture(stopped);
+        }
     }
 }
