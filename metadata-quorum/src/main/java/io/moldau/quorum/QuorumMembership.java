@@ -28,6 +28,7 @@ public final class QuorumMembership {
     private static final long CHANGE_TIMEOUT_MS = 20_000;
     private static final long RETRY_MS = 50;
     private static final int ATTEMPTS = 40;
+    private static final int NEW_VOTER_CHECKS = 100;
 
     private static final Executor EXECUTOR =
             task -> Thread.ofVirtual().name("quorum-members").start(task);
@@ -129,7 +130,21 @@ public final class QuorumMembership {
 
     /// Makes an observer a voter.
     public CompletableFuture<Void> promote(QuorumMember member) {
-        return change(roles -> roles.isVoter(member) ? roles : roles.withVoter(member));
+        return change(roles -> roles.isVoter(member) ? roles : roles.withVoter(member))
+                .thenCompose(_ -> awaitNewVoter(member, NEW_VOTER_CHECKS));
+    }
+
+    /// Waits until a new voter has the membership, which the other voters may have committed
+    /// without it. Until then Ratis rejects vote requests there, as it does on any observer. The
+    /// change is committed, so it succeeds even if the node does not respond in time.
+    private CompletableFuture<Void> awaitNewVoter(QuorumMember member, int attempts) {
+        var node = runtime.current();
+        return attempts > 0
+                        && node != null
+                        && node.isReadyLeader()
+                        && node.lacksMembership(member.peerId())
+                ? backoff().thenCompose(_ -> awaitNewVoter(member, attempts - 1))
+                : CompletableFuture.completedFuture(null);
     }
 
     /// Makes a voter an observer.
@@ -150,7 +165,8 @@ public final class QuorumMembership {
                         change(roles ->
                                 roles.isVoter(replaced)
                                         ? roles.without(replaced).withVoter(successor)
-                                        : roles.without(replaced)));
+                                        : roles.without(replaced)))
+                .thenCompose(_ -> awaitNewVoter(successor, NEW_VOTER_CHECKS));
     }
 
     private synchronized CompletableFuture<Void> change(UnaryOperator<Roles> edit) {

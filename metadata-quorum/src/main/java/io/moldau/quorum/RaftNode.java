@@ -134,6 +134,13 @@ final class RaftNode {
         }
     }
 
+    /// On the leader: returns true if `member` has not acknowledged the current membership.
+    boolean lacksMembership(RaftPeerId member) {
+        var follower = link.follower(member);
+        return follower != null
+                && follower.getMatchIndex() < division.getRaftConf().getLogEntryIndex();
+    }
+
     /// Makes the leader treat a member as caught up. Ratis does that only for a node that was added
     /// as a voter. Any other stays in its initial state, even after a promotion, and loses its
     /// appender when the addition of another node fails. Ratis has no public method for this.

@@ -66,6 +66,33 @@ class QuorumMembershipTest {
         }
     }
 
+    /// The two voters commit the promotion while the observer is unreachable.
+    @Test
+    void toleratesTheLossOfTheLeaderOnceAPromotionHasCompleted() {
+        try (var cluster = new TestCluster(temp).bootstrap(2).withProxies()) {
+            // given
+            var leader = cluster.leader();
+            var joiner = cluster.addNode(3);
+            join(cluster, joiner, false);
+            submitAndWait(joiner, node(1, 1, null));
+            joiner.proxy().block();
+
+            // when
+            var promotion = leader.quorum().membership().promote(joiner.member());
+            var _ = promotion.copy().completeOnTimeout(null, 300, TimeUnit.MILLISECONDS).join();
+            if (!promotion.isDone()) {
+                joiner.proxy().unblock();
+            }
+            awaitChange(promotion);
+            leader.kill();
+            joiner.proxy().unblock();
+
+            // then
+            submitAndWait(joiner, node(2, 1, null));
+            assertThat(joiner.quorum().image().node(2)).isNotNull();
+        }
+    }
+
     @Test
     void replicatesToAnObserverAcrossPromotionAndDemotion() {
         try (var cluster = new TestCluster(temp).bootstrap(1)) {
