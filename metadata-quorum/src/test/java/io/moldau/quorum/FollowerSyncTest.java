@@ -18,7 +18,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.apache.kafka.common.Uuid;
 import org.apache.ratis.conf.Parameters;
-import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
@@ -37,7 +36,6 @@ import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.RaftServerConfigKeys;
-import org.apache.ratis.server.RaftServerConfigKeys.Rpc;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.server.storage.RaftStorage;
@@ -48,7 +46,6 @@ import org.apache.ratis.util.CodeInjectionForTesting;
 import org.apache.ratis.util.LifeCycle;
 import org.apache.ratis.util.MD5FileUtil;
 import org.apache.ratis.util.ProtoUtils;
-import org.apache.ratis.util.TimeDuration;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -133,24 +130,13 @@ class FollowerSyncTest {
                         .setServerId(FOLLOWER.getId())
                         .setGroup(RaftGroup.valueOf(GROUP, LEADER, FOLLOWER))
                         .setStateMachine(new Machine())
-                        .setProperties(withoutElections())
+                        .setProperties(TestRatisSettings.withoutElections(QuorumConfig.of(dir, 2)))
                         .setParameters(parameters)
                         .build();
         server.start();
         division = server.getDivision(GROUP);
         log = division.getRaftLog();
         assertSucceeds(send(entries(1, 0, 5)));
-    }
-
-    /// A vote waits for the election timer's thread to end. If a test votes while it holds Ratis's
-    /// lock, a timer that has expired and needs that lock causes a deadlock.
-    private RaftProperties withoutElections() {
-        var properties = RatisSettings.of(QuorumConfig.of(dir, 2), false);
-        Rpc.setFirstElectionTimeoutMin(properties, TimeDuration.ONE_DAY);
-        Rpc.setFirstElectionTimeoutMax(properties, TimeDuration.ONE_DAY);
-        Rpc.setTimeoutMin(properties, TimeDuration.ONE_DAY);
-        Rpc.setTimeoutMax(properties, TimeDuration.ONE_DAY);
-        return properties;
     }
 
     @AfterEach

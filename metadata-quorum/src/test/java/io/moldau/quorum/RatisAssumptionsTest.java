@@ -20,12 +20,10 @@ import org.apache.ratis.protocol.RaftGroup;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.server.RaftServer;
-import org.apache.ratis.server.RaftServerConfigKeys.Rpc;
 import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.server.storage.SnapshotManager;
 import org.apache.ratis.statemachine.impl.BaseStateMachine;
 import org.apache.ratis.util.ProtoUtils;
-import org.apache.ratis.util.TimeDuration;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -51,11 +49,7 @@ class RatisAssumptionsTest {
 
     @BeforeAll
     static void startVoterThatNeverStartsAnElection() throws IOException {
-        var properties = RatisSettings.of(QuorumConfig.of(directory, 1), false);
-        Rpc.setFirstElectionTimeoutMin(properties, TimeDuration.ONE_DAY);
-        Rpc.setFirstElectionTimeoutMax(properties, TimeDuration.ONE_DAY);
-        Rpc.setTimeoutMin(properties, TimeDuration.ONE_DAY);
-        Rpc.setTimeoutMax(properties, TimeDuration.ONE_DAY);
+        var properties = TestRatisSettings.withoutElections(QuorumConfig.of(directory, 1));
         var parameters = new Parameters();
         var link = new RaftLink(QuorumConfig.Timeouts.DEFAULTS, () -> 0, new LeadershipNotifier());
         parameters.put(RaftTransport.LINK, link, RaftLink.class);
