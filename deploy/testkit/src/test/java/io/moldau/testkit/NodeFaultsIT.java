@@ -55,6 +55,15 @@ class NodeFaultsIT {
     }
 
     @Test
+    void nodeThatHasJustStartedIsAskedWhileTheOthersArePaused() {
+        cluster.faults().restart(3);
+
+        cluster.faults().pause(1, 2);
+
+        assertThat(cluster.leader("paused", 0)).isIn(cluster.nodeIds());
+    }
+
+    @Test
     void recordsSurviveTheKillOfAllNodes() throws Exception {
         send(connection, "killed", "tea");
 

@@ -169,9 +169,12 @@ final class ClusterLayout {
     }
 
     /// Returns the settings of a client that is authorized for all operations.
-    Map<String, Object> controlClientSettings() {
+    ///
+    /// @param bootstrapIds the nodes from which the client gets its first metadata
+    Map<String, Object> controlClientSettings(List<Integer> bootstrapIds) {
+        var addresses = bootstrapIds.stream().map(id -> controlAddresses.get(id - 1)).toList();
         var settings = new HashMap<String, Object>();
-        settings.put("bootstrap.servers", String.join(",", controlAddresses));
+        settings.put("bootstrap.servers", String.join(",", addresses));
         settings.put("client.id", FaultRules.EXEMPT_CLIENT_ID);
         // While no node runs, bootstrapping again would queue one more request at each attempt.
         settings.put("metadata.recovery.strategy", "none");
@@ -179,8 +182,7 @@ final class ClusterLayout {
         settings.put("reconnect.backoff.max.ms", 20);
         settings.put("retry.backoff.ms", 5);
         settings.put("retry.backoff.max.ms", 100);
-        // A request to a paused node is sent to another one after its timeout. The admin client
-        // detects that only when it is active, which the frequent metadata updates ensure.
+        // The admin client finds the successor of a stopped controller only by a periodic update.
         settings.put("metadata.max.age.ms", 1_000);
         settings.put("request.timeout.ms", 5_000);
         settings.put("socket.connection.setup.timeout.ms", 1_000);

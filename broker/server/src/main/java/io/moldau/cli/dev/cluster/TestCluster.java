@@ -57,7 +57,7 @@ public final class TestCluster implements AutoCloseable {
             ports.close();
             throw e;
         }
-        client = new ControlClient(layout.controlClientSettings());
+        client = new ControlClient(this::controlClientSettings);
     }
 
     /// Fails for the misspelled settings about which the nodes would only warn.
@@ -138,7 +138,11 @@ public final class TestCluster implements AutoCloseable {
     }
 
     private List<Integer> runningNodeIds() {
-        return nodeIds().stream().filter(id -> state(id) == NodeState.RUNNING).toList();
+        return nodeIdsIn(NodeState.RUNNING);
+    }
+
+    private List<Integer> nodeIdsIn(NodeState state) {
+        return nodes.keySet().stream().filter(id -> state(id) == state).toList();
     }
 
     public String address(int id) {
@@ -179,7 +183,8 @@ public final class TestCluster implements AutoCloseable {
 
     /// Returns the settings of [#admin()].
     public Map<String, Object> controlClientSettings() {
-        return layout.controlClientSettings();
+        var running = runningNodeIds();
+        return layout.controlClientSettings(running.isEmpty() ? nodeIds() : running);
     }
 
     public FaultRules rules() {
@@ -196,10 +201,12 @@ public final class TestCluster implements AutoCloseable {
     /// Stops a node with a controlled shutdown.
     public void stop(int id) {
         process(id).stop();
+        onNodeStateChanged();
     }
 
     public void kill(int id) {
         process(id).kill();
+        onNodeStateChanged();
     }
 
     public void pause(int id) {
@@ -207,12 +214,13 @@ public final class TestCluster implements AutoCloseable {
             throw CliException.failure("Node %s is stopped: start it first.".formatted(id));
         }
         process(id).pause();
+        onNodeStateChanged();
     }
 
     public void resume(int id) {
         if (process(id).isPaused()) {
             process(id).resume();
-            client.renew();
+            onNodeStateChanged();
         }
     }
 
@@ -222,12 +230,17 @@ public final class TestCluster implements AutoCloseable {
         ids.forEach(this::process);
         if (ids.stream().anyMatch(id -> state(id) == NodeState.STOPPED)) {
             ids.forEach(this::launch);
-            client.renew();
+            onNodeStateChanged();
         }
         var running = runningNodeIds();
         if (running.size() > spec.nodeCount() / 2) {
             awaitReady(running, deadline);
         }
+    }
+
+    private synchronized void onNodeStateChanged() {
+        rules.setPausedNodes(nodeIdsIn(NodeState.PAUSED));
+        client.renew();
     }
 
     private TestNode node(int id) {

@@ -7,9 +7,11 @@ import io.moldau.broker.api.RequestHandler;
 import io.moldau.broker.api.RequestRouter;
 import io.moldau.metadata.ClusterImage;
 import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import org.apache.kafka.common.message.MetadataResponseData;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -60,7 +62,8 @@ public final class FaultInjectingHandler<Q extends ApiMessage, S extends ApiMess
     }
 
     private CompletableFuture<S> apply(RequestFault fault, RequestContext context, Q request) {
-        if (!(fault instanceof RequestFault.None)) {
+        if (!context.clientId().equals(FaultRules.EXEMPT_CLIENT_ID)
+                && !(fault instanceof RequestFault.None)) {
             LOGGER.atInfo()
                     .addKeyValue("api", key())
                     .addKeyValue("clientId", context.clientId())
@@ -84,6 +87,24 @@ public final class FaultInjectingHandler<Q extends ApiMessage, S extends ApiMess
                                 }
                                 return null;
                             });
+            case RequestFault.OmitBrokers(var nodeIds) ->
+                    handler.handle(context, request)
+                            .thenApply(response -> omitBrokers(response, nodeIds));
         };
+    }
+
+    private S omitBrokers(S response, List<Integer> nodeIds) {
+        if (response instanceof MetadataResponseData metadata) {
+            var brokers = metadata.brokers();
+            brokers.removeIf(broker -> nodeIds.contains(broker.nodeId()));
+            // Every node handles the requests for the controller.
+            if (nodeIds.contains(metadata.controllerId())) {
+                metadata.setControllerId(
+                        brokers.isEmpty()
+                                ? ClusterImage.NO_CONTROLLER
+                                : brokers.iterator().next().nodeId());
+            }
+        }
+        return response;
     }
 }

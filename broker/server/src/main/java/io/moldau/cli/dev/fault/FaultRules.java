@@ -3,6 +3,7 @@ package io.moldau.cli.dev.fault;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.apache.kafka.common.protocol.ApiKeys;
 
 /// The request faults of one cluster. The oldest rule that matches a request applies. Thread-safe.
 public final class FaultRules {
@@ -14,6 +15,7 @@ public final class FaultRules {
 
     private final Map<Integer, FaultRule> active = new TreeMap<>();
     private final Map<Integer, Integer> appliedById = new TreeMap<>();
+    private List<Integer> pausedNodeIds = List.of();
 
     /// Returns the id of the rule.
     public synchronized int add(FaultRule rule) {
@@ -23,10 +25,20 @@ public final class FaultRules {
         return id;
     }
 
+    /// Omits these nodes when the control endpoint's client asks for the brokers. A paused node
+    /// accepts connections, and Kafka's admin client can wait for its response without a time
+    /// limit.
+    public synchronized void setPausedNodes(List<Integer> nodeIds) {
+        pausedNodeIds = List.copyOf(nodeIds);
+    }
+
     /// Returns the fault for a request, and counts it.
     public synchronized RequestFault apply(RequestSummary request) {
         if (request.clientId().equals(EXEMPT_CLIENT_ID)) {
-            return new RequestFault.None();
+            boolean listsBrokers = request.api() == ApiKeys.METADATA && request.topics().isEmpty();
+            return listsBrokers && !pausedNodeIds.isEmpty()
+                    ? new RequestFault.OmitBrokers(pausedNodeIds)
+                    : new RequestFault.None();
         }
         for (int id : List.copyOf(active.keySet())) {
             var rule = active.get(id);

@@ -1,5 +1,9 @@
 package io.moldau.cli.dev.fault;
 
+import static java.util.stream.Collectors.joining;
+
+import java.util.Arrays;
+import java.util.List;
 import org.apache.kafka.common.protocol.Errors;
 
 /// What a node does with one request.
@@ -16,6 +20,9 @@ public sealed interface RequestFault {
     /// Handles the request, and then closes the connection instead of responding.
     record DropResponse() implements RequestFault {}
 
+    /// Handles a `Metadata` request, and omits these nodes from the response's list of brokers.
+    record OmitBrokers(List<Integer> nodeIds) implements RequestFault {}
+
     /// Returns one word that [#decode] accepts.
     default String encode() {
         return switch (this) {
@@ -23,6 +30,8 @@ public sealed interface RequestFault {
             case Fail(var error) -> "fail:" + error.name();
             case Delay(var delayMs) -> "delay:" + delayMs;
             case DropResponse() -> "drop";
+            case OmitBrokers(var ids) ->
+                    "omit:" + ids.stream().map(String::valueOf).collect(joining(","));
         };
     }
 
@@ -33,6 +42,9 @@ public sealed interface RequestFault {
             case "fail" -> new Fail(Errors.valueOf(parts[1]));
             case "delay" -> new Delay(Long.parseLong(parts[1]));
             case "drop" -> new DropResponse();
+            case "omit" ->
+                    new OmitBrokers(
+                            Arrays.stream(parts[1].split(",", -1)).map(Integer::valueOf).toList());
             default -> throw new IllegalArgumentException("unknown request fault " + word);
         };
     }

@@ -58,8 +58,29 @@ class FaultRulesTest {
     }
 
     @Test
+    void pausedNodesAreOmittedOnlyFromTheBrokersOfTheControlClient() {
+        var control = new RequestSummary(ApiKeys.METADATA, FaultRules.EXEMPT_CLIENT_ID, List.of());
+
+        rules.setPausedNodes(List.of(2));
+
+        assertThat(rules.apply(control)).isEqualTo(new RequestFault.OmitBrokers(List.of(2)));
+        assertThat(rules.apply(new RequestSummary(ApiKeys.METADATA, "shop", List.of())))
+                .isEqualTo(NONE);
+
+        rules.setPausedNodes(List.of());
+
+        assertThat(rules.apply(control)).isEqualTo(NONE);
+    }
+
+    @Test
     void everyFaultSurvivesEncoding() {
-        assertThat(List.of(NONE, DROP, FAIL, new RequestFault.Delay(250)))
+        assertThat(
+                        List.of(
+                                NONE,
+                                DROP,
+                                FAIL,
+                                new RequestFault.Delay(250),
+                                new RequestFault.OmitBrokers(List.of(1, 3))))
                 .allSatisfy(
                         fault -> assertThat(RequestFault.decode(fault.encode())).isEqualTo(fault));
     }
