@@ -78,10 +78,13 @@ public enum FeatureLevel {
     TIERED_STORAGE(9),
 
     /// Backups and restores.
-    BACKUPS(10);
+    BACKUPS(10),
+
+    /// The IDs of deleted topics, which snapshots contain.
+    DELETED_TOPICS(11);
 
     /// The highest level that this build supports. It also supports all lower levels.
-    public static final int NEWEST = 10;
+    public static final int NEWEST = 11;
 
     /// The name under which ApiVersions reports the level.
     public static final String FEATURE_NAME = "moldau.version";
