@@ -11,6 +11,7 @@ import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.impl.Corrections;
 import org.apache.ratis.server.storage.RaftStorage;
 import org.jspecify.annotations.Nullable;
 
@@ -43,6 +44,7 @@ final class RaftNode {
             RaftLink link,
             StateMachineContext context)
             throws IOException {
+        Corrections.check();
         var machine =
                 new QuorumStateMachine(
                         directory.restore(), context, directory, config.snapshotThreshold());
