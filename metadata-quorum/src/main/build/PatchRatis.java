@@ -61,7 +61,67 @@ final class PatchRatis {
                     new Redirect(
                             "ServerState.setRaftConf",
                             "addConfiguration",
-                            "MembershipCorrections.register"));
+                            "MembershipCorrections.register"),
+                    new Redirect(
+                            "RaftServerImpl.start",
+                            "containsInBothConfs",
+                            "ElectionCorrections.ignoreMembership"),
+                    new Redirect(
+                            "VoteContext.checkConf",
+                            "containsInConf",
+                            "ElectionCorrections.ignoreMembership"),
+                    new Redirect(
+                            "VoteContext.checkConf",
+                            "getPeer",
+                            "ElectionCorrections.anyPeer"),
+                    new Redirect(
+                            "VoteContext.decideVote",
+                            "getPeer",
+                            "ElectionCorrections.anyPeer"),
+                    new Redirect(
+                            "FollowerState.roleChangeChecking",
+                            "isRunning",
+                            "ElectionCorrections.mayStartElection"),
+                    new Redirect(
+                            "LeaderElection.submitRequestAndWaitResult",
+                            "containsInConf",
+                            "ElectionCorrections.ignoreMembership"),
+                    new Redirect(
+                            "LeaderElection.waitForResults",
+                            "isSingleMode",
+                            "ElectionCorrections.needsNoVote"),
+                    new Redirect(
+                            "LeaderElection.waitForResults",
+                            "nonEmptyLog",
+                            "ElectionCorrections.countsVote"),
+                    new Redirect(
+                            "RaftServerImpl.shouldSendShutdown",
+                            "containsInConf",
+                            "ElectionCorrections.isMember"),
+                    new Redirect(
+                            "LeaderElection.askForVotes",
+                            "initElection",
+                            "ElectionCorrections.startRound",
+                            new Local(0, "LeaderElection")),
+                    new Redirect(
+                            "LeaderElection.runImpl",
+                            "changeToLeader",
+                            "ElectionCorrections.becomeLeader",
+                            new Local(0, "LeaderElection")),
+                    new Redirect(
+                            "LeaderStateImpl$StartupLogEntry.<init>",
+                            "build",
+                            "LeaderCorrections.firstEntry",
+                            new Local(1, "LeaderStateImpl")),
+                    new Redirect(
+                            "LeaderStateImpl.<init>",
+                            "getAllPeers",
+                            "LeaderCorrections.otherObservers",
+                            new Local(1, "RaftServerImpl")),
+                    new Redirect(
+                            "LeaderStateImpl.onFollowerTerm",
+                            "isCaughtUp",
+                            "LeaderCorrections.heedsTermOf"));
 
     private PatchRatis() {}
 

@@ -147,6 +147,7 @@ public final class MetadataQuorum implements MetadataStore, AutoCloseable {
 
     void onCaughtUp() {
         addresses.onReplayed();
+        link.onCaughtUp();
     }
 
     /// Reports a fatal error, which also ends the wait in [#start].

@@ -10,13 +10,16 @@ import org.apache.ratis.io.CorruptedFileException;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotResult;
 import org.apache.ratis.rpc.CallId;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.server.leader.LeaderState;
 import org.apache.ratis.server.leader.LogAppenderBase;
+import org.apache.ratis.server.raftlog.LogProtoUtils;
 import org.apache.ratis.server.raftlog.RaftLog;
+import org.apache.ratis.server.storage.RaftStorageImpl;
 import org.apache.ratis.statemachine.SnapshotInfo;
 import org.apache.ratis.util.Timestamp;
 import org.jspecify.annotations.Nullable;
@@ -318,7 +321,7 @@ final class PipelinedAppender extends LogAppenderBase {
         try {
             for (var part : newInstallSnapshotRequests(UUID.randomUUID().toString(), snapshot)) {
                 getFollower().updateLastRpcSendTime(false);
-                reply = link.calls().installSnapshot(part);
+                reply = link.calls().installSnapshot(withAppliedMembership(part));
                 getFollower().updateLastRpcResponseTime();
                 if (!reply.getServerReply().getSuccess()) {
                     break;
@@ -345,6 +348,19 @@ final class PipelinedAppender extends LogAppenderBase {
         } else if (isFinal(reply.getResult())) {
             getFollower().setAttemptedToInstallSnapshot();
         }
+    }
+
+    /// Ratis sends its current membership, which the follower stores although it may never be
+    /// committed. The last applied one is committed, and at least as new as the snapshot.
+    private InstallSnapshotRequestProto withAppliedMembership(InstallSnapshotRequestProto chunk) {
+        var applied = ((RaftStorageImpl) getServer().getRaftStorage()).readRaftConfiguration();
+        return applied == null
+                ? chunk
+                : chunk.toBuilder()
+                        .setLastRaftConfigurationLogEntryProto(
+                                LogProtoUtils.toLogEntryProto(
+                                        applied, null, applied.getLogEntryIndex()))
+                        .build();
     }
 
     /// Returns true if the snapshot could not be read, which Ratis reports with an unchecked

@@ -12,9 +12,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Manages the Ratis server of this process. Ratis does not handle the demotion of a voter to an
-/// observer: it shuts itself down at the next leader change. A demoted node therefore restarts
-/// Ratis, which is transparent to the rest of the node.
+/// Manages the Ratis server of this process, and reacts to changes of its membership.
 final class QuorumRuntime implements StateMachineContext.LifecycleListener {
     private static final Logger LOGGER = LoggerFactory.getLogger(QuorumRuntime.class);
 
@@ -27,10 +25,8 @@ final class QuorumRuntime implements StateMachineContext.LifecycleListener {
     private final QuorumFailure failure;
     private final PeerAddressRegistry addresses;
     private final AtomicBoolean checking = new AtomicBoolean();
-    private @Nullable StateMachineContext context;
     private volatile @Nullable RaftNode current;
     private volatile boolean closing;
-    private volatile boolean restarting;
     private volatile boolean wasRemoved;
 
     QuorumRuntime(
@@ -46,18 +42,16 @@ final class QuorumRuntime implements StateMachineContext.LifecycleListener {
         this.addresses = addresses;
     }
 
-    synchronized void start(StateMachineContext initialContext) throws IOException {
-        context = initialContext;
-        current = RaftNode.start(config, directory, link, initialContext);
+    synchronized void start(StateMachineContext context) throws IOException {
+        current = RaftNode.start(config, directory, link, context);
         onMembershipChanged();
     }
 
-    /// Returns `null` before the start and during a restart.
+    /// Returns `null` before the start.
     @Nullable RaftNode current() {
-        return restarting ? null : current;
+        return current;
     }
 
-    /// Returns the most recently started server, even during a restart.
     RaftNode node() {
         return Objects.requireNonNull(current, "the quorum has not started");
     }
@@ -69,7 +63,7 @@ final class QuorumRuntime implements StateMachineContext.LifecycleListener {
 
     private static CompletableFuture<Long> reject(Message entry) {
         return CompletableFuture.failedFuture(
-                new QuorumUnavailableException("the metadata quorum is restarting on this node"));
+                new QuorumUnavailableException("the metadata quorum is starting on this node"));
     }
 
     @Override
@@ -110,37 +104,22 @@ final class QuorumRuntime implements StateMachineContext.LifecycleListener {
         } catch (IOException failed) {
             LOGGER.atWarn().setCause(failed).log("failed to persist the quorum membership");
         }
-        boolean isObserver = membership.getPeer(node.id(), RaftPeerRole.LISTENER) != null;
-        // A leader that restarted before its demotion is committed would leave the others in the
-        // joint configuration. This check runs again after the commit.
-        boolean committed =
+        // This check runs again after the commit.
+        boolean isCommitted =
                 membership.getLogEntryIndex()
                         <= node.division().getRaftLog().getLastCommittedIndex();
-        if (isObserver && committed && !node.division().getInfo().isListener()) {
-            restart(node);
-        }
-    }
-
-    private void restart(RaftNode node) {
-        LOGGER.atInfo().log("this node is no longer a voter; restarting the quorum as an observer");
-        restarting = true;
-        try {
-            node.close();
-            current =
-                    RaftNode.start(
-                            config, directory, link, Objects.requireNonNull(context, "outlets"));
-        } catch (IOException | RuntimeException failed) {
-            failure.report(
-                    "The metadata quorum failed to restart as an observer (%s): restart the node."
-                            .formatted(failed.getMessage()));
-        } finally {
-            restarting = false;
+        if (isCommitted
+                && node.division().getInfo().isLeader()
+                && membership.getPeer(node.id(), RaftPeerRole.LISTENER) != null) {
+            LOGGER.atInfo().log(
+                    "this node is no longer a voter; giving up the quorum's leadership");
+            var _ = QuorumElections.transferLeadership(node).thenRunAsync(node::stepDown);
         }
     }
 
     @Override
     public void onShutdown(boolean removed) {
-        if (closing || restarting) {
+        if (closing) {
             return;
         }
         wasRemoved |= removed;
@@ -158,9 +137,9 @@ final class QuorumRuntime implements StateMachineContext.LifecycleListener {
             return;
         }
         var membership = node.division().getRaftConf();
-        if (membership.getPeer(node.id(), RaftPeerRole.LISTENER) != null) {
-            restart(node);
-        } else if (wasRemoved || membership.getPeer(node.id(), RaftPeerRole.FOLLOWER) == null) {
+        if (wasRemoved
+                || membership.getPeer(node.id(), RaftPeerRole.FOLLOWER, RaftPeerRole.LISTENER)
+                        == null) {
             failure.report("This node was removed from the cluster's metadata quorum.");
         } else {
             failure.report("The metadata quorum shut down unexpectedly: restart the node.");

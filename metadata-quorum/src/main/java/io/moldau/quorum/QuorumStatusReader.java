@@ -53,8 +53,7 @@ final class QuorumStatusReader {
         return new Replica(id, directoryId, end, lastResponseMs, caughtUp ? lastResponseMs : -1);
     }
 
-    /// Falls back to the commit index if the log is closed, because this node is stopping or
-    /// restarting Ratis as an observer.
+    /// Falls back to the commit index if the log is closed, because this node is stopping.
     private static long endOf(RaftLog log) {
         try {
             return log.getNextIndex();

@@ -5,10 +5,8 @@ import io.moldau.quorum.durability.SnapshotReceiver;
 import io.moldau.quorum.durability.SyncedAppends;
 import io.moldau.quorum.progress.RaftCallGate;
 import java.io.IOException;
-import java.util.HashSet;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Future;
@@ -40,22 +38,28 @@ import org.jspecify.annotations.Nullable;
 /// loaded, and operations that need a peer fail. The port may be attached later.
 final class RaftLink {
     private final Map<RaftPeerId, CommitIndexNotifier> followers = new ConcurrentHashMap<>();
-    private final Set<RaftPeerId> followersWithAppender = new HashSet<>();
     private final RaftCallGate gate = new RaftCallGate();
     private final AtomicInteger leadershipTransfers = new AtomicInteger();
     private final QuorumConfig.Timeouts timeouts;
     private final LongSupplier stalledMs;
     private final LeadershipNotifier leadership;
-    private @Nullable LeaderState leaderState;
+    private volatile boolean hasCaughtUp;
     private volatile @Nullable Calls calls;
     private volatile @Nullable Serving serving;
     private volatile @Nullable RaftStorageSync storageSync;
 
     /// A running instance of Ratis. Appends must go through `appends`.
-    record Serving(
-            RaftServer server, DivisionInfo info, SyncedAppends appends, RatisShortcuts shortcuts) {
+    record Serving(RaftServer.Division division, SyncedAppends appends, RatisShortcuts shortcuts) {
+        RaftServer server() {
+            return division.getRaftServer();
+        }
+
+        DivisionInfo info() {
+            return division.getInfo();
+        }
+
         boolean isNewTerm(AppendEntriesRequestProto append) {
-            return append.getLeaderTerm() > info.getCurrentTerm();
+            return append.getLeaderTerm() > info().getCurrentTerm();
         }
     }
 
@@ -91,6 +95,16 @@ final class RaftLink {
         return gate;
     }
 
+    void onCaughtUp() {
+        hasCaughtUp = true;
+    }
+
+    /// Until it has caught up, a node ignores a leader's response that it is not a member, because
+    /// it may be asking to join again.
+    boolean hasCaughtUp() {
+        return hasCaughtUp;
+    }
+
     long stalledMs() {
         return stalledMs.getAsLong();
     }
@@ -103,7 +117,8 @@ final class RaftLink {
         }
     }
 
-    /// Makes this node start an election, unless it is stalled or the request's term has ended.
+    /// Makes this node start an election, unless it is stalled, is not a voter, or the request's
+    /// term has ended.
     StartLeaderElectionReplyProto startElection(StartLeaderElectionRequestProto request)
             throws IOException {
         checkMayBeCandidate();
@@ -112,6 +127,9 @@ final class RaftLink {
             // Several nodes may send the same request, and Ratis would log a warning for each.
             if (request.getLeaderLastEntry().getTerm() < target.info().getCurrentTerm()) {
                 throw new IOException("an election has already started");
+            }
+            if (target.division().getRaftConf().getPeer(target.server().getId()) == null) {
+                throw new IOException("this node is not a voter");
             }
             return target.server().startLeaderElection(request);
         });
@@ -209,8 +227,7 @@ final class RaftLink {
         var appends = new SyncedAppends(division);
         serving =
                 new Serving(
-                        started,
-                        division.getInfo(),
+                        division,
                         appends,
                         new RatisShortcuts(division, appends, this::highestMatchIndex));
     }
@@ -274,16 +291,6 @@ final class RaftLink {
     void reportResponsesUntil(CompletableFuture<?> transfer) {
         leadershipTransfers.incrementAndGet();
         var _ = transfer.whenComplete((_, _) -> leadershipTransfers.decrementAndGet());
-    }
-
-    /// Returns true for the first appender that `leader`, which represents this node in one term,
-    /// creates for `follower`.
-    synchronized boolean isFirstAppender(LeaderState leader, RaftPeerId follower) {
-        if (!leader.equals(leaderState)) {
-            leaderState = leader;
-            followersWithAppender.clear();
-        }
-        return followersWithAppender.add(follower);
     }
 
     /// On the leader: registers the appender that tracks a follower's responses.

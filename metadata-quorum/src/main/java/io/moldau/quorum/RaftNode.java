@@ -6,10 +6,13 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
 import org.apache.ratis.conf.Parameters;
+import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.RaftGroup;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.protocol.TransferLeadershipRequest;
+import org.apache.ratis.rpc.CallId;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.impl.Corrections;
 import org.apache.ratis.server.storage.RaftStorage;
@@ -158,6 +161,23 @@ final class RaftNode {
         } catch (ReflectiveOperationException e) {
             throw new IllegalStateException(
                     "this version of Ratis cannot mark a follower as caught up", e);
+        }
+    }
+
+    /// Makes this node a follower if it is the leader. The voters then elect another.
+    void stepDown() {
+        var request =
+                new TransferLeadershipRequest(
+                        ClientId.randomId(),
+                        id(),
+                        division.getMemberId().getGroupId(),
+                        CallId.getAndIncrement(),
+                        null,
+                        link.timeouts().electionMsMax());
+        try {
+            var _ = server.transferLeadershipAsync(request);
+        } catch (IOException closed) {
+            // A server that has stopped is not the leader.
         }
     }
 

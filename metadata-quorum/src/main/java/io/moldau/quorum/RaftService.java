@@ -92,10 +92,7 @@ final class RaftService {
                 .addMethod(
                         VOTE,
                         ServerCalls.asyncUnaryCall((request, reply) ->
-                                respond(
-                                        request.getServerRequest(),
-                                        reply,
-                                        server -> vote(server, request))))
+                                respond(request.getServerRequest(), reply, _ -> vote(request))))
                 .addMethod(
                         ELECT,
                         ServerCalls.asyncUnaryCall((request, reply) ->
@@ -114,12 +111,12 @@ final class RaftService {
                 .build();
     }
 
-    private RequestVoteReplyProto vote(RaftServerProtocol server, RequestVoteRequestProto request)
-            throws IOException {
+    private RequestVoteReplyProto vote(RequestVoteRequestProto request) throws IOException {
+        var division = link.serving().division();
         var response =
                 request.getPreVote()
-                        ? link.gate().call(() -> server.requestVote(request))
-                        : link.gate().callExclusively(() -> server.requestVote(request));
+                        ? link.gate().call(() -> VoteRequests.handle(division, request))
+                        : link.gate().callExclusively(() -> VoteRequests.handle(division, request));
         link.syncVote(request);
         return response;
     }

@@ -8,7 +8,6 @@ import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
-import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.proto.RaftProtos.StartLeaderElectionReplyProto;
@@ -17,7 +16,6 @@ import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.rpc.RpcFactory;
 import org.apache.ratis.rpc.RpcType;
-import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.RaftServerRpc;
 import org.apache.ratis.server.ServerFactory;
@@ -57,20 +55,9 @@ public final class RaftTransport implements RpcType {
         @Override
         public LogAppender newLogAppender(
                 RaftServer.Division division, LeaderState leader, FollowerInfo follower) {
-            if (link.isFirstAppender(leader, follower.getId())
-                    && changesRole(division.getRaftConf(), follower.getId())) {
-                return RoleChangeAppender.of(division, leader, follower);
-            }
             var appender = new PipelinedAppender(division, leader, follower, link);
             link.registerFollower(appender, appender::sendCommitIndex);
             return appender;
-        }
-
-        /// Returns true if the peer is both a voter and an observer in a joint configuration.
-        private static boolean changesRole(RaftConfiguration membership, RaftPeerId id) {
-            return membership.getPeer(id, RaftPeerRole.FOLLOWER) != null
-                    && membership.getAllPeers(RaftPeerRole.LISTENER).stream()
-                            .anyMatch(peer -> peer.getId().equals(id));
         }
     }
 
@@ -78,7 +65,6 @@ public final class RaftTransport implements RpcType {
             implements RaftServerRpc {
         @Override
         public void start() throws IOException {
-            RatisThreads.stopObserverElectionTimer(server);
             link.serve(server);
         }
 
@@ -106,7 +92,10 @@ public final class RaftTransport implements RpcType {
         public RequestVoteReplyProto requestVote(RequestVoteRequestProto request)
                 throws IOException {
             link.beforeRequestingVote(request);
-            return link.calls().requestVote(request);
+            var response = link.calls().requestVote(request);
+            return link.hasCaughtUp()
+                    ? response
+                    : response.toBuilder().setShouldShutdown(false).build();
         }
 
         @Override

@@ -86,11 +86,6 @@ class RatisAssumptionsTest {
     }
 
     @Test
-    void electionTimerIsFoundByItsName() {
-        assertThat(RatisThreads.electionTimers(division)).hasSize(1);
-    }
-
-    @Test
     void idleLogWriterIsFoundByItsNameAndWaitsWithATimeout() {
         await().atMost(TIMEOUT)
                 .untilAsserted(() ->

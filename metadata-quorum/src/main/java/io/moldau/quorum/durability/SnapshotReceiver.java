@@ -37,19 +37,26 @@ public final class SnapshotReceiver {
         // First, so that this node follows the leader even if its log is not synced.
         if (commitSnapshotIndex(request) == AppendResult.NOT_LEADER) {
             // Ratis rejects the chunk, but would adopt the former leader's membership.
-            var rejected = request.toBuilder().clearLastRaftConfigurationLogEntryProto();
-            return division.getRaftServer().installSnapshot(rejected.build());
+            return division.getRaftServer().installSnapshot(withoutMembership(request));
         }
         return appends.whileLogIsSynced(() -> {
             if (division.getStateMachine().getLifeCycleState() != LifeCycle.State.RUNNING) {
                 throw new IOException("this node is still loading the previous snapshot");
             }
             reconcileLog(request);
-            var reply = write(request);
+            long index = request.getSnapshotChunk().getTermIndex().getIndex();
+            // If the log is kept, so are its memberships, which may be newer than the snapshot's.
+            boolean keepsLog = division.getRaftLog().getLastCommittedIndex() >= index;
+            var reply = write(keepsLog ? withoutMembership(request) : request);
             return request.getSnapshotChunk().getDone() && isAccepted(reply)
                     ? install(request)
                     : reply;
         });
+    }
+
+    private static InstallSnapshotRequestProto withoutMembership(
+            InstallSnapshotRequestProto request) {
+        return request.toBuilder().clearLastRaftConfigurationLogEntryProto().build();
     }
 
     /// Sends Ratis a heartbeat that commits the snapshot's last entry if the log contains it. Ratis

@@ -2,9 +2,12 @@ package io.moldau.quorum.ratis;
 
 import static io.moldau.quorum.ratis.ScriptedServer.entry;
 import static io.moldau.quorum.ratis.ScriptedServer.membership;
+import static org.awaitility.Awaitility.await;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
+import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.storage.RaftStorageImpl;
 
 /// The faults of Ratis 3.3.0 that Moldau corrects, each as the shortest sequence of messages that
@@ -45,7 +48,86 @@ public enum RatisFault {
                 return "no start";
             }
         }
+    },
+
+    /// `b` has the promotion of `a`, and `a` has not received it.
+    LISTENER_REFUSES_VOTE("b/a", "refused", "granted") {
+        @Override
+        String observe(ScriptedServer server) throws IOException {
+            server.append(0, membership(1, 0, "b/a"));
+            return vote(server, "b");
+        }
+    },
+
+    /// `a` has missed the addition of `d`.
+    UNKNOWN_CANDIDATE_IS_REFUSED("abc", "refused", "granted") {
+        @Override
+        String observe(ScriptedServer server) throws IOException {
+            server.append(0, membership(1, 0, "abc"));
+            return vote(server, "d");
+        }
+    },
+
+    /// `b` needs the vote of `a`, whose log is longer, so only `a` can be elected.
+    LEAVING_VOTER_IS_NO_CANDIDATE("ab", "not elected", "elected with ab>b") {
+        @Override
+        String observe(ScriptedServer server) throws IOException {
+            server.append(0, membership(1, 0, "ab"), membership(1, 1, "ab>b/a"));
+            return election(server, "b");
+        }
+    },
+
+    /// The same if `b` has the joint membership, and only `a` has the new one.
+    DEMOTED_VOTER_IS_NO_CANDIDATE("ab", "not elected", "elected with b") {
+        @Override
+        String observe(ScriptedServer server) throws IOException {
+            server.append(
+                    1, membership(1, 0, "ab"), membership(1, 1, "ab>b/a"), membership(1, 2, "b/a"));
+            return election(server, "b");
+        }
+    },
+
+    /// The leader could commit with `d`, while `b` and `c` elect another with the old membership.
+    NEW_LEADER_DROPS_OLD_VOTERS("abc", "elected with abd", "elected with abc>abd") {
+        @Override
+        String observe(ScriptedServer server) throws IOException {
+            server.append(0, membership(1, 0, "abc/d"), membership(1, 1, "abc>abd"));
+            return election(server, "bd");
+        }
+    },
+
+    /// The leader creates two appenders for `c`, and fails before it writes its first entry.
+    NEW_LEADER_FAILS_DURING_ROLE_CHANGE("ab/c", "not elected", "elected with ab>abc") {
+        @Override
+        String observe(ScriptedServer server) throws IOException {
+            server.append(0, membership(1, 0, "ab/c"), membership(1, 1, "ab/c>abc"));
+            return election(server, "bc");
+        }
+    },
+
+    /// `c` has not received an entry before the first leader failed.
+    VOTE_OF_EMPTY_LOG_IS_NOT_COUNTED("abc", "not elected", "elected with abc") {
+        @Override
+        String observe(ScriptedServer server) throws IOException {
+            server.append(0, membership(1, 0, "abc"), entry(1, 1, 0));
+            server.emptyTheLogsOfPeers();
+            return election(server, "c");
+        }
+    },
+
+    /// `c` has missed its demotion, and asks the leader for a vote.
+    LEADER_STOPS_DEMOTED_VOTER("a/c", "told to stop", "kept") {
+        @Override
+        String observe(ScriptedServer server) throws IOException {
+            server.append(1, membership(1, 0, "ac"), membership(1, 1, "a/c"));
+            server.restartAsCandidate("");
+            await().atMost(TIMEOUT).until(server.division().getInfo()::isLeaderReady);
+            var response = server.requestVote("c", 1, TermIndex.valueOf(1, 0), true);
+            return response.getShouldShutdown() ? "told to stop" : "kept";
+        }
     };
+
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     private final String members;
     final String seenInRatis;
@@ -58,6 +140,33 @@ public enum RatisFault {
     }
 
     abstract String observe(ScriptedServer server) throws IOException;
+
+    private static String vote(ScriptedServer server, String candidate) throws IOException {
+        var last = TermIndex.valueOf(1, 5);
+        try {
+            var response = server.requestVote(candidate, 2, last, false);
+            return response.getServerReply().getSuccess() ? "granted" : "refused";
+        } catch (IllegalStateException unexpectedRole) {
+            return "refused";
+        }
+    }
+
+    private static String election(ScriptedServer server, String supporters) throws IOException {
+        server.restartAsCandidate(supporters);
+        var division = server.division();
+        var info = division.getInfo();
+        await().atMost(TIMEOUT)
+                .until(() ->
+                        !info.isAlive()
+                                || info.isListener()
+                                || info.isLeader()
+                                || (server.hasRequestedVotes() && info.isFollower()));
+        synchronized (division) { // A new leader holds the lock until it has its first entry.
+            return info.isLeader() && info.getLeaderId() != null
+                    ? "elected with " + server.voters()
+                    : "not elected";
+        }
+    }
 
     /// Returns what the fault called `name` shows with the Ratis of this class's loader.
     public static String run(String name, Path directory) throws IOException {

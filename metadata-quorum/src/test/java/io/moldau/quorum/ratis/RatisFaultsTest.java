@@ -15,15 +15,12 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.parallel.Execution;
-import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /// Runs each [RatisFault] with the released library and with the corrected one. If a later release
 /// no longer has a fault, its correction can be deleted.
 @Timeout(60)
-@Execution(ExecutionMode.CONCURRENT)
 class RatisFaultsTest {
     private static ClassLoader released;
 

@@ -59,6 +59,7 @@ public final class ScriptedServer implements AutoCloseable {
     /// The peers that grant their vote, and the end of the log that they report.
     private volatile String supporters = "";
 
+    private volatile boolean hasRequestedVotes;
     private volatile TermIndex supportersLastEntry = TermIndex.valueOf(1, 0);
 
     /// Starts a server that starts no election.
@@ -71,6 +72,7 @@ public final class ScriptedServer implements AutoCloseable {
     private RaftServer start(TimeDuration electionTimeout) throws IOException {
         var properties = new RaftProperties();
         properties.set(RaftConfigKeys.Rpc.TYPE_KEY, Transport.class.getName());
+        RaftServerConfigKeys.Log.setLogMetadataEnabled(properties, false);
         RaftServerConfigKeys.setStorageDir(properties, List.of(directory.toFile()));
         Rpc.setFirstElectionTimeoutMin(properties, electionTimeout);
         Rpc.setFirstElectionTimeoutMax(properties, electionTimeout);
@@ -103,6 +105,10 @@ public final class ScriptedServer implements AutoCloseable {
         server.close();
         supporters = peers;
         server = start(TimeDuration.valueOf(100, TimeUnit.MILLISECONDS));
+    }
+
+    boolean hasRequestedVotes() {
+        return hasRequestedVotes;
     }
 
     void emptyTheLogsOfPeers() {
@@ -158,10 +164,15 @@ public final class ScriptedServer implements AutoCloseable {
 
     /// Returns an entry that has no effect.
     static LogEntryProto entry(long term, long index) {
+        return entry(term, index, -1);
+    }
+
+    /// Returns an entry that keeps `commitIndex` across a restart.
+    static LogEntryProto entry(long term, long index, long commitIndex) {
         return LogEntryProto.newBuilder()
                 .setTerm(term)
                 .setIndex(index)
-                .setMetadataEntry(MetadataProto.newBuilder().setCommitIndex(-1))
+                .setMetadataEntry(MetadataProto.newBuilder().setCommitIndex(commitIndex))
                 .build();
     }
 
@@ -229,6 +240,7 @@ public final class ScriptedServer implements AutoCloseable {
         @Override
         public RequestVoteReplyProto requestVote(RequestVoteRequestProto request)
                 throws IOException {
+            script.hasRequestedVotes = true;
             var header = request.getServerRequest();
             if (!script.supporters.contains(header.getReplyId().toStringUtf8())) {
                 throw new IOException("the peer is down");

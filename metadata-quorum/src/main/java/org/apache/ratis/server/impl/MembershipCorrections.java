@@ -65,6 +65,22 @@ final class MembershipCorrections {
         replace(manager, index, index, List.of(membership));
     }
 
+    /// Returns the last membership that this node knows to be committed, and all later ones.
+    static List<RaftConfigurationImpl> sinceLastCommitted(ServerState state) {
+        long committed = state.getLog().getLastCommittedIndex();
+        if (committed < state.getRaftConf().getLogEntryIndex()) {
+            // The commit index does not survive a restart, but the last applied membership does.
+            var applied = state.getStorage().readRaftConfiguration();
+            committed = Math.max(committed, applied == null ? -1 : applied.getLogEntryIndex());
+        }
+        var manager = (ConfigurationManager) MANAGER.get(state);
+        synchronized (manager) {
+            var all = byIndex(manager);
+            var first = all.floorKey(committed);
+            return List.copyOf((first == null ? all : all.tailMap(first)).values());
+        }
+    }
+
     /// Replaces the memberships from `first` to `last`, both inclusive, in one step.
     private static void replace(
             ConfigurationManager manager, long first, long last, List<RaftConfiguration> added) {

@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 @Timeout(60)
-class RatisThreadsTest {
+class ObserverPromotionTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
     private static final RaftGroupId GROUP = RaftGroupId.valueOf(new UUID(1, 1));
     private static final Executor DAEMONS = task -> Thread.ofPlatform().daemon().start(task);

@@ -1,0 +1,42 @@
+package io.moldau.quorum;
+
+import java.io.IOException;
+import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
+import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.protocol.TermIndex;
+
+/// Passes vote requests to Ratis, and keeps a former voter from raising the term.
+///
+/// The pre-vote does that for an ordinary election, but a forced election has none. A request is
+/// therefore rejected without adopting its term if the candidate is not a voter here and its log is
+/// older. That rejects no vote that Ratis would grant.
+final class VoteRequests {
+    private VoteRequests() {}
+
+    static RequestVoteReplyProto handle(
+            RaftServer.Division division, RequestVoteRequestProto request) throws IOException {
+        var server = division.getRaftServer();
+        if (request.getPreVote() || !isFromFormerVoter(division, request)) {
+            return server.requestVote(request);
+        }
+        // A pre-vote changes nothing, and its response tells a removed node to stop.
+        var response = server.requestVote(request.toBuilder().setPreVote(true).build()).toBuilder();
+        response.getServerReplyBuilder().setSuccess(false);
+        return response.build();
+    }
+
+    private static boolean isFromFormerVoter(
+            RaftServer.Division division, RequestVoteRequestProto request) {
+        var candidate = RaftPeerId.valueOf(request.getServerRequest().getRequestorId());
+        if (division.getRaftConf().getPeer(candidate) != null) {
+            return false;
+        }
+        var last = division.getRaftLog().getLastEntryTermIndex();
+        if (last == null) {
+            last = division.getStateMachine().getLastAppliedTermIndex();
+        }
+        return TermIndex.valueOf(request.getCandidateLastEntry()).compareTo(last) < 0;
+    }
+}
