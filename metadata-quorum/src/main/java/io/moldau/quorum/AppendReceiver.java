@@ -7,7 +7,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Executor;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
@@ -35,9 +34,6 @@ final class AppendReceiver implements QuorumStream.Receiver, ForwardingAppender.
     private final RaftLink link;
     private final Consumer<ForwardingAppender> onForwarder;
     private final QuorumStream stream;
-
-    /// The last entry that was acknowledged on this stream.
-    private final AtomicLong synced = new AtomicLong(RaftLog.INVALID_LOG_INDEX);
 
     // Confined to the event loop.
     private @Nullable Opened opened;
@@ -69,7 +65,7 @@ final class AppendReceiver implements QuorumStream.Receiver, ForwardingAppender.
         }
         switch (type) {
             case ENTRY -> received.add(parseEntry(body));
-            case COMMIT -> commit(current, number);
+            case COMMIT -> append(current, request(current, number).build());
             case FORWARD_FAILED -> current.forwarder().onFailed(number, body.toStringUtf8());
             case OPEN, SYNCED, FORWARD, FORWARD_URGENT ->
                     throw new IOException("unexpected message " + type);
@@ -136,25 +132,8 @@ final class AppendReceiver implements QuorumStream.Receiver, ForwardingAppender.
         if (reply == null || reply.getResult() != AppendResult.SUCCESS) {
             stream.close(Objects.toString(failure, "the append was rejected"));
         } else if (hasEntries) {
-            synced.accumulateAndGet(reply.getMatchIndex(), Math::max);
             stream.send(MessageType.SYNCED, reply.getMatchIndex());
         }
-    }
-
-    private void commit(Opened current, long index) throws IOException {
-        if (index > synced.get()) {
-            // Only the entries up to an acknowledged one are known to be those of the leader. For
-            // others, Ratis compares the logs.
-            append(current, request(current, index).build());
-            return;
-        }
-        link.gate()
-                .callWithoutWaiting(() -> {
-                    current.target()
-                            .shortcuts()
-                            .commitAsFollower(index, current.template().getLeaderTerm());
-                    return true;
-                });
     }
 
     @Override

@@ -49,7 +49,7 @@ final class RaftLink {
     private volatile @Nullable RaftStorageSync storageSync;
 
     /// A running instance of Ratis. Appends must go through `appends`.
-    record Serving(RaftServer.Division division, SyncedAppends appends, RatisShortcuts shortcuts) {
+    record Serving(RaftServer.Division division, SyncedAppends appends) {
         RaftServer server() {
             return division.getRaftServer();
         }
@@ -224,12 +224,7 @@ final class RaftLink {
     void serve(RaftServer started) throws IOException {
         var onlyGroup = started.getGroupIds().iterator().next();
         var division = started.getDivision(onlyGroup);
-        var appends = new SyncedAppends(division);
-        serving =
-                new Serving(
-                        division,
-                        appends,
-                        new RatisShortcuts(division, appends, this::highestMatchIndex));
+        serving = new Serving(division, new SyncedAppends(division));
     }
 
     void stopServing(RaftServer stopped) {
@@ -265,24 +260,14 @@ final class RaftLink {
         return current;
     }
 
-    /// On the leader: commits what a majority has synced, after the match index of `follower` has
-    /// advanced. Does not wait for a disk.
+    /// On the leader: makes Ratis commit what a majority has synced, after the match index of
+    /// `follower` has advanced.
     void onFollowerSynced(LeaderState leader, FollowerInfo follower, RaftLog log) {
-        if (leadershipTransfers.get() > 0 || !tryCommit(follower.getMatchIndex(), log)) {
-            leader.onFollowerSuccessAppendEntries(follower);
-        }
-    }
-
-    private boolean tryCommit(long matchIndex, RaftLog log) {
         // The leader commits only entries that it has synced, and tries again after each sync.
-        if (Math.min(matchIndex, log.getFlushIndex()) <= log.getLastCommittedIndex()) {
-            return true;
-        }
-        try {
-            return stalledMs() == 0
-                    && gate.callWithoutWaiting(serving().shortcuts()::tryCommitAsLeader);
-        } catch (IOException blocked) {
-            return false;
+        if (leadershipTransfers.get() > 0
+                || Math.min(follower.getMatchIndex(), log.getFlushIndex())
+                        > log.getLastCommittedIndex()) {
+            leader.onFollowerSuccessAppendEntries(follower);
         }
     }
 
@@ -298,14 +283,6 @@ final class RaftLink {
     /// @param sendOnStream see [CommitIndexNotifier]
     void registerFollower(LogAppender appender, BooleanSupplier sendOnStream) {
         followers.put(appender.getFollowerId(), new CommitIndexNotifier(appender, sendOnStream));
-    }
-
-    private long highestMatchIndex() {
-        long highest = RaftLog.INVALID_LOG_INDEX;
-        for (var notifier : followers.values()) {
-            highest = Math.max(highest, notifier.follower().getMatchIndex());
-        }
-        return highest;
     }
 
     @Nullable FollowerInfo follower(RaftPeerId id) {

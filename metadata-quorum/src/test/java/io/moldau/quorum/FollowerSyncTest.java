@@ -307,17 +307,6 @@ class FollowerSyncTest {
         }
     }
 
-    @Test
-    void respondsOnTheThreadThatHasSyncedTheLog() throws IOException {
-        disk.holdLog();
-        var thread = send(after(1, 5, entries(1, 6, 6))).thenApply(_ -> Thread.currentThread());
-
-        disk.release();
-
-        waitUntil(thread::isDone);
-        assertThat(thread.join()).isIn(RatisThreads.logWriters(division));
-    }
-
     /// The test holds the lock as Ratis does when it steps down or starts an election.
     @Test
     void learnsOfTheLeaderWhileRatisWritesTheTermOnItsOwnThread() throws IOException {

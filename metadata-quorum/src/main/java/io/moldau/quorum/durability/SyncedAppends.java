@@ -89,11 +89,6 @@ public final class SyncedAppends {
         return append.response;
     }
 
-    /// Returns true while the calling thread passes entries to Ratis.
-    public boolean isAppendingOnThisThread() {
-        return Thread.holdsLock(appendLock);
-    }
-
     private CompletableFuture<AppendEntriesReplyProto> submit(
             Append append, AppendEntriesRequestProto request) {
         synchronized (appendLock) {
