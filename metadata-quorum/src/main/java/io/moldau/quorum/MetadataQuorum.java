@@ -64,7 +64,9 @@ public final class MetadataQuorum implements MetadataStore, AutoCloseable {
         this.directory = directory;
         this.link = new RaftLink(config.timeouts(), this::stalledMs, leadership);
         this.runtime = new QuorumRuntime(config, directory, link, failure, addresses);
-        this.membership = new QuorumMembership(runtime, addresses);
+        this.membership =
+                new QuorumMembership(
+                        runtime, addresses, new MajorityCheck(submitter::urgentBarrier));
         this.progress = new ProgressMonitor(config.nodeId(), config.dir(), this::sample);
         failure.listen(submitter::stop);
         failure.listen(applied::stop);

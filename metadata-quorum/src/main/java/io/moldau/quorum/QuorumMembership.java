@@ -21,24 +21,26 @@ import org.jspecify.annotations.Nullable;
 
 /// Reads and changes the voters and observers of the quorum.
 ///
-/// Only the leader makes changes. They are serialized and change one member each, because changing
-/// two at once could produce two disjoint majorities. Changes are idempotent, so a change with an
-/// unknown outcome may be retried.
+/// Only the leader makes changes. They are serialized, and each first passes the [MajorityCheck] or
+/// fails with [UnsafeChangeException]. Changes are idempotent, so a change with an unknown outcome
+/// may be retried.
 public final class QuorumMembership {
     private static final long CHANGE_TIMEOUT_MS = 20_000;
     private static final long RETRY_MS = 50;
     private static final int ATTEMPTS = 40;
-    private static final int NEW_VOTER_CHECKS = 100;
 
     private static final Executor EXECUTOR =
             task -> Thread.ofVirtual().name("quorum-members").start(task);
 
     private final QuorumRuntime runtime;
     private final PeerAddressRegistry addresses;
+    private final MajorityCheck majorityCheck;
     private final ClientId clientId = ClientId.randomId();
     private CompletableFuture<?> lastChange = CompletableFuture.completedFuture(null);
 
-    QuorumMembership(QuorumRuntime runtime, PeerAddressRegistry addresses) {
+    QuorumMembership(
+            QuorumRuntime runtime, PeerAddressRegistry addresses, MajorityCheck majorityCheck) {
+        this.majorityCheck = majorityCheck;
         this.runtime = runtime;
         this.addresses = addresses;
     }
@@ -79,6 +81,15 @@ public final class QuorumMembership {
 
         boolean isVoter(QuorumMember member) {
             return voters.stream().anyMatch(peer -> peer.getId().equals(member.peerId()));
+        }
+
+        /// A node that was removed while its promotion waited must not return as a voter.
+        Roles requireVoter(QuorumMember member) {
+            if (!isVoter(member)) {
+                throw new UnsafeChangeException(
+                        "node %s is not a member of the quorum".formatted(member.nodeId()));
+            }
+            return this;
         }
 
         boolean isObserver(QuorumMember member) {
@@ -130,26 +141,19 @@ public final class QuorumMembership {
 
     /// Makes an observer a voter.
     public CompletableFuture<Void> promote(QuorumMember member) {
-        return change(roles -> roles.isVoter(member) ? roles : roles.withVoter(member))
-                .thenCompose(_ -> awaitNewVoter(member, NEW_VOTER_CHECKS));
-    }
-
-    /// Waits until a new voter has the membership, which the other voters may have committed
-    /// without it. Until then Ratis rejects vote requests there, as it does on any observer. The
-    /// change is committed, so it succeeds even if the node does not respond in time.
-    private CompletableFuture<Void> awaitNewVoter(QuorumMember member, int attempts) {
-        var node = runtime.current();
-        return attempts > 0
-                        && node != null
-                        && node.isReadyLeader()
-                        && node.lacksMembership(member.peerId())
-                ? backoff().thenCompose(_ -> awaitNewVoter(member, attempts - 1))
-                : CompletableFuture.completedFuture(null);
+        return change(roles ->
+                roles.isObserver(member) ? roles.withVoter(member) : roles.requireVoter(member));
     }
 
     /// Makes a voter an observer.
     public CompletableFuture<Void> demote(QuorumMember member) {
-        return change(roles -> roles.isVoter(member) ? roles.withObserver(member) : roles);
+        return demote(member, false);
+    }
+
+    /// @param isForced skips the [MajorityCheck]
+    public CompletableFuture<Void> demote(QuorumMember member, boolean isForced) {
+        return change(
+                roles -> roles.isVoter(member) ? roles.withObserver(member) : roles, isForced);
     }
 
     /// Removes a member. The removed node then reports a fatal error, see
@@ -165,42 +169,63 @@ public final class QuorumMembership {
                         change(roles ->
                                 roles.isVoter(replaced)
                                         ? roles.without(replaced).withVoter(successor)
-                                        : roles.without(replaced)))
-                .thenCompose(_ -> awaitNewVoter(successor, NEW_VOTER_CHECKS));
+                                        : roles.without(replaced)));
     }
 
-    private synchronized CompletableFuture<Void> change(UnaryOperator<Roles> edit) {
+    private CompletableFuture<Void> change(UnaryOperator<Roles> edit) {
+        return change(edit, false);
+    }
+
+    private synchronized CompletableFuture<Void> change(
+            UnaryOperator<Roles> edit, boolean isForced) {
         // Switch threads: Ratis completes a change while it holds its locks, and waits for other
         // threads when it starts one.
         var done =
                 lastChange
                         .handle((_, _) -> 0)
-                        .thenComposeAsync(_ -> attempt(edit, ATTEMPTS), EXECUTOR);
+                        .thenComposeAsync(_ -> attempt(edit, isForced, ATTEMPTS), EXECUTOR);
         lastChange = done;
         return done;
     }
 
-    private CompletableFuture<Void> attempt(UnaryOperator<Roles> edit, int attempts) {
+    private CompletableFuture<Void> attempt(
+            UnaryOperator<Roles> edit, boolean isForced, int attempts) {
         var node = runtime.current();
         if (node == null || !node.isReadyLeader()) {
             return CompletableFuture.failedFuture(notLeader());
+        }
+        if (node.isChangingMembers()) {
+            // A change that has timed out, or that of the previous leader, may still fail.
+            return attempts > 1
+                    ? backoff().thenCompose(_ -> attempt(edit, isForced, attempts - 1))
+                    : CompletableFuture.failedFuture(
+                            new UnsafeChangeException(
+                                    "an earlier change of the members is not committed yet"));
         }
         var before = Roles.of(node.division());
         var after = edit.apply(before);
         if (after.equals(before)) {
             return CompletableFuture.completedFuture(null);
         }
+        try {
+            if (!isForced) {
+                majorityCheck.await(node, after.voters());
+            }
+        } catch (InterruptedException interrupted) {
+            return CompletableFuture.failedFuture(interrupted);
+        }
         return send(node, before, after)
                 .handleAsync(QuorumMembership::failureOf, EXECUTOR)
                 .thenCompose(failure -> {
                     if (failure == null) {
+                        markCaughtUp(node, after);
                         return CompletableFuture.completedFuture(null);
                     }
                     if (failure instanceof NotLeaderException) {
                         return CompletableFuture.failedFuture(notLeader());
                     }
                     if (failure instanceof ReconfigurationInProgressException && attempts > 1) {
-                        return backoff().thenCompose(_ -> attempt(edit, attempts - 1));
+                        return backoff().thenCompose(_ -> attempt(edit, isForced, attempts - 1));
                     }
                     return CompletableFuture.failedFuture(
                             new QuorumUnavailableException(
@@ -217,9 +242,13 @@ public final class QuorumMembership {
                         RETRY_MS, TimeUnit.MILLISECONDS, task -> Thread.ofVirtual().start(task)));
     }
 
+    private static void markCaughtUp(RaftNode node, Roles members) {
+        members.voters().forEach(voter -> node.markCaughtUp(voter.getId()));
+        members.observers().forEach(observer -> node.markCaughtUp(observer.getId()));
+    }
+
     private CompletableFuture<RaftClientReply> send(RaftNode node, Roles before, Roles after) {
-        before.voters().forEach(voter -> node.markCaughtUp(voter.getId()));
-        before.observers().forEach(observer -> node.markCaughtUp(observer.getId()));
+        markCaughtUp(node, before);
         var arguments =
                 SetConfigurationRequest.Arguments.newBuilder()
                         .setMode(SetConfigurationRequest.Mode.COMPARE_AND_SET)

@@ -105,10 +105,7 @@ final class QuorumRuntime implements StateMachineContext.LifecycleListener {
             LOGGER.atWarn().setCause(failed).log("failed to persist the quorum membership");
         }
         // This check runs again after the commit.
-        boolean isCommitted =
-                membership.getLogEntryIndex()
-                        <= node.division().getRaftLog().getLastCommittedIndex();
-        if (isCommitted
+        if (!node.isChangingMembers()
                 && node.division().getInfo().isLeader()
                 && membership.getPeer(node.id(), RaftPeerRole.LISTENER) != null) {
             LOGGER.atInfo().log(

@@ -15,6 +15,7 @@ import org.apache.ratis.protocol.TransferLeadershipRequest;
 import org.apache.ratis.rpc.CallId;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.impl.Corrections;
+import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.server.storage.RaftStorage;
 import org.jspecify.annotations.Nullable;
 
@@ -139,11 +140,20 @@ final class RaftNode {
         }
     }
 
-    /// On the leader: returns true if `member` has not acknowledged the current membership.
-    boolean lacksMembership(RaftPeerId member) {
+    /// Returns true if the membership is joint, or not known to be committed.
+    boolean isChangingMembers() {
+        var membership = division.getRaftConf();
+        return !membership.getPreviousPeers().isEmpty()
+                || membership.getLogEntryIndex() > division.getRaftLog().getLastCommittedIndex();
+    }
+
+    /// On the leader: returns the last index that `member` is known to have synced.
+    long syncedIndex(RaftPeerId member) {
+        if (member.equals(id())) {
+            return division.getRaftLog().getFlushIndex();
+        }
         var follower = link.follower(member);
-        return follower != null
-                && follower.getMatchIndex() < division.getRaftConf().getLogEntryIndex();
+        return follower == null ? RaftLog.INVALID_LOG_INDEX : follower.getMatchIndex();
     }
 
     /// Makes the leader treat a member as caught up. Ratis does that only for a node that was added

@@ -68,7 +68,7 @@ class QuorumMembershipTest {
 
     /// The two voters commit the promotion while the observer is unreachable.
     @Test
-    void toleratesTheLossOfTheLeaderOnceAPromotionHasCompleted() {
+    void anObserverThatHasMissedItsPromotionVotes() {
         try (var cluster = new TestCluster(temp).bootstrap(2).withProxies()) {
             // given
             var leader = cluster.leader();
@@ -76,20 +76,110 @@ class QuorumMembershipTest {
             join(cluster, joiner, false);
             submitAndWait(joiner, node(1, 1, null));
             joiner.proxy().block();
+            awaitChange(leader.quorum().membership().promote(joiner.member()));
 
             // when
-            var promotion = leader.quorum().membership().promote(joiner.member());
-            var _ = promotion.copy().completeOnTimeout(null, 300, TimeUnit.MILLISECONDS).join();
-            if (!promotion.isDone()) {
-                joiner.proxy().unblock();
-            }
-            awaitChange(promotion);
             leader.kill();
             joiner.proxy().unblock();
 
             // then
             submitAndWait(joiner, node(2, 1, null));
             assertThat(joiner.quorum().image().node(2)).isNotNull();
+        }
+    }
+
+    @Test
+    void rejectsAChangeWhoseMajorityIsNotOnline() {
+        try (var cluster = new TestCluster(temp).bootstrap(1)) {
+            var observer = cluster.addNode(2);
+            join(cluster, observer, false);
+            observer.kill();
+
+            var promotion = cluster.node(1).quorum().membership().promote(observer.member());
+
+            assertThat(promotion)
+                    .failsWithin(TIMEOUT)
+                    .withThrowableThat()
+                    .withCauseInstanceOf(UnsafeChangeException.class)
+                    .withMessageContaining("2 of the voters 1, 2, but node 2 is offline or behind");
+            submitAndWait(cluster.node(1), node(1, 1, null));
+            assertThat(votersOf(cluster.node(1))).isOne();
+        }
+    }
+
+    @Test
+    void doesNotCountAVoterThatRespondsButCannotWrite() {
+        try (var cluster = new TestCluster(temp).bootstrap(3)) {
+            var leader = cluster.leader();
+            var others = cluster.running().stream().filter(node -> node != leader).toList();
+            others.getFirst().disk.holdLog();
+
+            var demotion = leader.quorum().membership().demote(others.getLast().member());
+
+            assertThat(demotion)
+                    .failsWithin(TIMEOUT)
+                    .withThrowableThat()
+                    .withCauseInstanceOf(UnsafeChangeException.class);
+        }
+    }
+
+    @Test
+    void aDemotedLeaderHandsOverAndKeepsReplicating() {
+        try (var cluster = new TestCluster(temp).bootstrap(3)) {
+            var demoted = cluster.leader();
+
+            awaitChange(demoted.quorum().membership().demote(demoted.member()));
+
+            await().atMost(TIMEOUT).until(() -> cluster.leader() != demoted);
+            submitAndWait(demoted, node(1, 1, null));
+            assertThat(votersOf(demoted)).isEqualTo(2);
+        }
+    }
+
+    @Test
+    void aVoterThatHasMissedItsDemotionReturnsAsAnObserver() {
+        try (var cluster = new TestCluster(temp).withProxies().bootstrap(3)) {
+            // given
+            var leader = cluster.leader();
+            var demoted = cluster.follower();
+            long term = leader.quorum().term();
+            demoted.proxy().block();
+            awaitChange(leader.quorum().membership().demote(demoted.member()));
+            await().atMost(TIMEOUT).until(() -> !demoted.quorum().hasLeader());
+
+            // when
+            demoted.proxy().unblock();
+
+            // then
+            submitAndWait(demoted, node(1, 1, null));
+            assertThat(demoted.quorum().failureReason()).isEmpty();
+            assertThat(demoted.quorum().term()).isEqualTo(term);
+        }
+    }
+
+    @Test
+    void aRemovedVoterThatForcesAnElectionRaisesNoTerm() {
+        try (var cluster =
+                new TestCluster(temp)
+                        .withProxies()
+                        .withTimeouts(new QuorumConfig.Timeouts(10_000, 10_000))
+                        .bootstrap(3)) {
+            // given
+            var leader = cluster.leader();
+            var removed = cluster.follower();
+            var failure = new CompletableFuture<String>();
+            removed.quorum().onFailure(failure::complete);
+            long term = leader.quorum().term();
+            removed.proxy().block();
+            awaitChange(leader.quorum().membership().remove(removed.member()));
+
+            // when
+            removed.quorum().forceElection(leader.id).join();
+
+            // then
+            assertThat(failure).succeedsWithin(TIMEOUT).asString().contains("removed");
+            removed.kill();
+            assertThat(cluster.running()).allMatch(node -> node.quorum().term() == term);
         }
     }
 
@@ -174,7 +264,7 @@ class QuorumMembershipTest {
             demoted.kill();
             others.getLast().server().close();
             others.getLast().channels().close();
-            var _ = leader.quorum().membership().demote(demoted.member());
+            var _ = leader.quorum().membership().demote(demoted.member(), true);
             await().atMost(TIMEOUT).until(() -> votersOf(leader) == 2);
             others.getLast().kill();
             await().atMost(TIMEOUT).until(() -> !leader.quorum().isLeader());

@@ -26,7 +26,8 @@ import java.util.stream.Stream;
 /// Changes are made one at a time, and a voter's successor is promoted before the voter leaves.
 ///
 /// - A **repair** adds a missing voter or replaces one that has been offline for too long. It needs
-///   a majority of live voters afterwards.
+///   a majority of live voters afterwards. A replaced voter becomes an observer, so that it can
+///   return with its data.
 /// - An **improvement** demotes a healthy voter, to spread the voters or to make their number odd.
 ///   It needs all voters to be healthy, and waits after an operator has changed them.
 ///
@@ -153,7 +154,9 @@ final class VoterSetManager {
             var voter = removable.getFirst();
             changing.add(voter.nodeId());
             return Optional.of(
-                    health.isRunning(voter, image) ? new Demote(voter) : new Remove(voter));
+                    MemberHealth.isRegistered(voter, image)
+                            ? new Demote(voter)
+                            : new Remove(voter));
         }
         return improvement(image, ready, needsThree, nowMs);
     }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.metadata.Images;
 import io.moldau.metadata.MetadataCommand;
+import io.moldau.quorum.controller.ControllerEffect.Demote;
 import io.moldau.quorum.controller.ControllerEffect.Promote;
 import io.moldau.quorum.controller.ControllerEffect.Remove;
 import io.moldau.quorum.controller.ControllerEvent.Member;
@@ -101,7 +102,8 @@ class VoterSetManagerTest extends ControllerFixture {
         setVoters(4, 1, 2, 3, 4);
         advance(100, liveSessions);
 
-        assertThat(effectsOf(Remove.class)).containsExactly(new Remove(member(2)));
+        assertThat(effectsOf(Demote.class)).containsExactly(new Demote(member(2)));
+        assertThat(effectsOf(Remove.class)).isEmpty();
     }
 
     @Test
@@ -112,6 +114,7 @@ class VoterSetManagerTest extends ControllerFixture {
         advance(SETTINGS.replaceVoterAfterMs() * 2, sessions[0], sessions[2]);
 
         assertThat(effectsOf(Remove.class)).isEmpty();
+        assertThat(effectsOf(Demote.class)).isEmpty();
     }
 
     @Test
@@ -138,6 +141,7 @@ class VoterSetManagerTest extends ControllerFixture {
         advance(SETTINGS.replaceVoterAfterMs() / 2, sessions);
 
         assertThat(effectsOf(Remove.class)).isEmpty();
+        assertThat(effectsOf(Demote.class)).isEmpty();
     }
 
     /// The replacement is a voter before it has registered with its new directory id.
@@ -153,6 +157,7 @@ class VoterSetManagerTest extends ControllerFixture {
         advance(5_000, sessions[0], sessions[2]);
 
         assertThat(effectsOf(Remove.class)).isEmpty();
+        assertThat(effectsOf(Demote.class)).isEmpty();
     }
 
     @Test
@@ -165,5 +170,6 @@ class VoterSetManagerTest extends ControllerFixture {
 
         assertThat(effectsOf(Promote.class)).isEmpty();
         assertThat(effectsOf(Remove.class)).isEmpty();
+        assertThat(effectsOf(Demote.class)).isEmpty();
     }
 }
