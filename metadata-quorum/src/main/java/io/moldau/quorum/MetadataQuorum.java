@@ -173,6 +173,7 @@ public final class MetadataQuorum implements MetadataStore, AutoCloseable {
                         channels,
                         addresses,
                         link,
+                        config.guard(),
                         directory.identity().cluster(),
                         config.address(),
                         runtime::localLog,

@@ -25,7 +25,8 @@ public record QuorumConfig(
         @Nullable PeerChannels channels,
         @Nullable HostPort address,
         int snapshotThreshold,
-        Timeouts timeouts) {
+        Timeouts timeouts,
+        PeerGuard guard) {
     private static final int SNAPSHOT_THRESHOLD = 20_000;
 
     /// When a leader is replaced. Values below [#MIN_MS] are raised to it.
@@ -88,7 +89,8 @@ public record QuorumConfig(
                 null,
                 null,
                 SNAPSHOT_THRESHOLD,
-                Timeouts.DEFAULTS);
+                Timeouts.DEFAULTS,
+                PeerGuard.NONE);
     }
 
     public QuorumConfig withClusterId(@Nullable String id) {
@@ -97,29 +99,75 @@ public record QuorumConfig(
 
     public QuorumConfig withGroup(Group newGroup) {
         return new QuorumConfig(
-                dir, nodeId, newGroup, server, channels, address, snapshotThreshold, timeouts);
+                dir,
+                nodeId,
+                newGroup,
+                server,
+                channels,
+                address,
+                snapshotThreshold,
+                timeouts,
+                guard);
     }
 
     /// Adds the inter-node port. The caller owns the server and the channels and closes them after
     /// the quorum.
     public QuorumConfig withPeers(PeerServer newServer, PeerChannels newChannels) {
         return new QuorumConfig(
-                dir, nodeId, group, newServer, newChannels, address, snapshotThreshold, timeouts);
+                dir,
+                nodeId,
+                group,
+                newServer,
+                newChannels,
+                address,
+                snapshotThreshold,
+                timeouts,
+                guard);
     }
 
     /// Adds the advertised address, so that other nodes find this one after it restarts at a new
     /// address.
     public QuorumConfig withAddress(HostPort newAddress) {
         return new QuorumConfig(
-                dir, nodeId, group, server, channels, newAddress, snapshotThreshold, timeouts);
+                dir,
+                nodeId,
+                group,
+                server,
+                channels,
+                newAddress,
+                snapshotThreshold,
+                timeouts,
+                guard);
     }
 
     public QuorumConfig withSnapshotThreshold(int entries) {
-        return new QuorumConfig(dir, nodeId, group, server, channels, address, entries, timeouts);
+        return new QuorumConfig(
+                dir, nodeId, group, server, channels, address, entries, timeouts, guard);
     }
 
     public QuorumConfig withTimeouts(Timeouts newTimeouts) {
         return new QuorumConfig(
-                dir, nodeId, group, server, channels, address, snapshotThreshold, newTimeouts);
+                dir,
+                nodeId,
+                group,
+                server,
+                channels,
+                address,
+                snapshotThreshold,
+                newTimeouts,
+                guard);
+    }
+
+    public QuorumConfig withGuard(PeerGuard newGuard) {
+        return new QuorumConfig(
+                dir,
+                nodeId,
+                group,
+                server,
+                channels,
+                address,
+                snapshotThreshold,
+                timeouts,
+                newGuard);
     }
 }

@@ -37,6 +37,7 @@ final class QuorumPeerServices {
             PeerChannels channels,
             PeerAddressRegistry addresses,
             RaftLink link,
+            PeerGuard guard,
             String clusterId,
             @Nullable HostPort ownAddress,
             Supplier<EntryAppender> local,
@@ -46,8 +47,17 @@ final class QuorumPeerServices {
         this.addresses = addresses;
         this.clusterId = clusterId;
         this.local = local;
-        link.open(new RaftCalls(channels, addresses, link, ownAddress, server.eventLoop(), local));
-        var raft = new RaftService(addresses, link);
+        var guardHeaders = new PeerGuardHeaders(guard, link);
+        link.open(
+                new RaftCalls(
+                        channels,
+                        addresses,
+                        link,
+                        guardHeaders,
+                        ownAddress,
+                        server.eventLoop(),
+                        local));
+        var raft = new RaftService(addresses, link, guardHeaders);
         server.serveOnPlatformThreads(raft.unaryCalls());
         server.serveQuorumFrames(
                 RaftService.SERVICE,

@@ -5,8 +5,8 @@ import com.google.common.util.concurrent.MoreExecutors;
 import io.grpc.CallOptions;
 import io.grpc.ClientInterceptor;
 import io.grpc.ClientInterceptors;
-import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
+import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.MetadataUtils;
@@ -47,7 +47,8 @@ final class RaftCalls implements RaftLink.Calls {
     private final RaftLink link;
     private final EventLoop streamLoop;
     private final Supplier<EntryAppender> localLog;
-    private final ClientInterceptor addressHeader;
+    private final PeerGuardHeaders guard;
+    private final @Nullable HostPort ownAddress;
 
     /// The timeout of votes and heartbeats.
     private final long electionTimeoutMs;
@@ -59,6 +60,7 @@ final class RaftCalls implements RaftLink.Calls {
             PeerChannels channels,
             PeerAddressRegistry addresses,
             RaftLink link,
+            PeerGuardHeaders guard,
             @Nullable HostPort ownAddress,
             EventLoop streamLoop,
             Supplier<EntryAppender> localLog) {
@@ -68,17 +70,22 @@ final class RaftCalls implements RaftLink.Calls {
         this.addresses = addresses;
         this.link = link;
         this.electionTimeoutMs = link.timeouts().electionMsMax();
-        var headers = new Metadata();
-        if (ownAddress != null) {
-            headers.put(RaftService.SENDER, ownAddress.toString());
-        }
-        this.addressHeader = MetadataUtils.newAttachHeadersInterceptor(headers);
+        this.guard = guard;
+        this.ownAddress = ownAddress;
     }
 
     @Override
     public RequestVoteReplyProto requestVote(RequestVoteRequestProto request) throws IOException {
-        return await(
-                start(RaftService.VOTE, request, request.getServerRequest(), electionTimeoutMs));
+        var header = request.getServerRequest();
+        var reply = start(RaftService.VOTE, request, header, guard.lastIndex(), electionTimeoutMs);
+        try {
+            return await(reply);
+        } catch (IOException failed) {
+            if (reply.state() == ListenableFuture.State.FAILED) {
+                onFailure(header, reply.exceptionNow(), guard.lastIndex());
+            }
+            throw failed;
+        }
     }
 
     @Override
@@ -183,13 +190,35 @@ final class RaftCalls implements RaftLink.Calls {
     private <Q, A> ListenableFuture<A> start(
             MethodDescriptor<Q, A> method, Q request, RaftRpcRequestProto header, long timeoutMs)
             throws IOException {
+        var reply = start(method, request, header, PeerGuard.UNKNOWN_INDEX, timeoutMs);
+        reply.addListener(
+                () -> {
+                    if (reply.state() == ListenableFuture.State.FAILED) {
+                        onFailure(header, reply.exceptionNow(), PeerGuard.UNKNOWN_INDEX);
+                    }
+                },
+                MoreExecutors.directExecutor());
+        return reply;
+    }
+
+    private void onFailure(RaftRpcRequestProto header, Throwable failure, long lastIndex) {
+        guard.onFailure(header, Status.trailersFromThrowable(failure), lastIndex);
+    }
+
+    private <Q, A> ListenableFuture<A> start(
+            MethodDescriptor<Q, A> method,
+            Q request,
+            RaftRpcRequestProto header,
+            long lastIndex,
+            long timeoutMs)
+            throws IOException {
         try {
             var peerChannel = channels.to(addresses.of(target(header)));
-            // An election may be requested on the leader's behalf, whose address this is not.
+            // An election may be requested on the leader's behalf, whose headers these are not.
             var channel =
                     method.equals(RaftService.ELECT)
                             ? peerChannel
-                            : ClientInterceptors.intercept(peerChannel, addressHeader);
+                            : ClientInterceptors.intercept(peerChannel, headers(header, lastIndex));
             var options =
                     CallOptions.DEFAULT
                             .withExecutor(MoreExecutors.directExecutor())
@@ -198,6 +227,14 @@ final class RaftCalls implements RaftLink.Calls {
         } catch (RuntimeException failed) {
             throw new IOException(failed.getMessage(), failed);
         }
+    }
+
+    private ClientInterceptor headers(RaftRpcRequestProto header, long lastIndex) {
+        var headers = guard.forCall(header, lastIndex);
+        if (ownAddress != null) {
+            headers.put(RaftService.SENDER, ownAddress.toString());
+        }
+        return MetadataUtils.newAttachHeadersInterceptor(headers);
     }
 
     private static <A> A await(ListenableFuture<A> reply) throws IOException {

@@ -31,7 +31,7 @@ import org.apache.ratis.thirdparty.com.google.protobuf.MessageLite;
 final class RaftService {
     static final Metadata.Key<String> SENDER =
             Metadata.Key.of("moldau-address", Metadata.ASCII_STRING_MARSHALLER);
-    private static final Context.Key<String> SENDER_ADDRESS = Context.key("moldau-address");
+    private static final Context.Key<Metadata> HEADERS = Context.key("moldau-headers");
     static final String SERVICE = "moldau.quorum.Raft";
 
     static final MethodDescriptor<RequestVoteRequestProto, RequestVoteReplyProto> VOTE =
@@ -58,10 +58,12 @@ final class RaftService {
 
     private final PeerAddressRegistry addresses;
     private final RaftLink link;
+    private final PeerGuardHeaders guard;
 
-    RaftService(PeerAddressRegistry addresses, RaftLink link) {
+    RaftService(PeerAddressRegistry addresses, RaftLink link, PeerGuardHeaders guard) {
         this.addresses = addresses;
         this.link = link;
+        this.guard = guard;
     }
 
     private static <Q extends MessageLite, A extends MessageLite> MethodDescriptor<Q, A> method(
@@ -75,15 +77,15 @@ final class RaftService {
 
     /// Returns the service that handles the other nodes' unary calls.
     ServerServiceDefinition unaryCalls() {
-        return ServerInterceptors.intercept(methods(), new SenderReader());
+        return ServerInterceptors.intercept(methods(), new HeaderReader());
     }
 
-    private static final class SenderReader implements ServerInterceptor {
+    private static final class HeaderReader implements ServerInterceptor {
         @Override
         public <Q, A> ServerCall.Listener<Q> interceptCall(
                 ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
-            var sender = Context.current().withValue(SENDER_ADDRESS, headers.get(SENDER));
-            return Contexts.interceptCall(sender, call, headers, next);
+            var context = Context.current().withValue(HEADERS, headers);
+            return Contexts.interceptCall(context, call, headers, next);
         }
     }
 
@@ -113,6 +115,9 @@ final class RaftService {
 
     private RequestVoteReplyProto vote(RequestVoteRequestProto request) throws IOException {
         var division = link.serving().division();
+        // The index matters only here: a leader repairs a log, but a vote relies on it.
+        guard.checkCall(
+                request.getServerRequest(), HEADERS.get(), link.gate().call(guard::lastIndex));
         var response =
                 request.getPreVote()
                         ? link.gate().call(() -> VoteRequests.handle(division, request))
@@ -158,14 +163,18 @@ final class RaftService {
     }
 
     private static void reject(StreamObserver<?> reply, Throwable error) {
+        var status = Status.FAILED_PRECONDITION.withDescription(error.toString());
         reply.onError(
-                Status.FAILED_PRECONDITION.withDescription(error.toString()).asRuntimeException());
+                error instanceof PeerGuardHeaders.RejectedException rejected
+                        ? status.asRuntimeException(rejected.trailers())
+                        : status.asRuntimeException());
     }
 
-    /// Records the sender's address and returns the server that the call is addressed to.
+    /// Checks the sender, records its address and returns the server that the call is addressed to.
     private RaftLink.Serving targetServer(RaftRpcRequestProto header) throws IOException {
         var serving = link.servingFor(header);
-        var sender = SENDER_ADDRESS.get();
+        guard.checkCall(header, HEADERS.get(), PeerGuard.UNKNOWN_INDEX);
+        var sender = HEADERS.get().get(SENDER);
         if (sender != null) {
             addresses.onAnnouncement(
                     RaftPeerId.valueOf(header.getRequestorId()),

@@ -12,6 +12,7 @@ import io.netty.channel.ConnectTimeoutException;
 import java.net.ConnectException;
 import java.net.UnknownHostException;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
@@ -27,13 +28,19 @@ record DiscoveryClient(PeerChannels channels) {
 
     /// Sends a request. The future never fails; a failure is a [Reply.Failed].
     CompletableFuture<Reply> discover(HostPort address, long timeoutMs) {
+        return discover(address, Optional.empty(), timeoutMs);
+    }
+
+    /// @param expected the member that this node's cluster has at `address`, if any
+    CompletableFuture<Reply> discover(
+            HostPort address, Optional<ExpectedMember> expected, long timeoutMs) {
         var reply = new CompletableFuture<Reply>();
-        var request =
-                DiscoveryRequest.newBuilder().setTargetAddress(MembershipCodec.of(address)).build();
+        var request = DiscoveryRequest.newBuilder().setTargetAddress(MembershipCodec.of(address));
+        expected.map(MembershipCodec::of).ifPresent(request::setExpected);
         MembershipGrpc.newStub(channels.to(address))
                 .withDeadlineAfter(timeoutMs, TimeUnit.MILLISECONDS)
                 .greet(
-                        request,
+                        request.build(),
                         new StreamObserver<>() {
                             @Override
                             public void onNext(

@@ -27,10 +27,26 @@ public record InitialMembership(
         return other.voters.stream().anyMatch(voter -> formerMembers.contains(voter.directoryId()));
     }
 
+    /// Returns true if the two clusters were bootstrapped or recovered independently of each other,
+    /// even if they have the same id.
+    boolean isSeparateFrom(InitialMembership other) {
+        return !voters.isEmpty()
+                && !other.voters.isEmpty()
+                && other.voters.stream().allMatch(voter -> voter(voter.directoryId()).isEmpty())
+                && !supersedes(other)
+                && !other.supersedes(this);
+    }
+
     /// Returns the message for a node that was a member before the recovery.
     String formerMemberRejection() {
         return "cluster %s was recovered without this node, so its metadata is obsolete: run moldau recover --rejoin on it to keep its records, or give it an empty data directory"
                 .formatted(clusterId);
+    }
+
+    /// Returns the message for a member of a separate cluster that has reached `node` of this one.
+    String separateClusterRejection(String node) {
+        return "%s belongs to a cluster %s that was bootstrapped separately from this node's: correct cluster.join, or give the node of the wrong cluster an empty data directory"
+                .formatted(node, clusterId);
     }
 
     /// Returns the initial voter that has this directory id, if any.

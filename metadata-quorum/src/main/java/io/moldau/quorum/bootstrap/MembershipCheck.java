@@ -3,6 +3,7 @@ package io.moldau.quorum.bootstrap;
 import io.moldau.env.FailureCauses;
 import io.moldau.env.HostPort;
 import io.moldau.peer.PeerChannels;
+import io.moldau.quorum.QuorumMember;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -23,10 +24,12 @@ public final class MembershipCheck {
 
     private MembershipCheck() {}
 
+    /// @param known the members that this node has stored
     /// @throws BootstrapException if the node belongs to another cluster or has been removed
     public static void check(
             InitialMembership cluster,
             Uuid directoryId,
+            List<QuorumMember> known,
             List<HostPort> addresses,
             PeerChannels channels) {
         var client = new DiscoveryClient(channels);
@@ -36,6 +39,9 @@ public final class MembershipCheck {
                         .map(address ->
                                 client.discover(address, RESPONSE_TIMEOUT_MS)
                                         .thenAccept(reply -> {
+                                            if (isSecondCluster(cluster, known, address, reply)) {
+                                                return;
+                                            }
                                             check(cluster, directoryId, address, reply);
                                             if (confirmsMembership(reply, directoryId)) {
                                                 result.complete(null);
@@ -67,6 +73,27 @@ public final class MembershipCheck {
         }
     }
 
+    /// Returns true if a member has lost its disk and bootstrapped a cluster alone. That node must
+    /// stop, not this one; see [SecondClusterCheck].
+    private static boolean isSecondCluster(
+            InitialMembership cluster,
+            List<QuorumMember> known,
+            HostPort address,
+            DiscoveryClient.Reply reply) {
+        if (!(reply instanceof DiscoveryClient.Reply.Received(var other))
+                || !(other.state() instanceof DiscoveryResponse.Formed(var theirs, var members, _))
+                || !theirs.isSeparateFrom(cluster)
+                || theirs.voters().size() > 1
+                || members.size() > 1) {
+            return false;
+        }
+        var alone = theirs.voters().getFirst();
+        return known.stream()
+                .filter(member -> member.nodeId() == alone.nodeId())
+                .map(QuorumMember::address)
+                .anyMatch(at -> address.equals(at) || alone.address().equals(at));
+    }
+
     /// Returns true if the response comes from another node and lists this node as a member.
     private static boolean confirmsMembership(DiscoveryClient.Reply reply, Uuid directoryId) {
         return reply instanceof DiscoveryClient.Reply.Received(var other)
@@ -96,6 +123,10 @@ public final class MembershipCheck {
             }
             if (cluster.supersedes(theirs)) {
                 return; // The other node is the obsolete one.
+            }
+            if (theirs.isSeparateFrom(cluster)) {
+                throw new BootstrapException(
+                        true, theirs.separateClusterRejection("the node at " + address));
             }
         }
         // Only the leader's list is authoritative: a follower may not have applied this node's

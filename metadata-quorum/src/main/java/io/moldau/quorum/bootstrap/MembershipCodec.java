@@ -32,14 +32,15 @@ final class MembershipCodec {
                 .build();
     }
 
+    private static ClusterPeer from(Member member) {
+        return new ClusterPeer(
+                member.getNodeId(),
+                ProtoValues.fromProto(member.getDirectoryId()),
+                from(member.getAddress()));
+    }
+
     static List<ClusterPeer> from(List<Member> members) {
-        return members.stream()
-                .map(member ->
-                        new ClusterPeer(
-                                member.getNodeId(),
-                                ProtoValues.fromProto(member.getDirectoryId()),
-                                from(member.getAddress())))
-                .toList();
+        return members.stream().map(MembershipCodec::from).toList();
     }
 
     static List<Member> of(List<ClusterPeer> peers) {
@@ -73,13 +74,7 @@ final class MembershipCodec {
         response.nodeId().ifPresent(wire::setNodeId);
         response.clusterId().ifPresent(wire::setClusterId);
         response.address().ifPresent(address -> wire.setAddress(of(address)));
-        for (var member : response.progress()) {
-            wire.addProgress(
-                    MemberProgress.newBuilder()
-                            .setDirectoryId(ProtoValues.toProto(member.directoryId()))
-                            .setIncarnation(ProtoValues.toProto(member.incarnation()))
-                            .setCommitIndex(member.commitIndex()));
-        }
+        response.progress().forEach(member -> wire.addProgress(of(member)));
         switch (response.state()) {
             case DiscoveryResponse.Waiting(var seen, var addresses, var brokerOnly) ->
                     wire.setWaiting(
@@ -105,13 +100,39 @@ final class MembershipCodec {
                 wire.hasClusterId() ? Optional.of(wire.getClusterId()) : Optional.empty(),
                 wire.hasAddress() ? Optional.of(from(wire.getAddress())) : Optional.empty(),
                 state(wire),
-                wire.getProgressList().stream()
-                        .map(member ->
-                                new DiscoveryResponse.MemberProgress(
-                                        ProtoValues.fromProto(member.getDirectoryId()),
-                                        ProtoValues.fromProto(member.getIncarnation()),
-                                        member.getCommitIndex()))
-                        .toList());
+                wire.getProgressList().stream().map(MembershipCodec::from).toList());
+    }
+
+    static MemberProgress of(DiscoveryResponse.MemberProgress member) {
+        return MemberProgress.newBuilder()
+                .setDirectoryId(ProtoValues.toProto(member.directoryId()))
+                .setIncarnation(ProtoValues.toProto(member.incarnation()))
+                .setCommitIndex(member.commitIndex())
+                .build();
+    }
+
+    static DiscoveryResponse.MemberProgress from(MemberProgress member) {
+        return new DiscoveryResponse.MemberProgress(
+                ProtoValues.fromProto(member.getDirectoryId()),
+                ProtoValues.fromProto(member.getIncarnation()),
+                member.getCommitIndex());
+    }
+
+    static io.moldau.proto.membership.ExpectedMember of(ExpectedMember expected) {
+        return io.moldau.proto.membership.ExpectedMember.newBuilder()
+                .setCluster(of(expected.cluster()))
+                .setMember(of(expected.member()))
+                .setSender(of(expected.sender()))
+                .addAllVoters(of(expected.voters()))
+                .build();
+    }
+
+    static ExpectedMember from(io.moldau.proto.membership.ExpectedMember expected) {
+        return new ExpectedMember(
+                from(expected.getCluster()),
+                from(expected.getMember()),
+                from(expected.getSender()),
+                from(expected.getVotersList()));
     }
 
     private static DiscoveryResponse.State state(

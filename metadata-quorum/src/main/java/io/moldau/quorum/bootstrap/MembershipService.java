@@ -21,6 +21,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
@@ -40,6 +41,7 @@ public final class MembershipService extends MembershipGrpc.MembershipImplBase {
     private final NodeIdReservations reservations = new NodeIdReservations();
     private volatile Function<Optional<HostPort>, DiscoveryResponse> discoveryResponder;
     private volatile @Nullable ClusterContext context;
+    private volatile Consumer<ExpectedMember> expectedListener = _ -> {};
 
     /// The state that the service needs once the node's quorum replica is running.
     ///
@@ -65,6 +67,11 @@ public final class MembershipService extends MembershipGrpc.MembershipImplBase {
         discoveryResponder = newResponder;
     }
 
+    /// Sets the listener for the member that the sender of a discovery request expects here.
+    public void onExpectedMember(Consumer<ExpectedMember> listener) {
+        expectedListener = listener;
+    }
+
     /// Starts accepting join requests.
     public void open(ClusterContext clusterContext) {
         context = clusterContext;
@@ -80,6 +87,9 @@ public final class MembershipService extends MembershipGrpc.MembershipImplBase {
                         : Optional.<HostPort>empty();
         responseObserver.onNext(MembershipCodec.of(discoveryResponder.apply(contactedAs)));
         responseObserver.onCompleted();
+        if (request.hasExpected()) {
+            expectedListener.accept(MembershipCodec.from(request.getExpected()));
+        }
     }
 
     @Override
@@ -120,14 +130,22 @@ public final class MembershipService extends MembershipGrpc.MembershipImplBase {
     }
 
     private JoinResponse admit(JoinRequest request, ClusterContext cluster) {
-        var clusterId = cluster.initialMembership().clusterId();
+        var own = cluster.initialMembership();
+        var stored = MembershipCodec.from(request.getInitialMembership());
+        if (own.isSeparateFrom(stored) && cluster.members().all().size() == 1) {
+            // This node may have lost its disk, which must not stop the members of its former
+            // cluster; see SecondClusterCheck.
+            return retryLater(own.separateClusterRejection("the node that it contacted"));
+        }
+        var clusterId = own.clusterId();
         if (!request.getClusterId().isEmpty() && !request.getClusterId().equals(clusterId)) {
             return rejected(
                     "this node belongs to cluster %s, but the node that it contacted belongs to cluster %s: correct cluster.join, or give this node an empty data directory"
                             .formatted(request.getClusterId(), clusterId));
         }
-        var own = cluster.initialMembership();
-        var stored = MembershipCodec.from(request.getInitialMembership());
+        if (own.isSeparateFrom(stored)) {
+            return rejected(own.separateClusterRejection("the node that it contacted"));
+        }
         if (own.supersedes(stored)
                 || own.formerMembers().contains(ProtoValues.fromProto(request.getDirectoryId()))) {
             return rejected(own.formerMemberRejection());

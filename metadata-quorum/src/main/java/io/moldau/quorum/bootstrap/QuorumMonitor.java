@@ -10,6 +10,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -21,7 +22,8 @@ import org.slf4j.LoggerFactory;
 
 /// Sends discovery requests to the other nodes while this one lacks a working quorum. From the
 /// responses it learns the new addresses of members, that the cluster was recovered without this
-/// node, and which voters are missing.
+/// node, and which voters are missing. Each request names the member that it is meant for, so that
+/// a node that has lost its disk learns of its former cluster.
 public final class QuorumMonitor implements AutoCloseable {
     private static final Logger LOGGER = LoggerFactory.getLogger(QuorumMonitor.class);
 
@@ -45,6 +47,7 @@ public final class QuorumMonitor implements AutoCloseable {
     private final Consumer<String> onSuperseded;
     private final CountDownLatch closing = new CountDownLatch(1);
     private volatile boolean caughtUp;
+    private boolean wasWorking = true;
     private String problem = "";
     private long logAtNanos;
 
@@ -83,7 +86,7 @@ public final class QuorumMonitor implements AutoCloseable {
         try {
             for (long poll = 0; !closing.await(POLL_INTERVAL_MS, TimeUnit.MILLISECONDS); poll++) {
                 if (!caughtUp
-                        || !problem.isEmpty()
+                        || !wasWorking
                         || members.leader().isEmpty()
                         || poll % IDLE_POLLS == 0) {
                     Tasks.runSafely(this::poll, LOGGER, "failed to check the other nodes");
@@ -95,7 +98,8 @@ public final class QuorumMonitor implements AutoCloseable {
     }
 
     private void poll() {
-        if (caughtUp && isQuorumWorking()) {
+        wasWorking = caughtUp && isQuorumWorking();
+        if (wasWorking) {
             report("");
             return;
         }
@@ -103,9 +107,13 @@ public final class QuorumMonitor implements AutoCloseable {
         members.voters().stream()
                 .filter(this::isOther)
                 .forEach(voter -> addresses.add(voter.address()));
+        if (members.isLeader()) {
+            members.observers().stream()
+                    .filter(observer -> !members.isAlive(observer.nodeId()))
+                    .forEach(observer -> addresses.add(observer.address()));
+        }
         var requests = new LinkedHashMap<HostPort, CompletableFuture<DiscoveryClient.Reply>>();
-        addresses.forEach(
-                address -> requests.put(address, client.discover(address, RESPONSE_TIMEOUT_MS)));
+        addresses.forEach(address -> requests.put(address, discover(address)));
         requests.values()
                 .forEach(request -> {
                     var _ = request.thenAccept(this::onReply);
@@ -113,6 +121,21 @@ public final class QuorumMonitor implements AutoCloseable {
         var replies = new LinkedHashMap<HostPort, DiscoveryClient.Reply>();
         requests.forEach((address, request) -> replies.put(address, request.join()));
         report(members.isLeader() ? "" : diagnose(replies));
+    }
+
+    private CompletableFuture<DiscoveryClient.Reply> discover(HostPort address) {
+        return client.discover(address, expectedAt(address), RESPONSE_TIMEOUT_MS);
+    }
+
+    private Optional<ExpectedMember> expectedAt(HostPort address) {
+        var all = members.all();
+        var self = all.stream().filter(member -> !isOther(member)).findFirst();
+        return all.stream()
+                .filter(member -> isOther(member) && member.address().equals(address))
+                .findFirst()
+                .flatMap(member ->
+                        self.map(sender ->
+                                new ExpectedMember(cluster, member, sender, members.voters())));
     }
 
     private boolean isOther(ClusterPeer member) {
@@ -135,7 +158,8 @@ public final class QuorumMonitor implements AutoCloseable {
                         instanceof DiscoveryClient.Reply.Received(var response)
                 && response.state() instanceof DiscoveryResponse.Formed(var theirs, _, var isLeader)
                 && isLeader
-                && !theirs.supersedes(cluster);
+                && !theirs.supersedes(cluster)
+                && !theirs.isSeparateFrom(cluster);
     }
 
     private void onReply(DiscoveryClient.Reply reply) {
@@ -146,6 +170,7 @@ public final class QuorumMonitor implements AutoCloseable {
         if (theirs.supersedes(cluster)) {
             onSuperseded.accept(theirs.formerMemberRejection());
         } else if (theirs.clusterId().equals(cluster.clusterId())
+                && !theirs.isSeparateFrom(cluster)
                 && response.nodeId().isPresent()
                 && response.address().isPresent()) {
             members.restartedAt(

@@ -1,12 +1,18 @@
 package io.moldau.quorum.bootstrap;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.moldau.env.HostPort;
+import io.moldau.metadata.FeatureLevel;
+import io.moldau.metadata.codec.ProtoValues;
 import io.moldau.peer.PeerChannels;
 import io.moldau.peer.PeerServer;
+import io.moldau.proto.membership.JoinRequest;
+import io.moldau.proto.membership.MembershipGrpc;
+import io.moldau.quorum.QuorumMember;
 import io.moldau.quorum.bootstrap.MembershipService.ClusterContext;
 import io.moldau.quorum.bootstrap.StoredMembership.NodeMembership;
 import java.net.InetAddress;
@@ -266,6 +272,7 @@ class ClusterBootstrapTest {
                         MembershipCheck.check(
                                 new InitialMembership("ours", List.of()),
                                 self,
+                                List.of(),
                                 List.of(addressOf(first)),
                                 channels))
                 // then
@@ -286,6 +293,7 @@ class ClusterBootstrapTest {
                         MembershipCheck.check(
                                 new InitialMembership("ours", List.of()),
                                 self,
+                                List.of(),
                                 List.of(addressOf(first)),
                                 channels))
                 // then
@@ -294,12 +302,55 @@ class ClusterBootstrapTest {
     }
 
     @Test
+    void theMembershipCheckPassesIfAMemberHasBootstrappedASecondCluster() {
+        var first = port();
+        serveAsLeader(first, "theirs");
+        var lost = new ClusterPeer(1, Uuid.randomUuid(), addressOf(first));
+
+        assertThatCode(() ->
+                        MembershipCheck.check(
+                                new InitialMembership("ours", List.of(lost)),
+                                Uuid.randomUuid(),
+                                List.of(new QuorumMember(1, lost.directoryId(), lost.address())),
+                                List.of(lost.address()),
+                                channels))
+                .doesNotThrowAnyException();
+    }
+
+    @Test
+    void aSecondClusterNeitherAdmitsNorRejectsAMemberOfTheFormerOne() {
+        var first = port();
+        serveAsLeader(first, "same");
+        var lost = new ClusterPeer(1, Uuid.randomUuid(), addressOf(first));
+        var request =
+                JoinRequest.newBuilder()
+                        .setClusterId("same")
+                        .setInitialMembership(
+                                MembershipCodec.of(new InitialMembership("same", List.of(lost))))
+                        .setDirectoryId(ProtoValues.toProto(Uuid.randomUuid()))
+                        .setNodeId(2)
+                        .setAddress(MembershipCodec.of(addressOf(port())))
+                        .setFeatureLevel(FeatureLevel.NEWEST)
+                        .setReady(true)
+                        .build();
+
+        var response =
+                MembershipGrpc.newBlockingStub(channels.to(lost.address())).joinCluster(request);
+
+        assertThat(response.getRetryLater()).contains("bootstrapped separately");
+    }
+
+    @Test
     void theMembershipCheckDoesNotWaitForNodesThatAreDown() {
         var unreachable = new HostPort("127.0.0.1", addressOf(port()).port() + 1);
         var self = Uuid.randomUuid();
 
         MembershipCheck.check(
-                new InitialMembership("ours", List.of()), self, List.of(unreachable), channels);
+                new InitialMembership("ours", List.of()),
+                self,
+                List.of(),
+                List.of(unreachable),
+                channels);
 
         assertThat(self).isNotNull();
     }

@@ -6,6 +6,8 @@ import io.moldau.broker.config.NodeRole;
 import io.moldau.broker.config.definition.ClusterSettings;
 import io.moldau.broker.internode.PeerProtectionPlan;
 import io.moldau.broker.kafkaimport.PendingImport;
+import io.moldau.env.Clock;
+import io.moldau.env.DaemonThreads;
 import io.moldau.env.HostPort;
 import io.moldau.peer.PeerChannels;
 import io.moldau.peer.PeerServer;
@@ -21,9 +23,11 @@ import io.moldau.quorum.bootstrap.ClusterPeer;
 import io.moldau.quorum.bootstrap.DiscoveryResponse;
 import io.moldau.quorum.bootstrap.InitialMembership;
 import io.moldau.quorum.bootstrap.JoinAttempt;
+import io.moldau.quorum.bootstrap.KnownProgressRecorder;
 import io.moldau.quorum.bootstrap.MembershipCheck;
 import io.moldau.quorum.bootstrap.MembershipService;
 import io.moldau.quorum.bootstrap.QuorumMonitor;
+import io.moldau.quorum.bootstrap.SecondClusterCheck;
 import io.moldau.quorum.bootstrap.StoredMembership;
 import io.moldau.quorum.bootstrap.StoredMembership.NodeMembership;
 import java.io.IOException;
@@ -67,6 +71,7 @@ final class ClusterMembership implements AutoCloseable {
     private final boolean isRejoining;
     private final Set<Integer> initialNodes;
     private final RollbackCheck rollbackCheck;
+    private final SecondClusterCheck secondClusterCheck;
     private final Consumer<String> onQuorumProblem;
     private final Deque<AutoCloseable> components = new ArrayDeque<>();
 
@@ -77,6 +82,7 @@ final class ClusterMembership implements AutoCloseable {
     private volatile MetadataQuorum quorum;
     private volatile ClusterPeer self;
     private @Nullable QuorumMonitor monitor;
+    private @Nullable KnownProgressRecorder recorder;
 
     /// The ids that the node's data directories or settings require.
     private record RequiredIds(OptionalInt nodeId, Optional<String> clusterId) {}
@@ -90,7 +96,6 @@ final class ClusterMembership implements AutoCloseable {
             CompletableFuture<String> failure,
             Consumer<String> onQuorumProblem) {
         var identity = directories.identity();
-        this.rollbackCheck = new RollbackCheck(plan, directories.metadataMayBeCopy());
         this.isRejoining = plan.data().recovery().rejoining();
         this.initialNodes =
                 plan.data().pendingImport().map(PendingImport::initialNodes).orElse(Set.of());
@@ -104,6 +109,13 @@ final class ClusterMembership implements AutoCloseable {
         this.directory = config.quorumDir();
         var quorumIdentity = identityOf(directory);
         this.directoryId = quorumIdentity.directoryId();
+        this.rollbackCheck = new RollbackCheck(plan, directories, directoryId);
+        this.secondClusterCheck =
+                new SecondClusterCheck(
+                        directory,
+                        Clock.system(),
+                        task -> DaemonThreads.named("second-cluster-check").start(task),
+                        failure::complete);
         this.hasMetadata = quorumIdentity.clusterId() != null;
         this.stored = loadMembership(directory, directoryId);
         var nodeId =
@@ -184,6 +196,7 @@ final class ClusterMembership implements AutoCloseable {
     }
 
     private void start() {
+        secondClusterCheck.checkNotStopped();
         boolean isMember = stored.membership().isPresent();
         if (isMember || settings.listenRequired()) {
             openPort();
@@ -194,10 +207,21 @@ final class ClusterMembership implements AutoCloseable {
         } else if (!settings.join().isEmpty()) {
             discoverOrBootstrap();
         }
+        if (!hasMetadata && isOnlyInitialVoter()) {
+            secondClusterCheck.onBootstrapped();
+        }
         startQuorum();
         if (summary().nodeIds().size() == 1) {
             plan.errorIfAlone().ifPresent(error -> LOGGER.atError().log(error));
         }
+    }
+
+    private boolean isOnlyInitialVoter() {
+        return stored.membership()
+                .map(membership -> membership.initialMembership().voters())
+                .map(voters ->
+                        voters.size() == 1 && voters.getFirst().directoryId().equals(directoryId))
+                .orElse(true);
     }
 
     private void openPort() {
@@ -223,8 +247,13 @@ final class ClusterMembership implements AutoCloseable {
                         .orElseGet(() ->
                                 new InitialMembership(
                                         identityOf(directory).clusterId(), List.of()));
+        var identity = identityOf(directory);
+        var known =
+                Stream.of(identity.voters(), identity.observers(), members(cluster.voters()))
+                        .flatMap(List::stream)
+                        .toList();
         MembershipCheck.check(
-                cluster, directoryId, localAddress.joinAddresses(), link.get().channels());
+                cluster, directoryId, known, localAddress.joinAddresses(), link.get().channels());
     }
 
     /// Discovers an existing cluster, or bootstraps one with the other nodes.
@@ -274,6 +303,7 @@ final class ClusterMembership implements AutoCloseable {
         quorum = addComponent(MetadataQuorum.start(quorumConfig(), this::onQuorumOpened));
         if (monitor != null) {
             addComponent(monitor).onCaughtUp(); // It must also close before the quorum.
+            addComponent(recorder).onCaughtUp();
         }
         quorum.onFailure(failure::complete);
         openMembership();
@@ -303,6 +333,8 @@ final class ClusterMembership implements AutoCloseable {
                                     onQuorumProblem,
                                     failure::complete));
             monitor.start();
+            recorder = addComponent(rollbackCheck.recorder(opened));
+            recorder.start();
         }
     }
 
@@ -326,7 +358,7 @@ final class ClusterMembership implements AutoCloseable {
                 Optional.of(self.address()),
                 new DiscoveryResponse.Formed(
                         initialMembership(), members, running != null && running.isLeader()),
-                running == null ? List.of() : RollbackCheck.progressIn(running));
+                rollbackCheck.progress(running));
     }
 
     /// Returns the cluster's initial membership. For a node that started standalone, that is the
@@ -359,7 +391,10 @@ final class ClusterMembership implements AutoCloseable {
                 new QuorumConfig.Timeouts(
                         config.getLong(ClusterSettings.CONTROLLER_QUORUM_ELECTION_TIMEOUT_MS),
                         config.getLong(ClusterSettings.QUORUM_STALL_TIMEOUT_MS));
-        var base = QuorumConfig.of(directory, self.nodeId()).withTimeouts(timeouts);
+        var base =
+                QuorumConfig.of(directory, self.nodeId())
+                        .withTimeouts(timeouts)
+                        .withGuard(rollbackCheck.guard(failure::complete));
         var group =
                 membership
                         .map(this::groupOf)
@@ -388,11 +423,13 @@ final class ClusterMembership implements AutoCloseable {
 
     private void openMembership() {
         if (service != null) {
+            var cluster = initialMembership();
+            var members = new QuorumMembers(quorum, self);
             service.open(
                     new MembershipService.ClusterContext(
-                            initialMembership(),
-                            new QuorumMembers(quorum, self),
-                            this::persistMembership));
+                            cluster, members, this::persistMembership));
+            service.onExpectedMember(
+                    expected -> secondClusterCheck.onExpected(expected, cluster, members.all()));
         }
     }
 
@@ -432,6 +469,7 @@ final class ClusterMembership implements AutoCloseable {
         openMembership();
         startMonitor(quorum);
         monitor.onCaughtUp();
+        recorder.onCaughtUp();
         return link;
     }
 

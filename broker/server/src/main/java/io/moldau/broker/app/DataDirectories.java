@@ -14,6 +14,7 @@ import io.moldau.env.PinnedDisk;
 import io.moldau.log.DirectoryInUseException;
 import io.moldau.log.LogDirectory;
 import io.moldau.metadata.ClusterImage;
+import io.moldau.quorum.bootstrap.DirectoryHistory;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -50,6 +51,7 @@ final class DataDirectories implements AutoCloseable {
     private final DataInspection inspection;
     private AssignedReplicas assigned = AssignedReplicas.inMemory();
     private Optional<DirectoryGeneration> generation;
+    private volatile DirectoryHistory history;
     private final Map<Path, PinnedDisk> disks = new HashMap<>();
     private boolean registered;
     private boolean hasUnreportedLoss;
@@ -63,6 +65,8 @@ final class DataDirectories implements AutoCloseable {
         this.clock = clock;
         this.inspection = inspection;
         this.generation = inspection.generation();
+        this.history =
+                generation.map(DirectoryGeneration::history).orElse(DirectoryHistory.UNKNOWN);
     }
 
     /// Creates missing directories and locks all directories.
@@ -152,7 +156,7 @@ final class DataDirectories implements AutoCloseable {
         var own = generation.orElseThrow();
         var node = image.node(nodeId);
         if (node != null && node.directoryId().equals(own.metadataId())) {
-            registeredGeneration = DirectoryGeneration.numberIn(node.incarnation());
+            registeredGeneration = DirectoryHistory.generationOf(node.incarnation());
             if (registeredGeneration > own.number()) {
                 onPossibleLoss(config.metadataDir(), "the node has run with a newer copy of it");
             }
@@ -358,10 +362,19 @@ final class DataDirectories implements AutoCloseable {
     /// Returns the incarnation id to register with. No earlier copy of the directories has its
     /// generation.
     Uuid newIncarnation() {
-        var next =
-                generation.orElseThrow().begin(disks.get(config.quorumDir()), registeredGeneration);
-        generation = Optional.of(next);
-        return next.newIncarnation();
+        var current = generation.orElseThrow();
+        var next = current.beginRegistration(disks.get(config.quorumDir()), registeredGeneration);
+        if (next.isEmpty()) {
+            return DirectoryHistory.unlistedIncarnation(current.number());
+        }
+        generation = next;
+        history = next.get().history();
+        return history.incarnations().getLast();
+    }
+
+    /// Returns what the metadata directory has stored of the node's registrations. Thread-safe.
+    DirectoryHistory history() {
+        return history;
     }
 
     /// The cluster now knows whether the node has lost records, so the directories count as current

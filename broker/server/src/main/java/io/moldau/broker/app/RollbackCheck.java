@@ -3,42 +3,69 @@ package io.moldau.broker.app;
 import io.moldau.broker.config.BrokerConfig;
 import io.moldau.peer.PeerChannels;
 import io.moldau.quorum.MetadataQuorum;
+import io.moldau.quorum.PeerGuard;
 import io.moldau.quorum.QuorumIdentity;
 import io.moldau.quorum.QuorumMember;
+import io.moldau.quorum.StoredMetadata;
 import io.moldau.quorum.bootstrap.DiscoveryResponse.MemberProgress;
+import io.moldau.quorum.bootstrap.KnownProgress;
+import io.moldau.quorum.bootstrap.KnownProgressRecorder;
 import io.moldau.quorum.bootstrap.ProgressQuery;
+import io.moldau.quorum.bootstrap.RollbackGuard;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.apache.kafka.common.Uuid;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// Keeps a node whose metadata was rolled back out of the quorum. It has forgotten votes and
 /// entries that it has acknowledged, so it could help to elect a leader that lacks them. If all of
 /// its directories are from the same copy, only the other nodes can know.
+///
+/// The node asks those that are running before it starts its quorum, so that it changes nothing if
+/// they know. The [RollbackGuard] covers those that it meets later.
 final class RollbackCheck {
+    private static final Logger LOGGER = LoggerFactory.getLogger(RollbackCheck.class);
+
     private final BrokerConfig config;
     private final DataInspection data;
-    private final boolean mayBeCopy;
+    private final DataDirectories directories;
+    private final KnownProgress known;
 
-    /// @param mayBeCopy false if the metadata is certainly what the previous process has left
-    RollbackCheck(StartPlan plan, boolean mayBeCopy) {
+    RollbackCheck(StartPlan plan, DataDirectories directories, Uuid directoryId) {
         this.config = plan.cluster().config();
         this.data = plan.data();
-        this.mayBeCopy = mayBeCopy;
+        this.directories = directories;
+        this.known = new KnownProgress(config.quorumDir(), directoryId);
     }
 
-    /// Returns what this node knows of each registered member.
-    static List<MemberProgress> progressIn(MetadataQuorum quorum) {
-        var commitIndexes = quorum.commitIndexes();
-        return quorum.image().nodes().values().stream()
-                .map(node ->
-                        new MemberProgress(
-                                node.directoryId(),
-                                node.incarnation(),
-                                commitIndexes.getOrDefault(node.directoryId(), -1L)))
-                .toList();
+    /// Returns what this node knows of each other member.
+    ///
+    /// @param quorum null until the node has caught up
+    List<MemberProgress> progress(@Nullable MetadataQuorum quorum) {
+        if (quorum != null) {
+            known.update(quorum.image(), quorum.commitIndexes());
+        }
+        return known.all();
+    }
+
+    /// @param onRolledBack receives the message with which the node must stop
+    PeerGuard guard(Consumer<String> onRolledBack) {
+        return new RollbackGuard(
+                directories::history,
+                known::of,
+                evidence -> onRolledBack.accept(rejection(evidence)));
+    }
+
+    KnownProgressRecorder recorder(MetadataQuorum quorum) {
+        return new KnownProgressRecorder(known, quorum);
     }
 
     /// Must run before the quorum starts.
@@ -48,40 +75,45 @@ final class RollbackCheck {
         var others =
                 Stream.concat(self.voters().stream(), self.observers().stream())
                         .filter(member -> !member.directoryId().equals(self.directoryId()))
-                        .map(QuorumMember::address)
-                        .filter(Objects::nonNull)
                         .toList();
-        ProgressQuery.of(self.directoryId(), others, channels).forEach(this::check);
+        if (!known.load() && !others.isEmpty()) {
+            readRegistrations(self);
+        }
+        var addresses = others.stream().map(QuorumMember::address).filter(Objects::nonNull);
+        ProgressQuery.of(self.directoryId(), addresses.toList(), channels).forEach(this::check);
     }
 
-    private void check(MemberProgress known) {
-        long registered = DirectoryGeneration.numberIn(known.incarnation());
-        var stored = data.generation().filter(own -> own.number() < registered);
-        if (stored.isPresent()) {
-            throw rejected(
-                    "it has generation %s, but the node has run with generation %s"
-                            .formatted(stored.get().number(), registered));
-        }
+    /// For the first start after an upgrade. It is too slow for every start.
+    private void readRegistrations(QuorumIdentity self) {
         try {
-            if (mayBeCopy
-                    && known.commitIndex() > 0
-                    && !data.hasMetadataUpTo(known.commitIndex())) {
-                throw rejected(
-                        "its log ends before offset %s, which the node has acknowledged"
-                                .formatted(known.commitIndex()));
-            }
+            known.update(StoredMetadata.read(config.quorumDir(), self).image(), Map.of());
+        } catch (IOException | RuntimeException e) {
+            // The quorum reads the same files next, and reports what is wrong with them.
+            LOGGER.atDebug().setCause(e).log("cannot read the stored registrations");
+        }
+    }
+
+    private void check(MemberProgress progress) {
+        var evidence = directories.history().contradiction(progress, hasCommitted(progress));
+        if (evidence.isPresent()) {
+            throw StartupException.dataDirectory(rejection(evidence.get()));
+        }
+    }
+
+    private boolean hasCommitted(MemberProgress progress) {
+        try {
+            return !directories.metadataMayBeCopy() || data.hasMetadataUpTo(progress.commitIndex());
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
     }
 
-    private StartupException rejected(String evidence) {
+    private String rejection(String evidence) {
         var files =
                 config.logDirs().stream()
                         .map(directory -> directory.resolve(MetaProperties.FILE).toString())
                         .collect(Collectors.joining(" and "));
-        return StartupException.dataDirectory(
-                "the metadata in %s is an older copy, as after a restore from a backup or a snapshot (%s): put the current directories back. If they are lost, delete %s and %s, and start with --join; the node then joins as a new member and keeps its assigned replicas"
-                        .formatted(config.quorumDir(), evidence, config.quorumDir(), files));
+        return "the metadata in %s is an older copy, as after a restore from a backup or a snapshot (%s): put the current directories back. If they are lost, delete %s and %s, and start with --join; the node then joins as a new member and keeps its assigned replicas. If the other voters are not a majority, use moldau recover instead"
+                .formatted(config.quorumDir(), evidence, config.quorumDir(), files);
     }
 }

@@ -4,8 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.broker.disk.FaultyDisk;
 import io.moldau.env.PinnedDisk;
+import io.moldau.quorum.bootstrap.DirectoryHistory;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.apache.kafka.common.Uuid;
@@ -45,6 +47,30 @@ class DirectoryGenerationTest {
         for (var directory : List.of(quorum, a, b)) {
             assertThat(DirectoryGeneration.read(directory)).contains(generation(10));
         }
+    }
+
+    @Test
+    void storesItsLatestIncarnationsInOneSector() throws IOException {
+        var pinned = new PinnedDisk(disk, quorum);
+        var current = generation(1_000_000);
+
+        for (int i = 0; i < 20; i++) {
+            current = current.beginRegistration(pinned, 0).orElseThrow().advance(pinned, List.of());
+        }
+
+        assertThat(DirectoryGeneration.read(quorum)).contains(current);
+        assertThat(current.incarnations()).hasSize(16).doesNotHaveDuplicates();
+        assertThat(Files.size(quorum.resolve(DirectoryGeneration.FILE))).isLessThan(512);
+    }
+
+    @Test
+    void listsNoEarlierIncarnationAfterItHasCaughtUpWithALaterOne() {
+        var pinned = new PinnedDisk(disk, quorum);
+        var copy = generation(1).beginRegistration(pinned, 0).orElseThrow();
+
+        var caughtUp = copy.beginRegistration(pinned, 7).orElseThrow();
+
+        assertThat(caughtUp.incarnations()).map(DirectoryHistory::generationOf).containsExactly(8L);
     }
 
     @Test
