@@ -114,6 +114,8 @@ public final class MembershipService extends MembershipGrpc.MembershipImplBase {
             return MembershipGrpc.newBlockingStub(channels.to(leader.get()))
                     .withDeadlineAfter(CHANGE_TIMEOUT_MS, TimeUnit.MILLISECONDS)
                     .joinCluster(request.toBuilder().setForwarded(true).build());
+        } catch (IllegalStateException channelsClosed) {
+            return retryLater("the node is stopping");
         } catch (StatusRuntimeException unreachable) {
             LOGGER.atDebug().setCause(unreachable).log("quorum leader did not respond");
             return retryLater("the quorum leader at %s did not respond".formatted(leader.get()));
