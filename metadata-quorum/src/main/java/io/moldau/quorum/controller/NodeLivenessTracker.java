@@ -199,8 +199,13 @@ final class NodeLivenessTracker {
         deadlines.put(target.nodeId(), new Deadline(deadline.nodeEpoch(), atMs));
         fenceExpired(nowMs, effects);
         // The port of a killed process keeps accepting connections, or ignores them, until the
-        // operating system has cleaned the process up.
-        boolean mayBeTerminating = target.sessionFailed() || result == Reachability.TIMED_OUT;
+        // operating system has cleaned the process up. A controller that shuts down closes its port
+        // only after its successor's first probe, and may never open a session there.
+        var node = image.node(target.nodeId());
+        boolean mayBeTerminating =
+                target.sessionFailed()
+                        || result == Reachability.TIMED_OUT
+                        || (node != null && node.shuttingDown());
         if (result != Reachability.REFUSED && mayBeTerminating && nowMs + PROBE_RETRY_MS < atMs) {
             probe(target, PROBE_RETRY_MS, effects);
         }

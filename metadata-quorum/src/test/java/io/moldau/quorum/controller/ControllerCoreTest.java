@@ -7,6 +7,7 @@ import io.moldau.metadata.ImageEdit;
 import io.moldau.metadata.Images;
 import io.moldau.metadata.Impairment;
 import io.moldau.metadata.MetadataCommand.AlterReassignments;
+import io.moldau.metadata.MetadataCommand.BeginControlledShutdown;
 import io.moldau.metadata.MetadataCommand.CreateTopic;
 import io.moldau.metadata.MetadataCommand.FenceNode;
 import io.moldau.metadata.MetadataCommand.UnfenceNode;
@@ -170,6 +171,20 @@ class ControllerCoreTest extends ControllerFixture {
         assertThat(isFenced(2)).isTrue();
         assertThat(isFenced(3)).isFalse();
         assertThat(partition().leader()).isEqualTo(3);
+    }
+
+    @Test
+    void aNewControllerFencesItsPredecessorAsSoonAsThatHasShutDown() {
+        var cluster = Images.cluster(3);
+        long epoch = Objects.requireNonNull(cluster.node(2)).nodeEpoch();
+        elected(Images.after(new BeginControlledShutdown(2, epoch), cluster));
+        step(new ProbeCompleted(effectsOf(Probe.class).getFirst().id(), Reachability.CONNECTED));
+        var again = effectsOf(Probe.class).getLast();
+
+        nowMs += again.delayMs();
+        step(new ProbeCompleted(again.id(), Reachability.REFUSED));
+
+        assertThat(isFenced(2)).isTrue();
     }
 
     @Test

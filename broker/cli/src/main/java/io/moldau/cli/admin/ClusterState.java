@@ -1,7 +1,9 @@
 package io.moldau.cli.admin;
 
 import io.moldau.cli.common.CliException;
+import io.moldau.cli.common.Lookups;
 import io.moldau.metadata.NodeEndpoint;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
@@ -15,6 +17,7 @@ import org.apache.kafka.clients.admin.RaftVoterEndpoint;
 import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartitionInfo;
+import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 
 /// A point-in-time description of the cluster's nodes, quorum and topics.
 ///
@@ -23,15 +26,26 @@ public record ClusterState(
         List<Node> nodes, QuorumInfo quorum, Collection<TopicDescription> topics) {
     private static final long CONTACT_TIMEOUT_MS = 3_000;
 
+    /// Omits a topic that is deleted between the requests.
     public static ClusterState describe(Admin admin) throws Exception {
+        var names = admin.listTopics(new ListTopicsOptions().listInternal(true)).names();
+        var cluster = describeNodes(admin);
+        var topics = new ArrayList<TopicDescription>();
+        for (var topic : admin.describeTopics(names.get()).topicNameValues().values()) {
+            Lookups.find(topic, UnknownTopicOrPartitionException.class).ifPresent(topics::add);
+        }
+        return new ClusterState(cluster.nodes(), cluster.quorum(), topics);
+    }
+
+    /// Returns a description without topics.
+    static ClusterState describeNodes(Admin admin) throws Exception {
         var cluster =
                 admin.describeCluster(new DescribeClusterOptions().includeFencedBrokers(true));
         var quorum = admin.describeMetadataQuorum().quorumInfo();
-        var names = admin.listTopics(new ListTopicsOptions().listInternal(true)).names().get();
         return new ClusterState(
                 cluster.nodes().get().stream().sorted(Comparator.comparingInt(Node::id)).toList(),
                 quorum.get(),
-                admin.describeTopics(names).allTopicNames().get().values());
+                List.of());
     }
 
     /// Returns the brokers and the controller-only nodes, ordered by id.

@@ -6,6 +6,7 @@ import io.moldau.cli.balance.BalancerClient;
 import io.moldau.cli.common.AdminCommand;
 import io.moldau.cli.common.CliException;
 import io.moldau.cli.common.CommandGroup;
+import io.moldau.cli.common.Lookups;
 import io.moldau.cli.text.Table;
 import io.moldau.metadata.BalancerCommand;
 import io.moldau.metadata.BalancerImage;
@@ -16,6 +17,7 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.RaftVoterEndpoint;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.errors.RetriableException;
+import org.apache.kafka.common.errors.VoterNotFoundException;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -38,6 +40,11 @@ import picocli.CommandLine.Parameters;
 public final class NodesCommand extends CommandGroup {
     private static final int REMOVAL_ATTEMPTS_MAX = 20;
     private static final Duration REMOVAL_BACKOFF = Duration.ofMillis(250);
+
+    /// Longer than a quorum election and the default session timeout together.
+    private static final Duration FENCING_TIMEOUT = Duration.ofSeconds(5);
+
+    private static final Duration FENCING_POLL_INTERVAL = Duration.ofMillis(250);
 
     @Command(
             name = "list",
@@ -137,14 +144,14 @@ public final class NodesCommand extends CommandGroup {
         @Override
         protected void run(Admin admin) throws Exception {
             var cluster = ClusterState.describe(admin);
-            var node = cluster.node(nodeId);
+            cluster.node(nodeId);
             long replicas = cluster.replicaCount(nodeId);
             if (!force && replicas > 0) {
                 throw CliException.failure(
                         "Node %s holds %s replicas: move them with moldau nodes drain %s first, or add --force."
                                 .formatted(nodeId, replicas, nodeId));
             }
-            if (!force && !node.isFenced()) {
+            if (!force && !isStopped(admin, nodeId, System.nanoTime())) {
                 throw CliException.failure(
                         "Node %s is running and would register again: stop it first, or add --force."
                                 .formatted(nodeId));
@@ -229,7 +236,8 @@ public final class NodesCommand extends CommandGroup {
             if (oldId == newId) {
                 throw CliException.usage("OLD and NEW must be different nodes.");
             }
-            var old = cluster.node(oldId);
+            long startNanos = System.nanoTime();
+            cluster.node(oldId);
             var replacement = cluster.node(newId);
             if (replacement.isFenced()) {
                 throw CliException.failure(
@@ -243,14 +251,28 @@ public final class NodesCommand extends CommandGroup {
                 var request = new BalancerImage.Drain(oldId, newId, false, acceptDataLoss);
                 drain(admin, cluster, request, true);
             }
-            if (old.isFenced()) {
+            boolean isStopped = isStopped(admin, oldId, startNanos);
+            if (isStopped) {
                 removeNode(admin, cluster, oldId);
             }
-            var ending =
-                    old.isFenced() ? ", which was removed" : "; stop the old node and remove it";
+            var ending = isStopped ? ", which was removed" : "; stop the old node and remove it";
             printStatus(
                     "Node %s has taken over %s replicas from node %s%s."
                             .formatted(newId, replicas, oldId, ending));
+        }
+    }
+
+    /// Returns true once the cluster has fenced the node. A node that stopped just before
+    /// `sinceNanos` counts as alive until the controller, which may first have to be elected, has
+    /// noticed that.
+    private static boolean isStopped(Admin admin, int nodeId, long sinceNanos) throws Exception {
+        while (true) {
+            boolean isLast = System.nanoTime() - sinceNanos > FENCING_TIMEOUT.toNanos();
+            boolean isFenced = ClusterState.describeNodes(admin).node(nodeId).isFenced();
+            if (isFenced || isLast) {
+                return isFenced;
+            }
+            Thread.sleep(FENCING_POLL_INTERVAL);
         }
     }
 
@@ -274,7 +296,9 @@ public final class NodesCommand extends CommandGroup {
     private static void removeNode(Admin admin, ClusterState cluster, int nodeId) throws Exception {
         var voter = cluster.voter(nodeId);
         if (voter.isPresent()) {
-            admin.removeRaftVoter(nodeId, voter.get().replicaDirectoryId()).all().get();
+            // The controller may have demoted it meanwhile, or the client has retried the request.
+            var demotion = admin.removeRaftVoter(nodeId, voter.get().replicaDirectoryId()).all();
+            var _ = Lookups.find(demotion.thenApply(_ -> true), VoterNotFoundException.class);
         }
         // A running node restarts its quorum member after the demotion, and rejects requests
         // meanwhile.

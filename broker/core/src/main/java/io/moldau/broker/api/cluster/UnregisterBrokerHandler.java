@@ -3,6 +3,7 @@ package io.moldau.broker.api.cluster;
 import io.moldau.broker.api.MetadataAccess;
 import io.moldau.broker.api.RequestContext;
 import io.moldau.broker.api.RequestHandler;
+import io.moldau.broker.api.cluster.VoterChanges.Result;
 import io.moldau.metadata.MetadataCommand.UnregisterNode;
 import io.moldau.metadata.Outcome;
 import java.util.concurrent.CompletableFuture;
@@ -17,6 +18,8 @@ import org.apache.kafka.common.protocol.Errors;
 /// its partitions until they are reassigned.
 public record UnregisterBrokerHandler(MetadataAccess metadata, VoterChanges changes)
         implements RequestHandler<UnregisterBrokerRequestData, UnregisterBrokerResponseData> {
+    private static final int ATTEMPTS = 3;
+
     @Override
     public CompletableFuture<UnregisterBrokerResponseData> handle(
             RequestContext context, UnregisterBrokerRequestData request) {
@@ -27,12 +30,33 @@ public record UnregisterBrokerHandler(MetadataAccess metadata, VoterChanges chan
                     Errors.BROKER_ID_NOT_REGISTERED,
                     "Node %s is not registered.".formatted(nodeId));
         }
-        return changes.removeMember(nodeId)
+        return removeMember(nodeId, ATTEMPTS)
                 .thenCompose(result ->
                         result.error() == Errors.NONE
                                 ? metadata.submit(new UnregisterNode(nodeId))
                                         .thenApply(outcome -> response(request, outcome))
                                 : reject(request, result.error(), result.message()));
+    }
+
+    /// The removed node may have been the controller until a moment ago. Kafka's admin client
+    /// retries this request only after `REQUEST_TIMED_OUT`, so `NOT_CONTROLLER` is never returned.
+    private CompletableFuture<Result> removeMember(int nodeId, int attempts) {
+        return changes.removeMember(nodeId)
+                .thenCompose(result -> {
+                    if (result.error() == Errors.NOT_CONTROLLER && attempts > 1) {
+                        // The barrier completes once a leader commits.
+                        return metadata.barrier()
+                                .thenCompose(_ -> removeMember(nodeId, attempts - 1));
+                    }
+                    return CompletableFuture.completedFuture(
+                            switch (result.error()) {
+                                case NOT_CONTROLLER ->
+                                        new Result(Errors.REQUEST_TIMED_OUT, result.message());
+                                // The leader has already removed it.
+                                case VOTER_NOT_FOUND -> new Result(Errors.NONE, "");
+                                default -> result;
+                            });
+                });
     }
 
     private UnregisterBrokerResponseData response(

@@ -6,9 +6,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.broker.api.HandlerFixture;
 import io.moldau.broker.api.cluster.VoterChanges.Result;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.AddRaftVoterRequestData;
@@ -27,11 +29,13 @@ class VoterHandlersTest {
     /// Records the calls and returns a preset result.
     private static final class RecordingQuorum implements VoterChanges {
         private final List<String> calls = new ArrayList<>();
+        private final Queue<Result> firstResults = new ArrayDeque<>();
         private Result result = DONE;
 
         private CompletableFuture<Result> recordCall(String call) {
             calls.add(call);
-            return CompletableFuture.completedFuture(result);
+            return CompletableFuture.completedFuture(
+                    firstResults.isEmpty() ? result : firstResults.remove());
         }
 
         @Override
@@ -118,6 +122,37 @@ class VoterHandlersTest {
         // then
         assertThat(error(response.errorCode())).isEqualTo(Errors.INVALID_REQUEST);
         assertThat(fixture.image().node(2)).isNotNull();
+    }
+
+    private Errors unregisterNode2() {
+        fixture.store.withNode(2).fence(2);
+        var handler = new UnregisterBrokerHandler(fixture.metadata, quorum);
+        return error(
+                call(handler, 0, new UnregisterBrokerRequestData().setBrokerId(2)).errorCode());
+    }
+
+    @Test
+    void unregistrationContinuesAfterAnElection() {
+        quorum.firstResults.add(new Result(Errors.NOT_CONTROLLER, ""));
+
+        assertThat(unregisterNode2()).isEqualTo(Errors.NONE);
+        assertThat(fixture.image().node(2)).isNull();
+    }
+
+    @Test
+    void unregistrationWithoutAControllerFailsWithTheErrorThatClientsRetry() {
+        quorum.result = new Result(Errors.NOT_CONTROLLER, "");
+
+        assertThat(unregisterNode2()).isEqualTo(Errors.REQUEST_TIMED_OUT);
+        assertThat(fixture.image().node(2)).isNotNull();
+    }
+
+    @Test
+    void aNodeThatHasJustLeftTheQuorumIsUnregistered() {
+        quorum.result = new Result(Errors.VOTER_NOT_FOUND, "");
+
+        assertThat(unregisterNode2()).isEqualTo(Errors.NONE);
+        assertThat(fixture.image().node(2)).isNull();
     }
 
     @Test
