@@ -59,7 +59,7 @@ final class AdminFaultInjector {
 
     /// Waits for the response. Returns an empty string on success, and otherwise a short
     /// description of the error.
-    private static String outcome(KafkaFuture<?> future) throws InterruptedException {
+    static String outcome(KafkaFuture<?> future) throws InterruptedException {
         try {
             future.get(RESPONSE_TIMEOUT_MS, TimeUnit.MILLISECONDS);
             return "";
@@ -195,7 +195,7 @@ final class AdminFaultInjector {
         }
     }
 
-    private static List<QuorumInfo.ReplicaState> voters(ClusterMonitor monitor) {
+    static List<QuorumInfo.ReplicaState> voters(ClusterMonitor monitor) {
         return ClusterMonitor.awaitResult(monitor.admin().describeMetadataQuorum().quorumInfo())
                 .map(QuorumInfo::voters)
                 .orElseGet(List::of);

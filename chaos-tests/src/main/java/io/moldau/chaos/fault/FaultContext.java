@@ -30,6 +30,7 @@ public final class FaultContext {
     private final Optional<S3Server> store;
     private final CountDownLatch stopped = new CountDownLatch(1);
     private final Set<Integer> reserved = new HashSet<>();
+    private final MemberChangeCounts memberChanges = new MemberChangeCounts();
 
     /// The faults that can be injected into clients.
     @FunctionalInterface
@@ -88,6 +89,10 @@ public final class FaultContext {
 
     LivenessCheck liveness() {
         return liveness;
+    }
+
+    public MemberChangeCounts memberChanges() {
+        return memberChanges;
     }
 
     /// Signals the end of the run. Active faults are reverted immediately.

@@ -45,6 +45,12 @@ final class FaultInjectors {
             case RACK_LOSS -> MachineFaultInjector::loseRack;
             case STORE_STOP -> StoreFaultInjector::stop;
             case STORE_PAUSE -> StoreFaultInjector::pause;
+            case GROW -> MemberFaultInjector.of(MemberFaultInjector::grow);
+            case SHRINK -> MemberFaultInjector.of(MemberFaultInjector::shrink);
+            case REPLACE_NODE -> MemberFaultInjector.of(MemberFaultInjector::replaceNode);
+            case REPLACE_DISK -> MemberFaultInjector.of(MemberFaultInjector::replaceDisk);
+            case SWAP_VOTER -> MemberFaultInjector.of(MemberFaultInjector::swapVoter);
+            case VOTER_LOSS -> MemberFaultInjector.of(MemberFaultInjector::loseVoter);
         };
     }
 

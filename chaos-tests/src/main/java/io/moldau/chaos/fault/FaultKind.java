@@ -107,7 +107,25 @@ public enum FaultKind {
     STORE_STOP(Family.STORE, 1_000, 12_000),
 
     /// Pauses the S3 server of a tiered run, so that its requests get no response.
-    STORE_PAUSE(Family.STORE, 1_000, 15_000);
+    STORE_PAUSE(Family.STORE, 1_000, 15_000),
+
+    /// Adds two nodes, and later drains and removes them.
+    GROW(Family.MEMBERS, 1_000, 4_000),
+
+    /// Drains and removes a node, which later joins again with an empty disk.
+    SHRINK(Family.MEMBERS, 0, 2_000),
+
+    /// Kills a node and replaces it with a new one.
+    REPLACE_NODE(Family.MEMBERS, 0, 2_000),
+
+    /// Kills a node and starts it with an empty disk, as a new member.
+    REPLACE_DISK(Family.MEMBERS, 0, 0),
+
+    /// Promotes an observer and demotes a voter.
+    SWAP_VOTER(Family.MEMBERS, 0, 2_000),
+
+    /// Kills a voter until the controller has replaced it, and then starts it with its data.
+    VOTER_LOSS(Family.MEMBERS, 0, 2_000);
 
     private static final Map<String, String> LEGACY_LABELS =
             Map.of(
@@ -138,7 +156,11 @@ public enum FaultKind {
         AVAILABILITY,
 
         /// The S3 server of a tiered run.
-        STORE
+        STORE,
+
+        /// The members of the cluster, during network partitions. No other fault may stop a process
+        /// or move a replica meanwhile.
+        MEMBERS
     }
 
     FaultKind(Family family, long durationMsMin, long durationMsMax) {
@@ -162,7 +184,10 @@ public enum FaultKind {
     /// Returns true if the fault needs a healthy cluster, so that no process may be down for
     /// another reason.
     boolean requiresAllProcesses() {
-        return family == Family.DISK || family == Family.AVAILABILITY || this == ROLLING;
+        return family == Family.DISK
+                || family == Family.AVAILABILITY
+                || family == Family.MEMBERS
+                || this == ROLLING;
     }
 
     /// Returns true if the fault makes processes or replicas unavailable.
@@ -170,6 +195,7 @@ public enum FaultKind {
         return family == Family.PROCESS
                 || family == Family.DISK
                 || family == Family.AVAILABILITY
+                || family == Family.MEMBERS
                 || this == REASSIGN
                 || this == BALANCE
                 || this == VOTERS;
@@ -215,6 +241,14 @@ public enum FaultKind {
         return LEGACY_LABELS.getOrDefault(label, label);
     }
 
+    /// Returns the kinds of a run that names none. The member faults take up to a minute each, and
+    /// would leave little time for the others.
+    public static Set<FaultKind> defaults() {
+        var kinds = EnumSet.allOf(FaultKind.class);
+        kinds.removeIf(kind -> kind.family == Family.MEMBERS);
+        return kinds;
+    }
+
     /// @param labels the names of fault kinds, or of families such as `links` and `disks`
     /// @throws IllegalArgumentException if a name is unknown; the message lists the valid names
     public static Set<FaultKind> of(List<String> labels) {
@@ -245,6 +279,7 @@ public enum FaultKind {
             case DISK -> "disks";
             case AVAILABILITY -> "availability";
             case STORE -> "store";
+            case MEMBERS -> "members";
         };
     }
 

@@ -123,6 +123,7 @@ public final class FaultSchedule {
     private static boolean excludes(FaultKind one, FaultKind other) {
         return (one.family() == Family.AVAILABILITY && other.affectsNodes())
                 || (one.family() == Family.STORE && other.family() == Family.STORE)
+                || (one.family() == Family.MEMBERS && other.changesAssignments())
                 || (one == FaultKind.FULL_RESTORE && other.changesAssignments());
     }
 
@@ -171,6 +172,8 @@ public final class FaultSchedule {
                             RACK_LOSS,
                             FULL_RESTORE ->
                             List.of(FaultTarget.CONTROLLER, FaultTarget.FOLLOWER);
+                    case SHRINK, REPLACE_NODE, REPLACE_DISK, SWAP_VOTER, VOTER_LOSS ->
+                            List.of(FaultTarget.ONE, FaultTarget.CONTROLLER);
                     case ROLLING -> List.of(FaultTarget.ALL);
                     case REASSIGN,
                             ELECT,
@@ -183,7 +186,8 @@ public final class FaultSchedule {
                             LOG_DIR_SWAP,
                             LOG_DIR_ROLLBACK,
                             STORE_STOP,
-                            STORE_PAUSE ->
+                            STORE_PAUSE,
+                            GROW ->
                             List.of(FaultTarget.ONE);
                 };
         boolean allNodes =

@@ -10,6 +10,7 @@ import io.moldau.chaos.fault.FaultSchedule;
 import io.moldau.chaos.fault.LivenessCheck;
 import io.moldau.chaos.fault.Nemesis;
 import io.moldau.chaos.report.BackupTotals;
+import io.moldau.chaos.report.MemberTotals;
 import io.moldau.chaos.report.ReportPage;
 import io.moldau.chaos.report.RunReport;
 import io.moldau.chaos.run.ClusterControl;
@@ -67,6 +68,7 @@ public final class ChaosRun {
     private volatile boolean stopRequested;
     private volatile FaultContext faultContext;
     private int plannedFaults;
+    private Optional<MemberTotals> memberTotals = Optional.empty();
 
     /// @param out receives the progress output
     public ChaosRun(ChaosRunConfig config, PrintWriter out) {
@@ -144,6 +146,15 @@ public final class ChaosRun {
                                     cluster.store().map(RunStore::server));
                     injectFaults(cluster.nodes(), monitor, liveness, progress);
                     probeOutages = probe.outages();
+                }
+                if (config.changesMembers()) {
+                    memberTotals =
+                            Optional.of(
+                                    FinalMemberCheck.run(
+                                            (ManagedCluster) cluster.nodes(),
+                                            monitor,
+                                            faultContext.memberChanges(),
+                                            message -> reportProblem(progress, message)));
                 }
                 progress.print("all faults reverted; reading all records back");
                 result =
@@ -244,11 +255,12 @@ public final class ChaosRun {
         }
     }
 
-    /// Omits the faults that would be skipped until the upgrade is finalized, unless there are no
-    /// others.
+    /// Omits the faults that would be skipped until the upgrade is finalized, and those that an
+    /// earlier version may not survive, unless there are no others.
     private static Set<FaultKind> duringUpgrade(Set<FaultKind> kinds) {
         var others = EnumSet.copyOf(kinds);
         others.removeIf(kind -> kind.family() == FaultKind.Family.AVAILABILITY);
+        others.removeIf(kind -> kind.family() == FaultKind.Family.MEMBERS);
         return others.isEmpty() ? kinds : others;
     }
 
@@ -407,6 +419,7 @@ public final class ChaosRun {
                 config.workloads().stream().map(kind -> kind.label()).sorted().toList(),
                 skipped,
                 cluster.store().flatMap(RunStore::totals),
-                backups);
+                backups,
+                memberTotals);
     }
 }

@@ -52,6 +52,11 @@ public record ChaosRunConfig(
         overrides = List.copyOf(overrides);
     }
 
+    boolean changesMembers() {
+        return target.isEmpty()
+                && faults.stream().anyMatch(kind -> kind.family() == FaultKind.Family.MEMBERS);
+    }
+
     boolean hasBackups() {
         return maxRestores > 0;
     }

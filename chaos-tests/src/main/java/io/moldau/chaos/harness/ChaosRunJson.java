@@ -4,6 +4,7 @@ import io.moldau.broker.text.Json;
 import io.moldau.chaos.check.HistoryCheckResult.UnavailableInterval;
 import io.moldau.chaos.fault.FaultKind;
 import io.moldau.chaos.report.BackupTotals;
+import io.moldau.chaos.report.MemberTotals;
 import io.moldau.chaos.report.RunReport;
 import io.moldau.chaos.report.TieredTotals;
 import io.moldau.chaos.timeline.FaultSpan;
@@ -57,6 +58,7 @@ final class ChaosRunJson {
         fields.put("isrRecovery", result.recoveries());
         info.tiered().ifPresent(totals -> fields.put("tiered", fieldsOf(totals)));
         info.backups().ifPresent(totals -> fields.put("backups", fieldsOf(totals)));
+        info.members().ifPresent(totals -> fields.put("memberChanges", fieldsOf(totals)));
         fields.put("problems", report.problems());
         fields.put("skipped", info.skipped());
         fields.put("replay", info.replay());
@@ -74,6 +76,15 @@ final class ChaosRunJson {
         fields.put("bytes", totals.bytes());
         fields.put("remoteOffsets", totals.remoteOffsets());
         fields.put("offsets", totals.offsets());
+        return fields;
+    }
+
+    private static Map<String, Object> fieldsOf(MemberTotals totals) {
+        var fields = new LinkedHashMap<String, Object>();
+        fields.put("completed", totals.completed());
+        fields.put("failedAttempts", totals.failedAttempts());
+        fields.put("voters", totals.voters());
+        fields.put("observers", totals.observers());
         return fields;
     }
 

@@ -3,6 +3,7 @@ package io.moldau.chaos.harness;
 import io.moldau.chaos.agent.DiskImpairer;
 import io.moldau.chaos.fault.FaultKind;
 import io.moldau.chaos.fault.FaultKind.Family;
+import io.moldau.chaos.fault.MemberFaultInjector;
 import io.moldau.chaos.run.ClusterControl;
 import io.moldau.chaos.run.ClusterMonitor;
 import io.moldau.chaos.run.ExternalCluster;
@@ -82,6 +83,10 @@ record ClusterUnderTest(
                         : Optional.<RunBackups>empty();
         var settings = settings(store, backups);
         backups.ifPresent(_ -> settings.addAll(RunBackups.SCHEDULE));
+        if (config.faults().contains(FaultKind.VOTER_LOSS)) {
+            long ms = MemberFaultInjector.REPLACE_VOTER_AFTER.toMillis();
+            settings.add("quorum.voter.replace.after.ms=" + ms);
+        }
         settings.addAll(config.overrides());
         boolean needsSmallDisk = config.faults().contains(FaultKind.DISK_FULL);
         var nodes =
@@ -90,10 +95,12 @@ record ClusterUnderTest(
                                 config.upgradeFrom().orElse(config.executable()),
                                 Files.createDirectories(baseDirectory).toRealPath(),
                                 config.nodes(),
+                                config.changesMembers() ? MemberFaultInjector.SPARE_NODES : 0,
                                 settings,
                                 needsSmallDisk ? diskMb(config) : 0,
                                 config.faults().contains(FaultKind.RACK_LOSS),
                                 security.map(RunSecurity::nodeArguments).orElse(List.of())));
+        nodes.spareIds().forEach(id -> nodes.replaceExecutable(id, config.executable()));
         return new ClusterUnderTest(
                 nodes, "Moldau " + BuildInfo.version(), baseDirectory, security, store, backups);
     }
@@ -117,6 +124,7 @@ record ClusterUnderTest(
                         config.executable(),
                         Files.createDirectories(home).toRealPath(),
                         size,
+                        0,
                         settings,
                         0,
                         false,

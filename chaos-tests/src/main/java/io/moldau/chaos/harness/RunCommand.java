@@ -14,7 +14,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumMap;
-import java.util.EnumSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
@@ -88,13 +87,14 @@ public final class RunCommand implements Callable<Integer> {
             paramLabel = "FAULT",
             description = {
                 "Inject only these faults, by name or by family (processes, links, admin, clients,"
-                        + " disks, availability, store):",
+                        + " disks, availability, store, members; default: all except members):",
                 "kill, fast-restart, term, rolling, pause, clock, partition-one-way, partition,"
                         + " isolate, delay, throttle, blackhole, reset, voters, reassign, elect,"
                         + " balance, client-crash, truncate, flip-bits, stale-log, delete-index,"
                         + " power-loss, disk-loss, disk-full, disk-hang, log-dir-hang,"
                         + " metadata-hang, disk-slow, disk-nearly-full, full-restore, disk-swap,"
-                        + " log-dir-swap, log-dir-rollback, slow-node, vanish, rack-loss, store-stop, store-pause."
+                        + " log-dir-swap, log-dir-rollback, slow-node, vanish, rack-loss, store-stop, store-pause,"
+                        + " grow, shrink, replace-node, replace-disk, swap-voter, voter-loss."
             })
     private List<String> faults = List.of();
 
@@ -408,7 +408,7 @@ public final class RunCommand implements Callable<Integer> {
     private Set<FaultKind> faults() {
         Set<FaultKind> kinds;
         try {
-            kinds = faults.isEmpty() ? EnumSet.allOf(FaultKind.class) : FaultKind.of(faults);
+            kinds = faults.isEmpty() ? FaultKind.defaults() : FaultKind.of(faults);
         } catch (IllegalArgumentException e) {
             throw usageError(e.getMessage());
         }

@@ -9,13 +9,17 @@ import java.net.UnknownHostException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.HashMap;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /// The network between the nodes of a cluster, with one [ProxyLink] for each ordered pair of nodes.
 ///
@@ -27,7 +31,8 @@ public final class ProxyNetwork implements AutoCloseable {
     private static final String LOOPBACK = "127.0.0.1";
 
     private final Map<Integer, Integer> ports;
-    private final Map<Pair, ProxyLink> links = new HashMap<>();
+    private final Map<Pair, ProxyLink> links = new ConcurrentHashMap<>();
+    private final Set<Integer> connected = new TreeSet<>();
 
     /// @param source the connecting node
     private record Pair(int source, int target) {}
@@ -40,19 +45,42 @@ public final class ProxyNetwork implements AutoCloseable {
     /// @throws UncheckedIOException if these loopback addresses are not available or a port is in
     ///   use
     public static ProxyNetwork between(Map<Integer, Integer> ports) {
+        return between(ports, ports.keySet());
+    }
+
+    /// Like [#between(Map)], but only the nodes in `connected` have links at first.
+    public static ProxyNetwork between(Map<Integer, Integer> ports, Collection<Integer> connected) {
         var network = new ProxyNetwork(ports);
         try {
-            for (int source : ports.keySet()) {
-                for (int target : ports.keySet()) {
-                    if (source != target) {
-                        network.links.put(new Pair(source, target), network.open(source, target));
-                    }
-                }
-            }
+            connected.forEach(network::connect);
             return network;
         } catch (UncheckedIOException e) {
             network.close();
             throw e;
+        }
+    }
+
+    /// Opens the links between a node and the connected nodes. Active impairments do not apply to
+    /// them.
+    public synchronized void connect(int id) {
+        if (connected.contains(id)) {
+            return;
+        }
+        for (int other : connected) {
+            links.put(new Pair(id, other), open(id, other));
+            links.put(new Pair(other, id), open(other, id));
+        }
+        connected.add(id);
+    }
+
+    /// Closes the links of a node, which would otherwise keep probing its port.
+    public synchronized void disconnect(int id) {
+        connected.remove(id);
+        for (int other : connected) {
+            Stream.of(new Pair(id, other), new Pair(other, id))
+                    .map(links::remove)
+                    .filter(Objects::nonNull)
+                    .forEach(ProxyLink::close);
         }
     }
 
@@ -110,15 +138,14 @@ public final class ProxyNetwork implements AutoCloseable {
     public ImpairmentHandle partitionOneWay(int from, int to) {
         return combine(
                 List.of(
-                        link(from, to).impair(Impairment.FORWARD_PARTITION),
-                        link(to, from).impair(Impairment.BACKWARD_PARTITION)));
+                        impair(from, to, Impairment.FORWARD_PARTITION),
+                        impair(to, from, Impairment.BACKWARD_PARTITION)));
     }
 
     /// Applies an impairment to the connections between two nodes, regardless of which node opened
     /// them.
     public ImpairmentHandle between(int one, int other, Impairment impairment) {
-        return combine(
-                List.of(link(one, other).impair(impairment), link(other, one).impair(impairment)));
+        return combine(List.of(impair(one, other, impairment), impair(other, one, impairment)));
     }
 
     /// Applies an impairment between each node in `group` and each node outside it.
@@ -135,13 +162,16 @@ public final class ProxyNetwork implements AutoCloseable {
     ///
     /// @return the number of connections that were reset
     public int reset(int id) {
-        return others(id).stream()
-                .mapToInt(other -> link(id, other).reset() + link(other, id).reset())
+        return links.entrySet().stream()
+                .filter(link -> link.getKey().source() == id || link.getKey().target() == id)
+                .mapToInt(link -> link.getValue().reset())
                 .sum();
     }
 
-    private ProxyLink link(int source, int target) {
-        return links.get(new Pair(source, target));
+    /// Does nothing if one of the nodes is not connected.
+    private ImpairmentHandle impair(int source, int target, Impairment impairment) {
+        var link = links.get(new Pair(source, target));
+        return link == null ? () -> {} : link.impair(impairment);
     }
 
     private static ImpairmentHandle combine(List<ImpairmentHandle> handles) {

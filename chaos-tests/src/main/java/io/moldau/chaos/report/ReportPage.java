@@ -155,6 +155,14 @@ public final class ReportPage {
                                 Html.count(totals.restores().size()),
                                 "of %s backups restored from %s"
                                         .formatted(totals.complete(), totals.store())));
+        report.info()
+                .members()
+                .ifPresent(totals ->
+                        tile(
+                                "",
+                                Html.count(totals.completedCount()),
+                                "member changes completed; %s attempts refused or timed out"
+                                        .formatted(totals.failedAttempts())));
         out.append("</div>\n");
     }
 

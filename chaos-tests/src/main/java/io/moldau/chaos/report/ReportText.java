@@ -49,6 +49,7 @@ public final class ReportText {
                     lines.add("backups           " + totals);
                     totals.restores().forEach(restored -> lines.add("  " + restored));
                 });
+        info.members().ifPresent(totals -> lines.add("member changes    " + totals));
         info.skipped().forEach(reason -> lines.add("skipped           " + reason));
         report.problems().forEach(problem -> lines.add("chaos: FAILED  " + problem));
         if (!report.checkResult().anomalies().isEmpty()) {

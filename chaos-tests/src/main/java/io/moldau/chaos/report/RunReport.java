@@ -74,6 +74,7 @@ public record RunReport(
     /// @param skipped the requested faults and workloads that were skipped, each with its reason
     /// @param tiered empty unless the topics were tiered
     /// @param backups empty unless the cluster was backed up
+    /// @param members empty unless the faults changed the members
     public record RunInfo(
             String broker,
             long seed,
@@ -84,7 +85,8 @@ public record RunReport(
             List<String> workloads,
             List<String> skipped,
             Optional<TieredTotals> tiered,
-            Optional<BackupTotals> backups) {
+            Optional<BackupTotals> backups,
+            Optional<MemberTotals> members) {
         public RunInfo {
             workloads = List.copyOf(workloads);
             skipped = List.copyOf(skipped);

@@ -110,6 +110,11 @@ public final class ClusterMonitor implements AutoCloseable {
         return nodes.stream().map(Node::id).toList();
     }
 
+    /// Returns empty if the request fails or times out.
+    public Optional<String> clusterId() {
+        return awaitResult(admin.describeCluster().clusterId());
+    }
+
     /// Returns the id of the leader of the metadata quorum.
     public OptionalInt controller() {
         return awaitResult(admin.describeMetadataQuorum().quorumInfo())

@@ -18,6 +18,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.apache.kafka.common.utils.Utils;
 
 /// A cluster that the harness starts. Each node is a process with its own directory, and all
@@ -37,8 +38,8 @@ public final class ManagedCluster implements ClusterControl {
     private final OrphanKiller orphanKiller = new OrphanKiller();
     private final ClockOffsets clockOffsets = new ClockOffsets(System.currentTimeMillis());
     private final Setup setup;
+    private final NodePorts ports;
     private final ProxyNetwork network;
-    private final List<String> secureAddresses = new ArrayList<>();
     private final ClusterProcess processes;
     private final Map<Integer, Boolean> expectedRunning = new ConcurrentHashMap<>();
     private final Optional<SmallDisk> smallDisk;
@@ -49,6 +50,7 @@ public final class ManagedCluster implements ClusterControl {
     /// @param executable the `moldau` executable, or a program that accepts the same command line
     /// @param home the real path of the parent of the node directories `node-1`, `node-2` and so on
     /// @param count the number of nodes
+    /// @param spares the number of further nodes, which run only while a fault adds them
     /// @param overrides the settings of every node, as `key=value`
     /// @param smallDiskMb the size of the last node's separate disk, or 0 for none
     /// @param hasRacks whether the nodes are in three racks, with consecutive ids in each
@@ -58,6 +60,7 @@ public final class ManagedCluster implements ClusterControl {
             Path executable,
             Path home,
             int count,
+            int spares,
             List<String> overrides,
             int smallDiskMb,
             boolean hasRacks,
@@ -69,10 +72,9 @@ public final class ManagedCluster implements ClusterControl {
 
     private ManagedCluster(Setup setup) {
         this.setup = setup;
-        var ports = NodePorts.findFree(setup.count());
-        var ids = ids();
-        network =
-                ProxyNetwork.between(ids.stream().collect(Collectors.toMap(id -> id, ports::peer)));
+        ports = NodePorts.findFree(setup.count() + setup.spares());
+        var peerPorts = allIds().stream().collect(Collectors.toMap(id -> id, ports::peer));
+        network = ProxyNetwork.between(peerPorts, ids());
         smallDisk =
                 setup.smallDiskMb() > 0
                         ? SmallDisk.mount(
@@ -84,7 +86,8 @@ public final class ManagedCluster implements ClusterControl {
                         setup.home(),
                         setup.count(),
                         id -> new Addresses(ports.client(id), network.address(id), ports.admin(id)),
-                        (id, launch) -> customize(id, launch, ports));
+                        this::customize);
+        spareIds().forEach(_ -> processes.addNode());
     }
 
     /// Starts all nodes and waits until they serve requests.
@@ -105,7 +108,7 @@ public final class ManagedCluster implements ClusterControl {
         var cluster = new ManagedCluster(setup);
         try {
             cluster.ids().forEach(id -> cluster.launch(id, 0, launcher));
-            cluster.processes.nodes().forEach(BrokerProcess::awaitServing);
+            cluster.ids().forEach(id -> cluster.processes.node(id).awaitServing());
             cluster.ids().forEach(id -> cluster.expectedRunning.put(id, true));
             return cluster;
         } catch (IllegalStateException e) {
@@ -114,14 +117,13 @@ public final class ManagedCluster implements ClusterControl {
         }
     }
 
-    private Launch customize(int id, Launch base, NodePorts ports) {
+    private Launch customize(int id, Launch base) {
         network.writeHosts(id, hostsDirectory.resolve("node-" + id));
         var prefix = new ArrayList<>(Sessions.prefix());
         onSmallDisk(id).ifPresent(disk -> prefix.addAll(List.of(disk.prefix())));
         var launch = base.withArguments(placementArguments(id));
         if (!setup.securityArguments().isEmpty()) {
             var secure = "127.0.0.1:" + ports.secure(id);
-            secureAddresses.add(secure);
             launch =
                     launch.withSecondListener("SASL_SSL://" + secure)
                             .withArguments(setup.securityArguments().toArray(String[]::new));
@@ -178,9 +180,37 @@ public final class ManagedCluster implements ClusterControl {
 
     @Override
     public String bootstrap() {
-        return secureAddresses.isEmpty()
-                ? processes.bootstrap()
-                : String.join(",", secureAddresses);
+        boolean isSecure = !setup.securityArguments().isEmpty();
+        return ids().stream()
+                .map(id -> "127.0.0.1:" + (isSecure ? ports.secure(id) : ports.client(id)))
+                .collect(Collectors.joining(","));
+    }
+
+    /// Returns the ids of the spare nodes, which are not among the [#ids].
+    public List<Integer> spareIds() {
+        return allIds().stream().skip(setup.count()).toList();
+    }
+
+    private List<Integer> allIds() {
+        return IntStream.rangeClosed(1, setup.count() + setup.spares()).boxed().toList();
+    }
+
+    /// Returns the nodes, including spare ones, that have started and that no fault has stopped.
+    public List<Integer> runningIds() {
+        return allIds().stream().filter(id -> expectedRunning.getOrDefault(id, false)).toList();
+    }
+
+    /// Returns the inter-node port of a node on 127.0.0.1.
+    int peerPort(int id) {
+        return ports.peer(id);
+    }
+
+    /// Returns the value of `cluster.secret`, if the nodes have that setting.
+    Optional<String> clusterSecret() {
+        return Stream.concat(setup.securityArguments().stream(), setup.overrides().stream())
+                .filter(setting -> setting.startsWith("cluster.secret="))
+                .reduce((_, last) -> last)
+                .map(setting -> setting.substring(setting.indexOf('=') + 1));
     }
 
     /// Returns the rack of a node. In a cluster without racks, each node counts as one.
@@ -323,7 +353,7 @@ public final class ManagedCluster implements ClusterControl {
     /// Stops all running nodes. A node that does not stop in time is killed and listed in
     /// [#skipped()].
     public void stopAll() {
-        for (int id : ids()) {
+        for (int id : allIds()) {
             try {
                 processes.node(id).close();
             } catch (IllegalStateException e) {

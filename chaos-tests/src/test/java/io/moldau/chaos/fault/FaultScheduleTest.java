@@ -63,6 +63,25 @@ class FaultScheduleTest {
         }
     }
 
+    /// Otherwise a replica could be assigned to a node whose disk is about to be deleted.
+    @Property(tries = 20)
+    void memberChangeOverlapsWithNoOtherChangeOfProcessesOrReplicas(@ForAll long seed) {
+        for (var episode : episodes(seed, 100)) {
+            if (count(episode, Family.MEMBERS) > 0) {
+                assertThat(episode.faults())
+                        .extracting(PlannedFault::kind)
+                        .filteredOn(kind -> kind.removesReplicas() || kind.changesAssignments())
+                        .hasSize(1);
+            }
+        }
+    }
+
+    @Test
+    void memberChangesRunOnlyOnRequest() {
+        assertThat(EnumSet.complementOf(EnumSet.copyOf(FaultKind.defaults())))
+                .isEqualTo(FaultKind.of(List.of("members")));
+    }
+
     private static long count(FaultEpisode episode, Family family) {
         return episode.faults().stream().filter(fault -> fault.kind().family() == family).count();
     }

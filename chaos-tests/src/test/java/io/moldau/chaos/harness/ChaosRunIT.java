@@ -65,6 +65,33 @@ class ChaosRunIT {
     }
 
     @Test
+    void nodesAgreeOnTheMembersAfterChangesDuringPartitions() {
+        // given
+        var out = AcceptanceSupport.workDirectory().resolve("chaos-run-members");
+
+        // when
+        var run =
+                CliInvocation.run(
+                        Duration.ofMinutes(10)
+                                .plusSeconds((long) (Double.parseDouble(MINUTES) * 60)),
+                        "chaos",
+                        "run",
+                        "--minutes",
+                        MINUTES,
+                        "--seed",
+                        SEED,
+                        "--faults",
+                        "members,links",
+                        "--out",
+                        out.toString());
+
+        // then
+        assertThat(run.output())
+                .containsPattern("member changes +[1-9]\\d* completed")
+                .contains("all nodes have the voters [1, 2, 3]", "chaos: passed");
+    }
+
+    @Test
     void noTieredRecordIsLostWhileTheStoreAndTheNodesFail() {
         // given
         var out = AcceptanceSupport.workDirectory().resolve("chaos-run-tiered");

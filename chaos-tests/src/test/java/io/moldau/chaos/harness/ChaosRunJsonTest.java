@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.moldau.chaos.check.HistoryCheckResult;
 import io.moldau.chaos.check.HistoryCheckResult.Recovery;
 import io.moldau.chaos.check.HistoryCheckResult.UnavailableInterval;
+import io.moldau.chaos.report.MemberTotals;
 import io.moldau.chaos.report.RunReport;
 import io.moldau.chaos.timeline.FaultSpan;
 import io.moldau.chaos.timeline.Outage;
@@ -14,12 +15,18 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
 class ChaosRunJsonTest {
     private static final long SECOND = 1_000_000_000L;
 
     private static RunReport report(Map<String, Long> anomalies, List<String> problems) {
+        return report(anomalies, problems, Optional.empty());
+    }
+
+    private static RunReport report(
+            Map<String, Long> anomalies, List<String> problems, Optional<MemberTotals> members) {
         var checkResult =
                 new HistoryCheckResult(
                         List.of(),
@@ -41,7 +48,8 @@ class ChaosRunJsonTest {
                         List.of("assign"),
                         List.of("disk-full: no\nreason"),
                         Optional.empty(),
-                        Optional.empty());
+                        Optional.empty(),
+                        members);
         var faults =
                 List.of(
                         new FaultSpan("partition", "node 1", SECOND, 2 * SECOND, ""),
@@ -83,6 +91,18 @@ class ChaosRunJsonTest {
                                 + "\"skipped\":[\"disk-full: no\\nreason\"],"
                                 + "\"replay\":\"moldau chaos run --target-name 'a \\\"good\\\" one'\","
                                 + "\"faults\":{\"cut\":1,\"kill\":2},\"wholeAgain\":\"never\"}");
+    }
+
+    @Test
+    void includesTheMemberChanges() {
+        var totals =
+                new MemberTotals(new TreeMap<>(Map.of("join", 2)), 5, List.of(1, 2, 4), List.of(3));
+        var report = report(Map.of(), List.of(), Optional.of(totals));
+
+        assertThat(ChaosRunJson.of(new ChaosRun.Result(report, "", 0)))
+                .contains(
+                        "\"memberChanges\":{\"completed\":{\"join\":2},\"failedAttempts\":5,"
+                                + "\"voters\":[1,2,4],\"observers\":[3]}");
     }
 
     @Test

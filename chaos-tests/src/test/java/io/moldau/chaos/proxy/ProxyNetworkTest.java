@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
+import java.net.ConnectException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.SocketTimeoutException;
@@ -68,6 +69,21 @@ class ProxyNetworkTest {
             return socket.getInputStream().read() == 1;
         } catch (SocketTimeoutException timeout) {
             return false;
+        }
+    }
+
+    @Test
+    void aNodeHasLinksOnlyWhileItIsConnected() throws IOException {
+        network.disconnect(3);
+        network.impairAround(Set.of(3), Impairment.PARTITION).close();
+        assertThatThrownBy(() -> connect(1, 3)).isInstanceOf(ConnectException.class);
+
+        network.connect(3);
+
+        try (var to = connect(1, 3);
+                var from = connect(3, 2)) {
+            assertThat(echoes(to)).isTrue();
+            assertThat(echoes(from)).isTrue();
         }
     }
 

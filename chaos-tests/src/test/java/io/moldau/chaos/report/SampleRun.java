@@ -140,6 +140,7 @@ final class SampleRun {
                         List.of("assign", "group", "metadata"),
                         List.of("kafka-python: the Python module is not installed"),
                         Optional.empty(),
+                        Optional.empty(),
                         Optional.empty());
         return new RunReport(info, faults, cluster, load, List.of(), checkResult, problems);
     }
@@ -167,6 +168,7 @@ final class SampleRun {
                         "moldau chaos run --seed 1",
                         List.of(),
                         List.of(),
+                        Optional.empty(),
                         Optional.empty(),
                         Optional.empty());
         var checkResult =
