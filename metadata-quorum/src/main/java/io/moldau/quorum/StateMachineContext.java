@@ -18,7 +18,7 @@ record StateMachineContext(
 
         /// Called when Ratis has shut down on this node.
         ///
-        /// @param removed true if the other nodes reported that this node is no longer a voter
+        /// @param removed true if the other nodes reported that this node is no longer a member
         void onShutdown(boolean removed);
     }
 }

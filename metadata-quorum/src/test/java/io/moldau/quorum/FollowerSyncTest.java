@@ -381,6 +381,18 @@ class FollowerSyncTest {
         assertThat(division.getRaftConf().getCurrentPeers()).hasSize(2);
     }
 
+    @Test
+    void keepsTheMembershipsOfALogThatContainsTheSnapshot() throws IOException {
+        var alone =
+                RaftConfigurationProto.newBuilder()
+                        .addAllPeers(ProtoUtils.toRaftPeerProtos(List.of(LEADER)));
+        var older = LogEntryProto.newBuilder().setIndex(2).setConfigurationEntry(alone);
+
+        link.receiveSnapshot(snapshot(1, 3).setLastRaftConfigurationLogEntryProto(older).build());
+
+        assertThat(division.getRaftConf().getCurrentPeers()).hasSize(2);
+    }
+
     /// A restart installs any complete snapshot that it finds.
     @Test
     void syncsTheMembershipBeforeTheSnapshotIsComplete() throws IOException {

@@ -22,7 +22,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /// The normal path of a command, on which the threads that sync the log or receive a response
-/// commit it: [QuorumStream] and [RatisShortcuts].
+/// commit it: [QuorumStream].
 @Timeout(120)
 class MajoritySyncTest {
     /// No leader is replaced because of its disk.

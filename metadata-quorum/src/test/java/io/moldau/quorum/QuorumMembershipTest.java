@@ -12,11 +12,14 @@ import io.moldau.metadata.GroupImage;
 import io.moldau.metadata.MetadataCommand.SaveGroup;
 import io.moldau.quorum.QuorumConfig.Group;
 import io.moldau.quorum.TestCluster.Node;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -162,7 +165,7 @@ class QuorumMembershipTest {
         try (var cluster =
                 new TestCluster(temp)
                         .withProxies()
-                        .withTimeouts(new QuorumConfig.Timeouts(10_000, 10_000))
+                        .withTimeouts(new QuorumConfig.Timeouts(2_000, 2_000))
                         .bootstrap(3)) {
             // given
             var leader = cluster.leader();
@@ -328,6 +331,31 @@ class QuorumMembershipTest {
             behind.kill();
             behind.restart();
             assertThat(behind.quorum().image().topics()).hasSize(151);
+        }
+    }
+
+    /// The leader cannot commit the demotion, because it needs the third node for that.
+    @Test
+    void sendsACommittedMembershipWithASnapshot() throws IOException {
+        try (var cluster = new TestCluster(temp, Optional.empty(), 5).withProxies().bootstrap(3)) {
+            // given
+            var behind = cluster.follower();
+            behind.proxy().block();
+            var others = cluster.running().stream().filter(node -> node != behind).toList();
+            cluster.purgeLogs(others, () -> submitAndWait(others.getFirst(), node(1, 1, null)));
+            var leader = cluster.leader();
+            others.stream().filter(node -> node != leader).forEach(node -> node.disk.holdLog());
+            var _ = leader.quorum().membership().demote(behind.member(), true);
+            await().atMost(TIMEOUT).until(() -> votersOf(leader) == 2);
+
+            // when
+            behind.proxy().unblock();
+            await().atMost(TIMEOUT).until(() -> votersOf(behind) == 2);
+
+            // then
+            var stored = CrashFiles.voteOf(behind.dir).resolveSibling("raft-meta.conf");
+            var membership = LogEntryProto.parseFrom(Files.readAllBytes(stored));
+            assertThat(membership.getConfigurationEntry().getPeersCount()).isEqualTo(3);
         }
     }
 

@@ -294,7 +294,7 @@ class ThreeNodeQuorumTest {
         }
     }
 
-    /// A follower that is restarting Ratis behaves like this, and may still accept unary appends.
+    /// A follower that is starting Ratis behaves like this, and may still accept unary appends.
     @Test
     void backsOffWhenAFollowerRejectsTheStream() {
         try (var cluster = new TestCluster(temp).bootstrap(3)) {

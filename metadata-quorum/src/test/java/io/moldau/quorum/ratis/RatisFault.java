@@ -5,8 +5,10 @@ import static io.moldau.quorum.ratis.ScriptedServer.membership;
 import static org.awaitility.Awaitility.await;
 
 import java.io.IOException;
+import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.stream.Stream;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.storage.RaftStorageImpl;
 
@@ -47,6 +49,19 @@ public enum RatisFault {
             } catch (IOException | RuntimeException failed) {
                 return "no start";
             }
+        }
+    },
+
+    /// A snapshot has stored the leader's membership, whose index is beyond the log.
+    APPEND_REMOVES_MEMBERSHIP_OF_SNAPSHOT("abc", "abc", "abcde") {
+        @Override
+        String observe(ScriptedServer server) throws IOException {
+            server.append(-1, membership(1, 0, "abc"));
+            var storage = (RaftStorageImpl) server.division().getRaftStorage();
+            storage.writeRaftConfiguration(membership(1, 9, "abcde"));
+            server.restart();
+            server.append(-1, entry(1, 1));
+            return server.voters();
         }
     },
 
@@ -115,6 +130,39 @@ public enum RatisFault {
         }
     },
 
+    /// The test holds the lock under which Ratis grants a vote, while `a` wins the pre-vote.
+    CANDIDATE_VOTES_WITHOUT_THE_LOCK("ab", "term 2", "term 1") {
+        @Override
+        String observe(ScriptedServer server) throws IOException {
+            server.append(0, membership(1, 0, "ab"));
+            var votes = server.holdVotes();
+            server.restartAsCandidate("b");
+            var info = server.division().getInfo();
+            await().atMost(TIMEOUT).until(server::hasRequestedVotes);
+            long self = Thread.currentThread().threadId();
+            synchronized (server.division()) {
+                votes.complete(null);
+                await().atMost(TIMEOUT)
+                        .until(() -> info.getCurrentTerm() > 1 || isElectionBlockedBy(self));
+                return "term " + info.getCurrentTerm();
+            }
+        }
+    },
+
+    /// `b` is being added, and rejects every append because it has term 9.
+    LEADER_IGNORES_TERM_OF_NEW_MEMBER("a", "ignored", "adopted") {
+        @Override
+        String observe(ScriptedServer server) throws IOException {
+            server.restartAsCandidate("");
+            var info = server.division().getInfo();
+            await().atMost(TIMEOUT).until(info::isLeaderReady);
+            server.addPeerWithTerm("b", 9);
+            await().atMost(TIMEOUT)
+                    .until(() -> info.getCurrentTerm() >= 9 || server.rejectedAppends() > 1_000);
+            return info.getCurrentTerm() >= 9 ? "adopted" : "ignored";
+        }
+    },
+
     /// `c` has missed its demotion, and asks the leader for a vote.
     LEADER_STOPS_DEMOTED_VOTER("a/c", "told to stop", "kept") {
         @Override
@@ -149,6 +197,13 @@ public enum RatisFault {
         } catch (IllegalStateException unexpectedRole) {
             return "refused";
         }
+    }
+
+    private static boolean isElectionBlockedBy(long threadId) {
+        return Stream.of(ManagementFactory.getThreadMXBean().dumpAllThreads(false, false, 0))
+                .anyMatch(thread ->
+                        thread.getLockOwnerId() == threadId
+                                && thread.getThreadName().contains("LeaderElection"));
     }
 
     private static String election(ScriptedServer server, String supporters) throws IOException {

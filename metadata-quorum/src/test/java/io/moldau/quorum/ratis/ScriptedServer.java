@@ -7,7 +7,9 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.apache.ratis.RaftConfigKeys;
@@ -27,10 +29,12 @@ import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.proto.RaftProtos.StartLeaderElectionReplyProto;
 import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
+import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.RaftGroup;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.protocol.SetConfigurationRequest;
 import org.apache.ratis.rpc.RpcFactory;
 import org.apache.ratis.rpc.RpcType;
 import org.apache.ratis.server.RaftServer;
@@ -60,6 +64,12 @@ public final class ScriptedServer implements AutoCloseable {
     private volatile String supporters = "";
 
     private volatile boolean hasRequestedVotes;
+    private volatile CompletableFuture<?> votesReleased = CompletableFuture.completedFuture(null);
+
+    /// The term with which peers reject appends, or 0 if they are down.
+    private volatile long peersTerm;
+
+    private final AtomicInteger rejectedAppends = new AtomicInteger();
     private volatile TermIndex supportersLastEntry = TermIndex.valueOf(1, 0);
 
     /// Starts a server that starts no election.
@@ -105,6 +115,29 @@ public final class ScriptedServer implements AutoCloseable {
         server.close();
         supporters = peers;
         server = start(TimeDuration.valueOf(100, TimeUnit.MILLISECONDS));
+    }
+
+    /// The peers respond to vote requests only once the result is completed.
+    CompletableFuture<Void> holdVotes() {
+        var released = new CompletableFuture<Void>();
+        votesReleased = released;
+        return released;
+    }
+
+    void addPeerWithTerm(String id, long term) throws IOException {
+        peersTerm = term;
+        var arguments =
+                SetConfigurationRequest.Arguments.newBuilder()
+                        .setServersInNewConf(peers(members + id, RaftPeerRole.FOLLOWER))
+                        .build();
+        var _ =
+                server.setConfigurationAsync(
+                        new SetConfigurationRequest(
+                                ClientId.randomId(), SELF, GROUP, 1, arguments));
+    }
+
+    int rejectedAppends() {
+        return rejectedAppends.get();
     }
 
     boolean hasRequestedVotes() {
@@ -241,6 +274,7 @@ public final class ScriptedServer implements AutoCloseable {
         public RequestVoteReplyProto requestVote(RequestVoteRequestProto request)
                 throws IOException {
             script.hasRequestedVotes = true;
+            script.votesReleased.join();
             var header = request.getServerRequest();
             if (!script.supporters.contains(header.getReplyId().toStringUtf8())) {
                 throw new IOException("the peer is down");
@@ -259,7 +293,14 @@ public final class ScriptedServer implements AutoCloseable {
         @Override
         public AppendEntriesReplyProto appendEntries(AppendEntriesRequestProto request)
                 throws IOException {
-            throw new IOException("the peer is down");
+            if (script.peersTerm == 0) {
+                throw new IOException("the peer is down");
+            }
+            script.rejectedAppends.incrementAndGet();
+            return AppendEntriesReplyProto.newBuilder()
+                    .setResult(AppendEntriesReplyProto.AppendResult.NOT_LEADER)
+                    .setTerm(script.peersTerm)
+                    .build();
         }
 
         @Override
