@@ -7,6 +7,7 @@ import io.moldau.metadata.MetadataStore;
 import io.moldau.quorum.bootstrap.MembershipService;
 import io.moldau.quorum.bootstrap.MembershipService.Change;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.apache.kafka.common.Uuid;
@@ -20,6 +21,9 @@ record QuorumVoterChanges(ClusterMembership cluster) implements VoterChanges {
             new Result(
                     Errors.INVALID_REQUEST,
                     "The node is standalone: its port between nodes is not open.");
+
+    private static final Set<Errors> POSSIBLY_CHANGED =
+            Set.of(Errors.NONE, Errors.NOT_CONTROLLER, Errors.REQUEST_TIMED_OUT);
 
     @Override
     public CompletableFuture<Result> addVoter(int nodeId, Optional<Uuid> directoryId) {
@@ -39,14 +43,15 @@ record QuorumVoterChanges(ClusterMembership cluster) implements VoterChanges {
                                         .formatted(nodeId)));
     }
 
-    /// Clears the node's observer-only flag once `change` has succeeded. If the flag were cleared
-    /// earlier, the controller could promote the node first, and the request would fail.
-    /// `DUPLICATE_VOTER` leaves the flag, which a removal in progress may have set.
+    /// Clears the node's observer-only flag once `change` has succeeded, or may have: a retry would
+    /// then get `DUPLICATE_VOTER`, which leaves the flag because a removal in progress may have set
+    /// it. If the flag were cleared earlier, the controller could promote the node first, and the
+    /// request would fail.
     static CompletableFuture<Result> promote(
             MetadataStore store, int nodeId, CompletableFuture<Result> change) {
         return change.thenCompose(result -> {
             var node = store.image().node(nodeId);
-            return result.error() == Errors.NONE && node != null && node.observerOnly()
+            return POSSIBLY_CHANGED.contains(result.error()) && node != null && node.observerOnly()
                     ? store.submit(new SetObserverOnly(nodeId, false)).thenApply(_ -> result)
                     : change;
         });

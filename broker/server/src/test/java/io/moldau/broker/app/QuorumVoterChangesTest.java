@@ -9,6 +9,8 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 class QuorumVoterChangesTest {
     private final InMemoryMetadataStore store = new InMemoryMetadataStore().withNode(2);
@@ -64,6 +66,20 @@ class QuorumVoterChangesTest {
         change.complete(new Result(Errors.NONE, ""));
 
         assertThat(addition.join().error()).isEqualTo(Errors.NONE);
+        assertThat(isObserverOnly()).isFalse();
+    }
+
+    /// The node may be a voter now. With the flag, it would not be promoted again after an outage.
+    @ParameterizedTest
+    @EnumSource(
+            value = Errors.class,
+            names = {"NOT_CONTROLLER", "REQUEST_TIMED_OUT"})
+    void anAdditionWithAnUnknownOutcomeClearsTheFlag(Errors error) {
+        demote(completed(Errors.NONE)).join();
+
+        var addition = promote(completed(error));
+
+        assertThat(addition.join().error()).isEqualTo(error);
         assertThat(isObserverOnly()).isFalse();
     }
 
