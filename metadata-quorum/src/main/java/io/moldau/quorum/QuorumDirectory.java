@@ -21,6 +21,7 @@ import java.util.Properties;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.thirdparty.com.google.protobuf.InvalidProtocolBufferException;
 import org.apache.ratis.util.ProtoUtils;
@@ -110,9 +111,19 @@ final class QuorumDirectory implements AutoCloseable {
         return identity;
     }
 
-    /// Returns the last known members. Ratis reads them from the same file, and uses this result
-    /// only if the file is missing or corrupt.
+    /// Returns the last known members and this node, without which Ratis does not start. They lack
+    /// it after its removal, and while it applies the entries from before its addition.
     List<RaftPeer> members() throws IOException {
+        var self = new QuorumMember(identity.nodeId(), identity.directoryId(), null);
+        var members = new ArrayList<>(storedMembers());
+        if (members.stream().noneMatch(member -> member.getId().equals(self.peerId()))) {
+            members.add(self.peer(RaftPeerRole.LISTENER));
+        }
+        return members;
+    }
+
+    /// Ratis reads the same file, and uses this result only if the file is missing or corrupt.
+    private List<RaftPeer> storedMembers() throws IOException {
         var file = current().resolve("raft-meta.conf");
         if (Files.exists(file)) {
             try (var in = Files.newInputStream(file)) {
