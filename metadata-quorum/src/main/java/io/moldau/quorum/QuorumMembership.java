@@ -199,7 +199,7 @@ public final class QuorumMembership {
             return attempts > 1
                     ? backoff().thenCompose(_ -> attempt(edit, isForced, attempts - 1))
                     : CompletableFuture.failedFuture(
-                            new UnsafeChangeException(
+                            new QuorumUnavailableException(
                                     "an earlier change of the members is not committed yet"));
         }
         var before = Roles.of(node.division());

@@ -46,7 +46,8 @@ public interface ClusterMembers {
 
     CompletableFuture<Void> promote(ClusterPeer peer);
 
-    CompletableFuture<Void> demote(ClusterPeer peer);
+    /// @param isForced skips the check that the resulting majority is online
+    CompletableFuture<Void> demote(ClusterPeer peer, boolean isForced);
 
     /// Returns the voters and the observers.
     default List<ClusterPeer> all() {

@@ -30,6 +30,21 @@ public record DiscoveryResponse(
         this(directoryId, nodeId, clusterId, address, state, List.of());
     }
 
+    /// Returns true if this is the leader's response, and the directory is not a member. Only the
+    /// leader's list is authoritative: a follower may not have applied an admission yet.
+    boolean excludes(Uuid directory) {
+        return state instanceof Formed(_, var members, var isLeader)
+                && isLeader
+                && !members.isEmpty()
+                && members.stream().noneMatch(member -> member.directoryId().equals(directory));
+    }
+
+    /// Returns true if a node is registered with this directory, according to the leader's
+    /// response. Version 0.3.0 removed an offline voter from the quorum, and left it registered.
+    boolean hasRegistered(Uuid directory) {
+        return progress.stream().anyMatch(node -> node.directoryId().equals(directory));
+    }
+
     /// What a member has certainly stored.
     ///
     /// @param incarnation the incarnation id of its last registration

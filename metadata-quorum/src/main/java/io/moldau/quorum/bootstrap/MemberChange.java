@@ -6,6 +6,7 @@ import io.moldau.metadata.codec.ProtoValues;
 import io.moldau.proto.membership.ChangeMemberRequest;
 import io.moldau.proto.membership.ChangeMemberResponse;
 import io.moldau.quorum.NotLeaderException;
+import io.moldau.quorum.UnsafeChangeException;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -59,7 +60,7 @@ final class MemberChange {
                 ? failed(
                         Errors.INVALID_REQUEST,
                         "Node %s is the only voter.".formatted(request.getNodeId()))
-                : await(members.demote(peer.get()), timeoutMs);
+                : await(members.demote(peer.get(), request.getForce()), timeoutMs);
     }
 
     private static ChangeMemberResponse remove(
@@ -101,6 +102,12 @@ final class MemberChange {
                     "The membership change did not complete within %s s; it may still complete."
                             .formatted(timeoutMs / 1000));
         } catch (ExecutionException failure) {
+            if (failure.getCause() instanceof UnsafeChangeException unsafe) {
+                // A client retries a timeout, and would not show the reason.
+                return failed(
+                        Errors.INVALID_REQUEST,
+                        "The quorum was not changed: %s.".formatted(unsafe.getMessage()));
+            }
             return failed(
                     failure.getCause() instanceof NotLeaderException
                             ? Errors.NOT_CONTROLLER

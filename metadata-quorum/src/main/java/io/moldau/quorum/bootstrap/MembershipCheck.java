@@ -129,16 +129,13 @@ public final class MembershipCheck {
                         true, theirs.separateClusterRejection("the node at " + address));
             }
         }
-        // Only the leader's list is authoritative: a follower may not have applied this node's
-        // admission yet.
-        if (other.state() instanceof DiscoveryResponse.Formed(_, var members, var isLeader)
-                && isLeader
-                && !members.isEmpty()
-                && members.stream().noneMatch(member -> member.directoryId().equals(directoryId))) {
-            throw new BootstrapException(
-                    false,
-                    "this node is no longer a member of cluster %s, according to its leader at %s: give this node an empty data directory to join again"
-                            .formatted(clusterId, address));
+        if (other.excludes(directoryId) && !other.hasRegistered(directoryId)) {
+            throw new BootstrapException(false, removedMessage(clusterId, address));
         }
+    }
+
+    static String removedMessage(String clusterId, HostPort leader) {
+        return "this node is no longer a member of cluster %s, according to its leader at %s: give this node an empty data directory to join again"
+                .formatted(clusterId, leader);
     }
 }

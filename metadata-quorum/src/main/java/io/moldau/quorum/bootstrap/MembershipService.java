@@ -281,6 +281,8 @@ public final class MembershipService extends MembershipGrpc.MembershipImplBase {
         PROMOTE,
         /// From voter to observer.
         DEMOTE,
+        /// The same, even if the resulting majority is not online.
+        FORCE_DEMOTE,
         REMOVE
     }
 
@@ -297,10 +299,11 @@ public final class MembershipService extends MembershipGrpc.MembershipImplBase {
                 ChangeMemberRequest.newBuilder()
                         .setClusterId(cluster.initialMembership().clusterId())
                         .setNodeId(nodeId)
+                        .setForce(change == Change.FORCE_DEMOTE)
                         .setChange(
                                 switch (change) {
                                     case PROMOTE -> ChangeMemberRequest.Change.PROMOTE;
-                                    case DEMOTE -> ChangeMemberRequest.Change.DEMOTE;
+                                    case DEMOTE, FORCE_DEMOTE -> ChangeMemberRequest.Change.DEMOTE;
                                     case REMOVE -> ChangeMemberRequest.Change.REMOVE;
                                 });
         directoryId.ifPresent(id -> request.setDirectoryId(ProtoValues.toProto(id)));

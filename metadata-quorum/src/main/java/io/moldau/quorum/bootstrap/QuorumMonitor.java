@@ -45,6 +45,7 @@ public final class QuorumMonitor implements AutoCloseable {
     private final DiscoveryClient client;
     private final Consumer<String> onProblem;
     private final Consumer<String> onSuperseded;
+    private final Consumer<DiscoveryResponse> onExcluded;
     private final CountDownLatch closing = new CountDownLatch(1);
     private volatile boolean caughtUp;
     private boolean wasWorking = true;
@@ -55,6 +56,7 @@ public final class QuorumMonitor implements AutoCloseable {
     /// @param onProblem receives the reason why the quorum has no majority, with the remedy, or an
     ///   empty string
     /// @param onSuperseded called if the cluster was recovered without this node, which must stop
+    /// @param onExcluded receives the leader's response if this node is starting and not a member
     public QuorumMonitor(
             Uuid directoryId,
             InitialMembership cluster,
@@ -62,7 +64,9 @@ public final class QuorumMonitor implements AutoCloseable {
             List<HostPort> joinAddresses,
             PeerChannels channels,
             Consumer<String> onProblem,
-            Consumer<String> onSuperseded) {
+            Consumer<String> onSuperseded,
+            Consumer<DiscoveryResponse> onExcluded) {
+        this.onExcluded = onExcluded;
         this.directoryId = directoryId;
         this.cluster = cluster;
         this.members = members;
@@ -178,6 +182,9 @@ public final class QuorumMonitor implements AutoCloseable {
                             response.nodeId().getAsInt(),
                             response.directoryId(),
                             response.address().get()));
+            if (!caughtUp && response.excludes(directoryId)) {
+                onExcluded.accept(response);
+            }
         }
     }
 

@@ -86,7 +86,7 @@ final class FakeClusterMembers implements ClusterMembers {
     }
 
     @Override
-    public CompletableFuture<Void> demote(ClusterPeer peer) {
+    public CompletableFuture<Void> demote(ClusterPeer peer, boolean isForced) {
         voters.remove(peer);
         observers.add(peer);
         return CompletableFuture.completedFuture(null);

@@ -2,6 +2,8 @@ package io.moldau.cli.admin;
 
 import static io.moldau.metadata.BalancerImage.Drain.ANY_NODE;
 
+import io.moldau.broker.link.client.ClusterClient;
+import io.moldau.broker.link.client.ForcedRemoval;
 import io.moldau.cli.balance.BalancerClient;
 import io.moldau.cli.common.AdminCommand;
 import io.moldau.cli.common.CliException;
@@ -10,14 +12,21 @@ import io.moldau.cli.common.Lookups;
 import io.moldau.cli.text.Table;
 import io.moldau.metadata.BalancerCommand;
 import io.moldau.metadata.BalancerImage;
+import java.io.IOException;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.QuorumInfo.ReplicaState;
 import org.apache.kafka.clients.admin.RaftVoterEndpoint;
 import org.apache.kafka.common.Node;
+import org.apache.kafka.common.errors.InvalidRequestException;
 import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.errors.VoterNotFoundException;
+import org.apache.kafka.common.message.RemoveRaftVoterRequestData;
+import org.apache.kafka.common.message.RemoveRaftVoterResponseData;
+import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -138,7 +147,7 @@ public final class NodesCommand extends CommandGroup {
         @Option(
                 names = "--force",
                 description =
-                        "remove the node even if it is running or holds replicas; they are moved first, or dropped if all other nodes have one")
+                        "remove the node even if it is running, if the remaining voters have no majority online, or if it holds replicas; they are moved first, or dropped if all other nodes have one")
         private boolean force;
 
         @Override
@@ -157,13 +166,41 @@ public final class NodesCommand extends CommandGroup {
                                 .formatted(nodeId));
             }
             boolean isDrained = replicas > 0 && drainForRemoval(admin, cluster);
-            removeNode(admin, cluster, nodeId);
+            try {
+                demote(admin, cluster, nodeId);
+            } catch (ExecutionException failure) {
+                if (!force || !(failure.getCause() instanceof InvalidRequestException)) {
+                    throw failure;
+                }
+                printNotice(failure.getCause().getMessage() + " Continuing because of --force.");
+                forceDemotion(cluster.voter(nodeId).orElseThrow());
+            }
+            unregister(admin, nodeId);
             printStatus("Node %s was removed.".formatted(nodeId));
             var reduced = cluster.topicsOnAllBrokers();
             if (isDrained && !reduced.isEmpty()) {
                 printNotice(
                         "The replication factor of %s is now lower; after adding a node, raise it with moldau topics alter --replication-factor."
                                 .formatted(String.join(", ", reduced)));
+            }
+        }
+
+        private void forceDemotion(ReplicaState voter) throws IOException {
+            var request =
+                    new RemoveRaftVoterRequestData()
+                            .setClusterId(null)
+                            .setVoterId(voter.replicaId())
+                            .setVoterDirectoryId(voter.replicaDirectoryId());
+            try (var client = new ClusterClient(client().properties(Map.of()))) {
+                var response =
+                        client.send(
+                                client.anyBroker(),
+                                ForcedRemoval.addTo(request),
+                                Short.MAX_VALUE,
+                                RemoveRaftVoterResponseData.class);
+                if (response.errorCode() != Errors.NONE.code()) {
+                    throw CliException.failure(response.errorMessage());
+                }
             }
         }
 
@@ -253,7 +290,8 @@ public final class NodesCommand extends CommandGroup {
             }
             boolean isStopped = isStopped(admin, oldId, startNanos);
             if (isStopped) {
-                removeNode(admin, cluster, oldId);
+                demote(admin, cluster, oldId);
+                unregister(admin, oldId);
             }
             var ending = isStopped ? ", which was removed" : "; stop the old node and remove it";
             printStatus(
@@ -293,15 +331,17 @@ public final class NodesCommand extends CommandGroup {
                 .get();
     }
 
-    private static void removeNode(Admin admin, ClusterState cluster, int nodeId) throws Exception {
+    private static void demote(Admin admin, ClusterState cluster, int nodeId) throws Exception {
         var voter = cluster.voter(nodeId);
         if (voter.isPresent()) {
             // The controller may have demoted it meanwhile, or the client has retried the request.
             var demotion = admin.removeRaftVoter(nodeId, voter.get().replicaDirectoryId()).all();
             var _ = Lookups.find(demotion.thenApply(_ -> true), VoterNotFoundException.class);
         }
-        // A running node restarts its quorum member after the demotion, and rejects requests
-        // meanwhile.
+    }
+
+    private static void unregister(Admin admin, int nodeId) throws Exception {
+        // If the node was the controller, requests fail until it has handed over.
         for (int attempt = 1; ; attempt++) {
             try {
                 admin.unregisterBroker(nodeId).all().get();

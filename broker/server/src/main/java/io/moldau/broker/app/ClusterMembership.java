@@ -16,6 +16,7 @@ import io.moldau.quorum.MetadataQuorum;
 import io.moldau.quorum.QuorumConfig;
 import io.moldau.quorum.QuorumIdentity;
 import io.moldau.quorum.QuorumMember;
+import io.moldau.quorum.bootstrap.AdmissionRequest;
 import io.moldau.quorum.bootstrap.BootstrapException;
 import io.moldau.quorum.bootstrap.BootstrapRules;
 import io.moldau.quorum.bootstrap.ClusterBootstrap;
@@ -71,6 +72,7 @@ final class ClusterMembership implements AutoCloseable {
     private final boolean isRejoining;
     private final Set<Integer> initialNodes;
     private final RollbackCheck rollbackCheck;
+    private final AdmissionRequest admission;
     private final SecondClusterCheck secondClusterCheck;
     private final Consumer<String> onQuorumProblem;
     private final Deque<AutoCloseable> components = new ArrayDeque<>();
@@ -110,6 +112,7 @@ final class ClusterMembership implements AutoCloseable {
         var quorumIdentity = identityOf(directory);
         this.directoryId = quorumIdentity.directoryId();
         this.rollbackCheck = new RollbackCheck(plan, directories, directoryId);
+        this.admission = new AdmissionRequest(directoryId, failure::complete);
         this.secondClusterCheck =
                 new SecondClusterCheck(
                         directory,
@@ -297,9 +300,7 @@ final class ClusterMembership implements AutoCloseable {
                                 stored.membership().map(NodeMembership::address), port()));
         stored = stored.storeHost(self.address().host(), directory);
         link.ifPresent(this::serveMembership);
-        stored.membership()
-                .filter(membership -> membership.initialMembership().voter(directoryId).isEmpty())
-                .ifPresent(this::startJoinAttempt);
+        stored.membership().ifPresent(this::requestAdmission);
         quorum = addComponent(MetadataQuorum.start(quorumConfig(), this::onQuorumOpened));
         if (monitor != null) {
             addComponent(monitor).onCaughtUp(); // It must also close before the quorum.
@@ -331,7 +332,8 @@ final class ClusterMembership implements AutoCloseable {
                                     localAddress.joinAddresses(),
                                     link.get().channels(),
                                     onQuorumProblem,
-                                    failure::complete));
+                                    failure::complete,
+                                    admission::onExcluded));
             monitor.start();
             recorder = addComponent(rollbackCheck.recorder(opened));
             recorder.start();
@@ -374,15 +376,21 @@ final class ClusterMembership implements AutoCloseable {
                                 List.of(self)));
     }
 
-    private void startJoinAttempt(NodeMembership membership) {
-        addComponent(
-                JoinAttempt.start(
-                        self,
-                        config.role() == NodeRole.BROKER,
-                        membership,
-                        localAddress.joinAddresses(),
-                        link.orElseThrow().channels(),
-                        failure::complete));
+    private void requestAdmission(NodeMembership membership) {
+        addComponent(admission)
+                .start(
+                        membership.initialMembership(),
+                        leader ->
+                                JoinAttempt.start(
+                                        self,
+                                        config.role() == NodeRole.BROKER,
+                                        membership,
+                                        Stream.concat(
+                                                        leader.stream(),
+                                                        localAddress.joinAddresses().stream())
+                                                .toList(),
+                                        link.orElseThrow().channels(),
+                                        failure::complete));
     }
 
     private QuorumConfig quorumConfig() {

@@ -129,7 +129,7 @@ record QuorumMembers(MetadataQuorum quorum, ClusterPeer self) implements Cluster
     }
 
     @Override
-    public CompletableFuture<Void> demote(ClusterPeer peer) {
-        return quorum.membership().demote(member(peer));
+    public CompletableFuture<Void> demote(ClusterPeer peer, boolean isForced) {
+        return quorum.membership().demote(member(peer), isForced);
     }
 }

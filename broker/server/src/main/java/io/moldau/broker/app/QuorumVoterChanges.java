@@ -58,8 +58,10 @@ record QuorumVoterChanges(ClusterMembership cluster) implements VoterChanges {
     }
 
     @Override
-    public CompletableFuture<Result> removeVoter(int nodeId, Optional<Uuid> directoryId) {
-        return demote(cluster.quorum(), nodeId, () -> change(Change.DEMOTE, nodeId, directoryId));
+    public CompletableFuture<Result> removeVoter(
+            int nodeId, Optional<Uuid> directoryId, boolean isForced) {
+        var change = isForced ? Change.FORCE_DEMOTE : Change.DEMOTE;
+        return demote(cluster.quorum(), nodeId, () -> change(change, nodeId, directoryId));
     }
 
     /// Sets the node's observer-only flag before the change, so that the controller, which

@@ -1,6 +1,7 @@
 package io.moldau.broker.app;
 
 import io.moldau.broker.config.BrokerConfig;
+import io.moldau.metadata.NodeImage;
 import io.moldau.peer.PeerChannels;
 import io.moldau.quorum.MetadataQuorum;
 import io.moldau.quorum.PeerGuard;
@@ -53,7 +54,15 @@ final class RollbackCheck {
         if (quorum != null) {
             known.update(quorum.image(), quorum.commitIndexes());
         }
-        return known.all();
+        if (quorum == null || !quorum.isLeader()) {
+            return known.all();
+        }
+        // A node that is not a member may join again only if the leader lists it.
+        var registered = quorum.image().nodes().values().stream().map(NodeImage::directoryId);
+        var directories = registered.collect(Collectors.toSet());
+        return known.all().stream()
+                .filter(member -> directories.contains(member.directoryId()))
+                .toList();
     }
 
     /// @param onRolledBack receives the message with which the node must stop

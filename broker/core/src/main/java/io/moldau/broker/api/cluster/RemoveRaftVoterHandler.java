@@ -3,6 +3,7 @@ package io.moldau.broker.api.cluster;
 import io.moldau.broker.api.MetadataAccess;
 import io.moldau.broker.api.RequestContext;
 import io.moldau.broker.api.RequestHandler;
+import io.moldau.broker.link.client.ForcedRemoval;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.message.RemoveRaftVoterRequestData;
 import org.apache.kafka.common.message.RemoveRaftVoterResponseData;
@@ -10,7 +11,7 @@ import org.apache.kafka.common.protocol.Errors;
 
 /// `RemoveRaftVoter`, API key 81, version 0.
 ///
-/// Demotes a voter to an observer (KIP-853). The node remains a broker.
+/// Demotes a voter to an observer (KIP-853). The node remains a broker. See [ForcedRemoval].
 public record RemoveRaftVoterHandler(MetadataAccess metadata, VoterChanges changes)
         implements RequestHandler<RemoveRaftVoterRequestData, RemoveRaftVoterResponseData> {
     @Override
@@ -23,7 +24,9 @@ public record RemoveRaftVoterHandler(MetadataAccess metadata, VoterChanges chang
             return reject(request, Errors.INCONSISTENT_CLUSTER_ID, mismatch.get());
         }
         return changes.removeVoter(
-                        request.voterId(), VoterRequestIds.directoryId(request.voterDirectoryId()))
+                        request.voterId(),
+                        VoterRequestIds.directoryId(request.voterDirectoryId()),
+                        ForcedRemoval.isIn(request))
                 .thenApply(result -> errorResponse(request, result.error(), result.message()));
     }
 

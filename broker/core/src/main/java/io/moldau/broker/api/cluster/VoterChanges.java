@@ -19,7 +19,9 @@ public interface VoterChanges {
 
     /// Demotes a voter to an observer until it is added again. The automatic promotion that
     /// replaces missing voters skips it.
-    CompletableFuture<Result> removeVoter(int nodeId, Optional<Uuid> directoryId);
+    ///
+    /// @param isForced skips the check that the resulting majority is online
+    CompletableFuture<Result> removeVoter(int nodeId, Optional<Uuid> directoryId, boolean isForced);
 
     /// Removes a node from the quorum. Also succeeds if the node is not a member.
     CompletableFuture<Result> removeMember(int nodeId);

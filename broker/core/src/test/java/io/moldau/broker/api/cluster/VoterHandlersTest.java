@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.broker.api.HandlerFixture;
 import io.moldau.broker.api.cluster.VoterChanges.Result;
+import io.moldau.broker.link.client.ForcedRemoval;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -45,8 +46,9 @@ class VoterHandlersTest {
         }
 
         @Override
-        public CompletableFuture<Result> removeVoter(int nodeId, Optional<Uuid> directoryId) {
-            return recordCall("remove %s".formatted(nodeId));
+        public CompletableFuture<Result> removeVoter(
+                int nodeId, Optional<Uuid> directoryId, boolean isForced) {
+            return recordCall("remove %s%s".formatted(nodeId, isForced ? " by force" : ""));
         }
 
         @Override
@@ -81,6 +83,15 @@ class VoterHandlersTest {
         // then
         assertThat(error(response.errorCode())).isEqualTo(Errors.VOTER_NOT_FOUND);
         assertThat(response.errorMessage()).isEqualTo("Node 9 is not a voter.");
+    }
+
+    @Test
+    void passesOnThatARemovalIsForced() {
+        var handler = new RemoveRaftVoterHandler(fixture.metadata, quorum);
+
+        call(handler, 0, ForcedRemoval.addTo(new RemoveRaftVoterRequestData().setVoterId(2)));
+
+        assertThat(quorum.calls).containsExactly("remove 2 by force");
     }
 
     @Test
