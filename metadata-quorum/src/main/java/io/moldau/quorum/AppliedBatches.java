@@ -13,7 +13,8 @@ import java.util.LinkedHashMap;
 /// applied. Each batch is therefore applied exactly once and in submission order, as with Kafka's
 /// idempotent producer.
 final class AppliedBatches {
-    /// Each process start creates a new submitter, so this covers the last thousand node starts.
+    /// Each process start creates a new submitter. The one that has been idle for the longest time
+    /// is evicted, and continues under a new id if it still runs.
     private static final int MAX_SUBMITTERS = 1000;
 
     /// Ordered by the last applied batch, not by access: reads differ between nodes, and eviction
@@ -33,6 +34,11 @@ final class AppliedBatches {
             applied.pollFirstEntry();
         }
         return true;
+    }
+
+    /// Returns false if an unknown submitter has certainly never had a batch applied.
+    boolean mayHaveEvicted() {
+        return applied.size() == MAX_SUBMITTERS;
     }
 
     AppliedBatches copy() {

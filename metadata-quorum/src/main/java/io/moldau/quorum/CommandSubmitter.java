@@ -34,6 +34,9 @@ import org.jspecify.annotations.Nullable;
 /// [Urgent][Submission#isUrgent()] commands keep their order among themselves, but overtake the
 /// other commands that are not in a batch yet. Their batches do not wait for space in the window.
 ///
+/// A submitter that [AppliedBatches] has evicted sees its next batch skipped, and continues under a
+/// new id.
+///
 /// This class has no thread. The thread that submits a command or completes a batch sends what is
 /// ready, one thread at a time ([#pump()]), which preserves the order.
 final class CommandSubmitter {
@@ -58,7 +61,6 @@ final class CommandSubmitter {
     /// seen the batch in the log.
     private static final long ALREADY_APPLIED = -1;
 
-    private final long id = ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE);
     private final Supplier<@Nullable EntryAppender> leaderAppender;
     private final IntSupplier featureLevel;
     private final Queue<Submission> waiting = new ConcurrentLinkedQueue<>();
@@ -67,6 +69,7 @@ final class CommandSubmitter {
     private final AtomicBoolean ticking = new AtomicBoolean();
     private final CommitTimes commitTimes = new CommitTimes();
     private volatile @Nullable String stopReason;
+    private volatile long id = newId();
 
     // Guarded by this object's lock.
     private final Deque<SubmissionBatch> window = new ArrayDeque<>();
@@ -120,6 +123,10 @@ final class CommandSubmitter {
     /// Returns true if a batch has been sent and not yet applied.
     synchronized boolean hasPendingBatches() {
         return !window.isEmpty();
+    }
+
+    private static long newId() {
+        return ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE);
     }
 
     private static long deadline() {
@@ -180,7 +187,7 @@ final class CommandSubmitter {
 
     private synchronized @Nullable SubmissionBatch next() {
         if (resendNeeded) {
-            if (inFlight > 0 || System.nanoTime() < resumeNanos) {
+            if (inFlight > 0 || System.nanoTime() < resumeNanos || hasOverdueCommands()) {
                 return null;
             }
             resendNeeded = false;
@@ -203,6 +210,13 @@ final class CommandSubmitter {
             inFlight++;
         }
         return batch;
+    }
+
+    /// After a long pause of this process, a duplicate might no longer be recognized. The next tick
+    /// removes these commands.
+    private boolean hasOverdueCommands() {
+        long now = System.nanoTime();
+        return window.stream().anyMatch(batch -> batch.isOverdue(now));
     }
 
     private @Nullable SubmissionBatch firstUnsent() {
@@ -301,11 +315,12 @@ final class CommandSubmitter {
     /// Called when this node has applied an entry that contains this batch.
     ///
     /// @param accepted false if the batch was skipped because it was out of sequence
-    void onApplied(SubmissionBatch.Part part, boolean accepted) {
+    void onApplied(SubmissionBatch.Part part, boolean accepted, AppliedBatches appliedBatches) {
         if (part.submitter() != id) {
             return;
         }
         SubmissionBatch batch;
+        List<SubmissionBatch> replaced = List.of();
         synchronized (this) {
             batch = inWindow(id, part.sequence());
             if (batch == null) {
@@ -318,34 +333,65 @@ final class CommandSubmitter {
             if (clearInFlight(batch) && !accepted) {
                 scheduleResend();
             }
+            if (!accepted && isEvicted(appliedBatches)) {
+                // This node has seen every entry, so no batch of the window has been applied, and
+                // none can be under the old id.
+                replaced = List.copyOf(window);
+                replaced.forEach(this::clearInFlight);
+                continueUnderNewId(replaced);
+            }
         }
         batch.completeResponse(ALREADY_APPLIED);
+        replaced.forEach(old -> old.completeResponse(ALREADY_APPLIED));
         pump();
     }
 
+    /// Returns true if the state lacks a batch that this node has seen applied.
+    private boolean isEvicted(AppliedBatches appliedBatches) {
+        return appliedBatches.lastSequence(id) < lastSequence - window.size();
+    }
+
+    /// Replaces the window with the commands of `unapplied` that have not timed out.
+    private void continueUnderNewId(List<SubmissionBatch> unapplied) {
+        id = newId();
+        lastSequence = 0;
+        window.clear();
+        for (var batch : unapplied) {
+            if (!batch.isAbandoned()) {
+                window.add(new SubmissionBatch(id, ++lastSequence, batch.submissions()));
+            }
+        }
+    }
+
     /// Called when this node has installed a snapshot from the leader. Batches that the snapshot
-    /// includes fail, because their outcomes are no longer available. The others are resent.
+    /// may include fail, because their outcomes are no longer available. The others are resent.
     void onSnapshotInstalled(AppliedBatches appliedBatches) {
         var inSnapshot = new ArrayList<SubmissionBatch>();
         List<SubmissionBatch> all;
         synchronized (this) {
             long last = appliedBatches.lastSequence(id);
             all = List.copyOf(window);
-            for (var batch : all) {
-                clearInFlight(batch);
-                if (batch.sequence() <= last) {
-                    inSnapshot.add(batch);
-                }
+            all.forEach(this::clearInFlight);
+            if (isEvicted(appliedBatches)) {
+                inSnapshot.addAll(all);
+                continueUnderNewId(List.of());
+            } else if (last == 0 && appliedBatches.mayHaveEvicted()) {
+                // The first batches may also be still on their way, so the id is kept for the
+                // order.
+                inSnapshot.addAll(all);
+                all.forEach(SubmissionBatch::abandon);
+            } else {
+                all.stream().filter(batch -> batch.sequence() <= last).forEach(inSnapshot::add);
+                window.removeAll(inSnapshot);
             }
-            window.removeAll(inSnapshot);
             scheduleResend();
         }
         all.forEach(batch -> batch.completeResponse(ALREADY_APPLIED));
         inSnapshot.forEach(batch ->
                 batch.fail(
                         new QuorumUnavailableException(
-                                "the change was applied while this node was lagging, so its outcome"
-                                        + " is unknown")));
+                                "the change may have been applied while this node was lagging, so"
+                                        + " its outcome is unknown")));
         pump();
     }
 
@@ -377,7 +423,7 @@ final class CommandSubmitter {
                                 > TimeUnit.MILLISECONDS.toNanos(APPEND_TIMEOUT_MS)) {
                     timedOut.add(batch);
                 }
-                if (!batch.isAbandoned() && batch.deadlineNanos() - now <= 0) {
+                if (batch.isOverdue(now)) {
                     expired.addAll(batch.submissions());
                     batch.abandon();
                 }

@@ -186,19 +186,22 @@ final class QuorumStateMachine extends BaseStateMachine {
             completion.submission().future().complete(completion.outcome());
         }
         for (int i = 0; i < parts.size(); i++) {
-            context.submitter().onApplied(parts.get(i), accepted.get(i));
+            context.submitter().onApplied(parts.get(i), accepted.get(i), appliedBatches);
         }
     }
 
+    /// The submitter also applies the decoded commands, because they can differ from its own: the
+    /// encoding sorts some lists, and replaces unpaired surrogates in strings.
     private void applyBatch(Part part, List<Completion> completions) {
         var own = context.submitter().localBatch(part.submitter(), part.sequence());
         if (own == null) {
             part.commands().forEach(state::apply);
             return;
         }
+        var commands = part.commands().iterator();
         for (var submission : own.submissions()) {
-            var command = submission.command();
-            var outcome = command == null ? BARRIER_OUTCOME : state.apply(command);
+            var outcome =
+                    submission.command() == null ? BARRIER_OUTCOME : state.apply(commands.next());
             completions.add(new Completion(submission, outcome));
         }
     }

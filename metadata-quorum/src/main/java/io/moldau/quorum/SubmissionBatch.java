@@ -155,8 +155,9 @@ final class SubmissionBatch implements Message {
         content = content(CommandBatch.getDefaultInstance());
     }
 
-    long deadlineNanos() {
-        return submissions.getFirst().deadlineNanos();
+    /// Returns true if the batch still has its commands although they have timed out.
+    boolean isOverdue(long nowNanos) {
+        return !abandoned && submissions.getFirst().deadlineNanos() - nowNanos <= 0;
     }
 
     void fail(RuntimeException reason) {

@@ -111,7 +111,7 @@ class CommandSubmitterTest {
             if (accepted) {
                 applyBatch(part, submitter);
             }
-            submitter.onApplied(part, accepted);
+            submitter.onApplied(part, accepted, appliedBatches);
         }
     }
 
