@@ -12,6 +12,7 @@ import io.moldau.metadata.Outcome;
 import io.moldau.metadata.decision.BrokerOnlyPlacement;
 import io.moldau.peer.PeerChannels;
 import io.moldau.peer.PeerServer;
+import io.moldau.quorum.divergence.DivergenceMonitor;
 import io.moldau.quorum.progress.ProgressMonitor;
 import io.moldau.quorum.progress.ProgressTracker.Sample;
 import io.moldau.quorum.progress.StalledLeaderReplacer;
@@ -58,6 +59,7 @@ public final class MetadataQuorum implements MetadataStore, AutoCloseable {
     private final QuorumMembership membership;
     private final ProgressMonitor progress;
     private volatile @Nullable QuorumPeerServices peers;
+    private volatile @Nullable DivergenceMonitor divergence;
 
     MetadataQuorum(QuorumConfig config, QuorumDirectory directory) {
         this.config = config;
@@ -111,7 +113,13 @@ public final class MetadataQuorum implements MetadataStore, AutoCloseable {
                         config.timeouts().stallMs(),
                         this::votersToPoll,
                         successor -> QuorumElections.replace(runtime.node(), successor));
-        progress.start(replacer::onProgress);
+        progress.start(sampled -> {
+            replacer.onProgress(sampled);
+            var monitor = divergence;
+            if (monitor != null) {
+                monitor.tick();
+            }
+        });
     }
 
     private Sample sample() {
@@ -179,6 +187,12 @@ public final class MetadataQuorum implements MetadataStore, AutoCloseable {
                         runtime::localLog,
                         this::statusIfRunning,
                         progress);
+        divergence =
+                new DivergenceMonitor(
+                        directory.identity().cluster(),
+                        new RatisMember(runtime, failure),
+                        server,
+                        member -> channels.to(addresses.of(RaftPeerId.valueOf(member))));
     }
 
     private @Nullable EntryAppender leaderAppender() {
@@ -395,6 +409,11 @@ public final class MetadataQuorum implements MetadataStore, AutoCloseable {
     /// commits only entries that it has synced.
     public Map<Uuid, Long> commitIndexes() {
         return QuorumStatusReader.commitsByDirectory(runtime.node().division());
+    }
+
+    /// Describes a difference between the nodes' metadata for which no side has a majority.
+    public Optional<String> divergence() {
+        return Optional.ofNullable(divergence).flatMap(DivergenceMonitor::problem);
     }
 
     /// Returns the commit latency totals of this node's batches.

@@ -9,6 +9,7 @@ import io.moldau.quorum.QuorumDirectory.Restored;
 import io.moldau.quorum.QuorumDirectory.SnapshotFile;
 import io.moldau.quorum.SnapshotFiles.CapturedState;
 import io.moldau.quorum.SubmissionBatch.Part;
+import io.moldau.quorum.durability.CommittedEntries;
 import io.moldau.quorum.durability.RaftStorageSync;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -48,7 +49,7 @@ import org.slf4j.LoggerFactory;
 ///
 /// [#applyTransaction], [#takeSnapshot], [#notifyTermIndexUpdated] and [#reinitialize] run on
 /// Ratis's single apply thread.
-final class QuorumStateMachine extends BaseStateMachine {
+final class QuorumStateMachine extends BaseStateMachine implements CommittedEntries.History {
     private static final Logger LOGGER = LoggerFactory.getLogger(QuorumStateMachine.class);
     private static final long SNAPSHOT_TIMEOUT_MS = 10_000;
     private static final long REPLACEMENT_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(10);
@@ -57,7 +58,11 @@ final class QuorumStateMachine extends BaseStateMachine {
 
     private record Completion(Submission submission, Outcome outcome) {}
 
+    /// @param state completes with null if the index has been passed
+    private record CaptureRequest(long index, CompletableFuture<@Nullable CapturedState> state) {}
+
     private final @Nullable SnapshotFile restoredFrom;
+    private final long appliedBeforeStart;
     private final StateMachineContext context;
     private final QuorumDirectory directory;
     private final RaftStorageSync storageSync;
@@ -66,8 +71,7 @@ final class QuorumStateMachine extends BaseStateMachine {
     private final AtomicLong purgeRequests = new AtomicLong();
     private final int snapshotThreshold;
 
-    /// Held by the apply thread while it uses the state, so that [#replaceCorruptSnapshot] can
-    /// capture it on another thread.
+    /// Held by the apply thread while it uses the state, so that other threads can capture it.
     private final ReentrantLock stateLock = new ReentrantLock();
 
     private long nextReplacementNanos = System.nanoTime();
@@ -75,6 +79,7 @@ final class QuorumStateMachine extends BaseStateMachine {
     private AppliedBatches appliedBatches;
     private long bytesSinceSnapshot;
     private long entriesSinceSnapshot;
+    private @Nullable CaptureRequest captureRequest;
 
     /// The writer of the last snapshot, until Ratis has been given its result.
     private volatile @Nullable SnapshotWriter snapshotWriter;
@@ -91,7 +96,13 @@ final class QuorumStateMachine extends BaseStateMachine {
         this.state = restored.content().state();
         this.appliedBatches = restored.content().appliedBatches();
         this.restoredFrom = restored.snapshot();
+        this.appliedBeforeStart = directory.identity().syncedIndex().orElse(-1);
         this.context = context;
+    }
+
+    @Override
+    public long appliedBeforeStart() {
+        return appliedBeforeStart;
     }
 
     @Override
@@ -137,6 +148,7 @@ final class QuorumStateMachine extends BaseStateMachine {
         stateLock.lock();
         try {
             applyEntry(transaction.getLogEntry());
+            serveCaptureRequest();
         } finally {
             stateLock.unlock();
         }
@@ -228,10 +240,46 @@ final class QuorumStateMachine extends BaseStateMachine {
 
     @Override
     public void notifyTermIndexUpdated(long term, long index) {
-        super.notifyTermIndexUpdated(term, index);
+        stateLock.lock();
+        try {
+            super.notifyTermIndexUpdated(term, index);
+            serveCaptureRequest();
+        } finally {
+            stateLock.unlock();
+        }
         context.applied().reached(index);
         directory.onApplied(index);
         context.lifecycle().onCommitted();
+    }
+
+    /// Captures the state after the entry at `index`, for one caller at a time, who must close it.
+    ///
+    /// @return null if a later entry has been applied, or that one is not applied within `waitMs`
+    @Nullable CapturedState captureAt(long index, long waitMs) throws InterruptedException {
+        var request = new CaptureRequest(index, new CompletableFuture<>());
+        if (!stateLock.tryLock(waitMs, TimeUnit.MILLISECONDS)) {
+            return null;
+        }
+        try {
+            captureRequest = request;
+            serveCaptureRequest();
+        } finally {
+            stateLock.unlock();
+        }
+        return request.state().completeOnTimeout(null, waitMs, TimeUnit.MILLISECONDS).join();
+    }
+
+    private void serveCaptureRequest() {
+        var request = captureRequest;
+        if (request == null || getLastAppliedTermIndex().getIndex() < request.index()) {
+            return;
+        }
+        captureRequest = null;
+        boolean isAtIndex = getLastAppliedTermIndex().getIndex() == request.index();
+        var captured = isAtIndex ? CapturedState.of(state, appliedBatches) : null;
+        if (!request.state().complete(captured) && captured != null) {
+            captured.close();
+        }
     }
 
     /// Starts to write a snapshot in the background if enough entries or bytes have been applied

@@ -164,6 +164,35 @@ class FollowerSyncTest {
     }
 
     @Test
+    void rejectsEveryRequestOfALeaderThatWouldReplaceACommittedEntry() throws IOException {
+        assertSucceeds(send(after(1, 5, request(1)).setLeaderCommit(4)));
+
+        assertThatThrownBy(() -> send(after(1, 3, entries(2, 4, 6))).join())
+                .hasMessageContaining("has diverged");
+
+        assertThatThrownBy(() -> send(after(1, 3, request(2))).join())
+                .hasMessageContaining("has diverged");
+        assertThat(division.getInfo().getCurrentTerm()).isOne();
+        assertSucceeds(send(after(1, 4, entries(3, 5, 6))));
+    }
+
+    @Test
+    void rejectsASnapshotThatContradictsACommittedEntry() throws IOException {
+        assertSucceeds(send(after(1, 5, request(1)).setLeaderCommit(4)));
+
+        assertThatThrownBy(() -> link.receiveSnapshot(snapshot(2, 3).build()))
+                .hasMessageContaining("has diverged");
+    }
+
+    @Test
+    void rejectsASecondLeaderOfOneTerm() {
+        var second = after(1, 5, request(1));
+        second.getServerRequestBuilder().setRequestorId(peer(3).getId().toByteString());
+
+        assertThatThrownBy(() -> send(second).join()).hasMessageContaining("second leader");
+    }
+
+    @Test
     void acknowledgesTheUnsyncedEntriesThatANewLeaderRepeatsOnlyAfterTheirSync()
             throws IOException {
         disk.holdLog();

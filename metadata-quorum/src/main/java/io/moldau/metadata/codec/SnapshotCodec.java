@@ -53,11 +53,16 @@ public final class SnapshotCodec {
     /// The version of the file format.
     static final int VERSION = 1;
 
-    private final OutputStream out;
+    /// Receives the records in their order, and may modify them.
+    interface RecordSink {
+        void accept(SnapshotRecord.Builder record) throws IOException;
+    }
+
+    private final RecordSink sink;
     private long count;
 
-    private SnapshotCodec(OutputStream out) {
-        this.out = out;
+    private SnapshotCodec(RecordSink sink) {
+        this.sink = sink;
     }
 
     /// Writes `state`. No command may be applied concurrently.
@@ -71,7 +76,12 @@ public final class SnapshotCodec {
     /// concurrently.
     public static void write(ClusterImage image, OffsetCapture offsets, OutputStream out)
             throws IOException {
-        new SnapshotCodec(out).write(image, offsets);
+        forEachRecord(image, offsets, record -> record.build().writeDelimitedTo(out));
+    }
+
+    static void forEachRecord(ClusterImage image, OffsetCapture offsets, RecordSink sink)
+            throws IOException {
+        new SnapshotCodec(sink).write(image, offsets);
     }
 
     /// Restores a snapshot into an empty `state`.
@@ -196,7 +206,7 @@ public final class SnapshotCodec {
     }
 
     private void write(SnapshotRecord.Builder record) throws IOException {
-        record.build().writeDelimitedTo(out);
+        sink.accept(record);
         count++;
     }
 

@@ -47,6 +47,7 @@ public final class SyncedAppends {
     }
 
     private final RaftServer.Division division;
+    private final CommittedEntries committed;
 
     /// Ratis requires that one thread at a time appends. A repeated append may arrive on another
     /// thread than the stream that it replaces.
@@ -63,6 +64,11 @@ public final class SyncedAppends {
 
     public SyncedAppends(RaftServer.Division division) {
         this.division = division;
+        this.committed = new CommittedEntries(division);
+    }
+
+    public CommittedEntries committed() {
+        return committed;
     }
 
     RaftServer.Division division() {
@@ -71,6 +77,7 @@ public final class SyncedAppends {
 
     public CompletableFuture<AppendEntriesReplyProto> append(AppendEntriesRequestProto request)
             throws IOException {
+        committed.check(request);
         if (request.getEntriesCount() == 0) {
             // No append completes when Ratis syncs entries that this node wrote as the leader.
             respondToFinished();

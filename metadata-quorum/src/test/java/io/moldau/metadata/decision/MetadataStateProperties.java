@@ -5,12 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.moldau.metadata.MetadataCommand;
 import io.moldau.metadata.codec.CommandCodec;
 import io.moldau.metadata.codec.SnapshotCodec;
+import io.moldau.metadata.codec.StateChecksum;
 import io.moldau.metadata.machine.MetadataState;
 import io.moldau.proto.metadata.Command;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.util.List;
+import java.util.Random;
 import net.jqwik.api.Arbitrary;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
@@ -81,6 +83,35 @@ abstract class MetadataStateProperties {
                         transactions.all().stream()
                                 .filter(transaction -> transaction.openOrExpected(0) != null)
                                 .toList());
+    }
+
+    /// A node that restarts from a snapshot at any time has the checksum of one that never does.
+    @Property(tries = 100)
+    void theChecksumDoesNotDependOnSnapshots(
+            @ForAll("commands") List<MetadataCommand> commands, @ForAll long seed)
+            throws IOException {
+        var random = new Random(seed);
+        var original = state();
+        var restarting = state();
+
+        for (var command : commands) {
+            original.apply(command);
+            restarting.apply(CommandCodec.decode(CommandCodec.encode(command)));
+            restarting.advanceTo(restarting.image().appliedIndex() + 1);
+            if (random.nextInt(5) == 0) {
+                var snapshot = bytes(restarting);
+                restarting = new MetadataState();
+                SnapshotCodec.read(restarting, new ByteArrayInputStream(snapshot));
+            }
+
+            assertThat(checksum(restarting, 1)).isEqualTo(checksum(original, 2));
+        }
+    }
+
+    private static StateChecksum checksum(MetadataState state, int controllerId) {
+        try (var offsets = state.offsetTable().capture()) {
+            return StateChecksum.of(state.image().withController(controllerId), offsets);
+        }
     }
 
     private static byte[] bytes(MetadataState state) throws IOException {

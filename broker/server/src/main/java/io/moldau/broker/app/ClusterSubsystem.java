@@ -2,6 +2,8 @@ package io.moldau.broker.app;
 
 import io.moldau.broker.admin.HealthRoutes;
 import io.moldau.broker.admin.Route;
+import io.moldau.broker.admin.model.ProblemKind;
+import io.moldau.broker.admin.resource.ProblemSource;
 import io.moldau.broker.metrics.ClusterMetrics;
 import io.moldau.broker.metrics.MetricSource;
 import io.moldau.broker.metrics.PartitionChangeCounters;
@@ -34,6 +36,15 @@ record ClusterSubsystem(
                         node.nodeId(), quorum::image, quorum::status, quorum::commitTimes),
                 new StallMetrics(
                         node.nodeId(), storage.directories(), quorum::stalledMs, quorum::image));
+    }
+
+    @Override
+    public List<ProblemSource> problems() {
+        return List.of((_, problems) ->
+                node.quorum()
+                        .divergence()
+                        .ifPresent(
+                                text -> problems.add(ProblemKind.METADATA_DIVERGED, null, text)));
     }
 
     @Override

@@ -43,7 +43,7 @@ public final class RecoverCommand extends FormattedCommand {
     @Option(
             names = "--rejoin",
             description =
-                    "prepare this node to join a cluster that was recovered from another node, with its records")
+                    "replace this node's metadata with that of a running cluster, after a recovery or a divergence; keeps its records")
     private boolean rejoin;
 
     @Option(names = "--dry-run", description = "only show what may be lost")
@@ -111,9 +111,9 @@ public final class RecoverCommand extends FormattedCommand {
         json.put("nodeId", recovery.nodeId());
         var consequences =
                 """
-                Node %s will discard its metadata and take that of the recovered cluster %s.
+                Node %s will discard its metadata and take that of the running cluster %s.
                 It keeps its partitions. Records that their new leaders lack are truncated.
-                Partitions that the recovered metadata lacks are set aside as strays.
+                Partitions that the cluster's metadata lacks are set aside as strays.
                 """
                         .formatted(recovery.nodeId(), recovery.clusterId());
         if (isConfirmed(consequences)) {
@@ -121,7 +121,7 @@ public final class RecoverCommand extends FormattedCommand {
         }
         finish(
                 json,
-                "The previous metadata is in %s.\nStart this node with --join and the address of the recovered node."
+                "The previous metadata is in %s.\nStart this node with --join and the address of a running node."
                         .formatted(json.get("previousMetadata")));
     }
 

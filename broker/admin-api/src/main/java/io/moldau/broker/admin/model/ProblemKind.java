@@ -11,6 +11,7 @@ public enum ProblemKind {
     NO_CONTROLLER(Severity.CRITICAL, Health.UNAVAILABLE, "controller"),
     OFFLINE_PARTITIONS(Severity.CRITICAL, Health.UNAVAILABLE, "offline-partitions"),
     UNDER_MIN_ISR(Severity.CRITICAL, Health.UNAVAILABLE, "under-min-isr-partitions"),
+    METADATA_DIVERGED(Severity.CRITICAL, Health.DEGRADED, "metadata"),
     NODE_FENCED(Severity.CRITICAL, Health.DEGRADED, "fenced-nodes"),
     NODE_IMPAIRED(Severity.CRITICAL, Health.DEGRADED, "impaired-nodes"),
     DISK_FAILED(Severity.CRITICAL, Health.DEGRADED, "disks"),
