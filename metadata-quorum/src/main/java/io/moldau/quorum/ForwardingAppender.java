@@ -89,11 +89,13 @@ final class ForwardingAppender implements EntryAppender {
     }
 
     void close() {
+        boolean wasOpen;
         synchronized (this) {
-            if (!ended) {
-                ended = true;
-                connection.close();
-            }
+            wasOpen = !ended;
+            ended = true;
+        }
+        if (wasOpen) {
+            connection.close(); // Outside the lock, because it may run the callers' callbacks.
         }
         end();
     }

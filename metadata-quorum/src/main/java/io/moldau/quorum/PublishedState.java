@@ -7,6 +7,7 @@ import io.moldau.metadata.ImageListener;
 import io.moldau.metadata.machine.MetadataState;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
@@ -14,16 +15,30 @@ import org.slf4j.LoggerFactory;
 
 /// Publishes the latest image and the committed offsets to all readers.
 ///
-/// Two threads write: the apply thread, and the Ratis thread that learns of a new leader. Writers
-/// are serialized; readers never block. The published state never goes backwards, although a node
-/// that restarts Ratis applies earlier entries again.
+/// The apply thread writes, and so does a separate thread when the leader changes. Writers are
+/// serialized; readers never block. The published state never goes backwards, although a node that
+/// restarts Ratis applies earlier entries again.
+///
+/// Listeners run under this object's lock, and take Ratis's lock if they submit a command. A thread
+/// that holds Ratis's lock must therefore never wait for this one.
 final class PublishedState {
     private static final Logger LOGGER = LoggerFactory.getLogger(PublishedState.class);
 
     private final List<ImageListener> listeners = new CopyOnWriteArrayList<>();
+    private final Executor controllerPublisher;
+    private volatile int controllerId = ClusterImage.NO_CONTROLLER;
     private volatile CutListener cutListener = (_, _) -> {};
     private volatile ClusterImage image = ClusterImage.empty();
     private volatile CommittedOffsets offsets = new MetadataState().offsets();
+
+    PublishedState() {
+        this(task -> Thread.ofPlatform().name("quorum-publish").daemon(true).start(task));
+    }
+
+    /// @param controllerPublisher runs the publication of a new controller
+    PublishedState(Executor controllerPublisher) {
+        this.controllerPublisher = controllerPublisher;
+    }
 
     ClusterImage image() {
         return image;
@@ -48,7 +63,7 @@ final class PublishedState {
         var applied = state.image();
         if (applied.appliedIndex() >= image.appliedIndex()) {
             offsets = state.offsets();
-            replace(applied.withController(image.controllerId()));
+            replace(applied.withController(controllerId));
         }
     }
 
@@ -63,8 +78,15 @@ final class PublishedState {
         }
     }
 
-    synchronized void setController(int nodeId) {
-        replace(image.withController(nodeId));
+    /// Does not wait, because Ratis calls this with its lock. The controller is published soon, and
+    /// at the latest with the next entry.
+    void setController(int nodeId) {
+        controllerId = nodeId;
+        controllerPublisher.execute(this::publishController);
+    }
+
+    private synchronized void publishController() {
+        replace(image.withController(controllerId));
     }
 
     private void replace(ClusterImage next) {

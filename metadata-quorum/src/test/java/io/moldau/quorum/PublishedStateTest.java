@@ -13,7 +13,7 @@ class PublishedStateTest {
     @Test
     void aListenerThatHasShutDownDoesNotAffectOtherListeners() {
         // given
-        var published = new PublishedState();
+        var published = new PublishedState(Runnable::run);
         List<ClusterImage> seen = new ArrayList<>();
         published.listen((_, _) -> {
             throw new RejectedExecutionException("the shard is closed");
@@ -32,7 +32,7 @@ class PublishedStateTest {
     @Test
     void followMissesNoImageThatIsPublishedDuringRegistration() throws InterruptedException {
         // given
-        var published = new PublishedState();
+        var published = new PublishedState(Runnable::run);
         published.setController(1);
         List<Integer> seen = new ArrayList<>();
         var applying = new Thread(() -> published.setController(2));
