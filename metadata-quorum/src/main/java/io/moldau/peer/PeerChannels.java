@@ -23,10 +23,6 @@ import java.util.concurrent.TimeUnit;
 /// use `stub.withExecutor(Runnable::run)`. Its callbacks then run on the single event loop and must
 /// not block.
 public final class PeerChannels implements AutoCloseable {
-    /// The reconnect interval, which bounds how long a restarted node stays unreachable. gRPC's own
-    /// initial backoff is one second.
-    private static final long RECONNECT_INTERVAL_MS = 100;
-
     /// gRPC's minimum. Keep-alive pings close connections whose peer disappeared without closing
     /// them.
     private static final long KEEP_ALIVE_MS = 10_000;
@@ -116,8 +112,9 @@ public final class PeerChannels implements AutoCloseable {
                 AnyHostResolver.isNeededFor(address)
                         ? NettyChannelBuilder.forTarget(AnyHostResolver.target(address), plain)
                         : NettyChannelBuilder.forAddress(address.host(), address.port(), plain);
+        var delay = new ReconnectDelay(Backoff::monotonicMs);
         var channel =
-                builder.channelFactory(() -> connector.socketTo(address))
+                builder.channelFactory(() -> delay.observe(connector.socketTo(address)))
                         .eventLoopGroup(eventLoop)
                         .executor(handlers)
                         .proxyDetector(_ -> null)
@@ -132,17 +129,20 @@ public final class PeerChannels implements AutoCloseable {
                         .keepAliveWithoutCalls(true)
                         .idleTimeout(NEVER_IDLE_DAYS, TimeUnit.DAYS)
                         .build();
-        watch(address, channel);
+        watch(address, channel, delay);
         return channel;
     }
 
-    private void watch(HostPort address, ManagedChannel channel) {
+    private void watch(HostPort address, ManagedChannel channel, ReconnectDelay delay) {
         var state = channel.getState(false);
         recordState(address, state);
+        if (state == ConnectivityState.READY) {
+            delay.reset();
+        }
         if (state == ConnectivityState.TRANSIENT_FAILURE) {
-            reconnect(address, channel);
+            reconnect(address, channel, delay);
         } else if (state != ConnectivityState.SHUTDOWN) {
-            channel.notifyWhenStateChanged(state, () -> watch(address, channel));
+            channel.notifyWhenStateChanged(state, () -> watch(address, channel, delay));
         }
     }
 
@@ -171,7 +171,8 @@ public final class PeerChannels implements AutoCloseable {
         return channel.getState(false) == ConnectivityState.READY;
     }
 
-    private void reconnect(HostPort address, ManagedChannel channel) {
+    /// gRPC starts no attempt while one is in flight.
+    private void reconnect(HostPort address, ManagedChannel channel, ReconnectDelay delay) {
         if (eventLoop.isShuttingDown()) {
             return;
         }
@@ -180,12 +181,10 @@ public final class PeerChannels implements AutoCloseable {
                         () -> {
                             if (channel.getState(false) == ConnectivityState.TRANSIENT_FAILURE) {
                                 channel.resetConnectBackoff();
-                                reconnect(address, channel);
-                            } else {
-                                watch(address, channel);
                             }
+                            watch(address, channel, delay);
                         },
-                        RECONNECT_INTERVAL_MS,
+                        delay.nextMs(),
                         TimeUnit.MILLISECONDS);
     }
 

@@ -8,6 +8,7 @@ import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.IntSupplier;
 
@@ -17,6 +18,7 @@ final class TestProxy implements AutoCloseable {
     private final IntSupplier targetPort;
     private final Set<Socket> sockets = ConcurrentHashMap.newKeySet();
     private final StringBuilder received = new StringBuilder();
+    private final AtomicInteger accepted = new AtomicInteger();
     private volatile boolean isBlocked;
 
     TestProxy(IntSupplier targetPort) {
@@ -31,6 +33,10 @@ final class TestProxy implements AutoCloseable {
 
     int port() {
         return listener.getLocalPort();
+    }
+
+    int acceptedCount() {
+        return accepted.get();
     }
 
     /// Closes the current connections. The other nodes reconnect.
@@ -69,6 +75,7 @@ final class TestProxy implements AutoCloseable {
     }
 
     private void connect(Socket client) {
+        accepted.incrementAndGet();
         sockets.add(client);
         try {
             if (isBlocked) {

@@ -3,6 +3,7 @@ package io.moldau.quorum.controller;
 import io.moldau.metadata.ClusterImage;
 import io.moldau.quorum.controller.ControllerEvent.CommandCompleted;
 import io.moldau.quorum.controller.ControllerEvent.Elected;
+import io.moldau.quorum.controller.ControllerEvent.FormerControllerSilent;
 import io.moldau.quorum.controller.ControllerEvent.Heartbeat;
 import io.moldau.quorum.controller.ControllerEvent.ImageChanged;
 import io.moldau.quorum.controller.ControllerEvent.MembershipChanged;
@@ -25,6 +26,7 @@ import java.util.List;
 public final class ControllerCore {
     private final ControllerRequestTracker requests = new ControllerRequestTracker();
     private final NodeLivenessTracker liveness;
+    private final FormerControllerFencer formerController;
     private final NodeHealthTracker health;
     private final PreferredLeaderBalancer balance;
     private final VoterSetManager voters;
@@ -36,6 +38,7 @@ public final class ControllerCore {
     /// @param nodeId the controller's own node id; it never fences itself
     public ControllerCore(int nodeId, ControllerSettings settings) {
         liveness = new NodeLivenessTracker(nodeId, settings, requests);
+        formerController = new FormerControllerFencer(settings, requests, liveness);
         health = new NodeHealthTracker(nodeId, settings.health(), requests);
         balance = new PreferredLeaderBalancer(nodeId, settings, requests);
         voters = new VoterSetManager(nodeId, settings, liveness);
@@ -54,6 +57,7 @@ public final class ControllerCore {
                 features.onMembershipChanged(membership);
                 balance.onElected(image, nowMs);
                 health.onElected(image, nowMs);
+                formerController.onElected(image);
                 liveness.onElected(image, nowMs, effects);
             }
             case ImageChanged(var newer) -> {
@@ -69,6 +73,8 @@ public final class ControllerCore {
                     health.onHeartbeat(node, heartbeat, nowMs);
                 }
             }
+            case FormerControllerSilent(int id, long silentMs) ->
+                    formerController.onSilent(id, silentMs, image, effects);
             case ProbeCompleted(long id, var result) ->
                     liveness.onProbeCompleted(id, result, nowMs, effects);
             case CommandCompleted(long id, var outcome) ->

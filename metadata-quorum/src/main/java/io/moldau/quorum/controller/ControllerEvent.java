@@ -45,6 +45,10 @@ public sealed interface ControllerEvent {
         }
     }
 
+    /// The former controller has not responded to this node for `silentMs`, which includes the time
+    /// before the election. The event is repeated until it responds or is fenced.
+    record FormerControllerSilent(int nodeId, long silentMs) implements ControllerEvent {}
+
     /// The result of a [ControllerEffect.Probe].
     record ProbeCompleted(long id, Reachability result) implements ControllerEvent {}
 

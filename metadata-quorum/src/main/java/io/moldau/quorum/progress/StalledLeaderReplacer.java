@@ -1,14 +1,17 @@
 package io.moldau.quorum.progress;
 
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Replaces a leader that sends heartbeats but does not commit or apply entries.
+/// Replaces a leader that does not commit or apply entries, even if it sends heartbeats.
 ///
 /// Every voter, including the leader, runs this. One that has seen no progress of the leader for
 /// half of the timeout polls all voters, and asks the [SuccessorChoice] to start an election. That
@@ -60,22 +63,51 @@ public final class StalledLeaderReplacer {
         nextPollMs =
                 nowMs + Math.min(stalledMs / STALL_TO_POLL_INTERVAL_RATIO, POLL_INTERVAL_MS_MAX);
         var responses = polled.stream().map(Voter::fetchProgress).toList();
-        var _ =
-                CompletableFuture.allOf(responses.toArray(CompletableFuture[]::new))
-                        .whenComplete((_, _) -> {
-                            polling.set(false);
-                            decide(own, responses);
-                        });
+        var poll = new Poll(own, responses.size());
+        responses.forEach(response -> {
+            var _ = response.whenComplete((report, _) -> poll.onResponse(report));
+        });
     }
 
-    private void decide(VoterProgress own, List<CompletableFuture<VoterProgress>> responses) {
-        var reports =
-                responses.stream()
-                        .filter(response -> !response.isCompletedExceptionally())
-                        .map(CompletableFuture::join)
-                        .toList();
-        SuccessorChoice.of(own.term(), own.leaderId(), responses.size(), reports, timeoutMs)
-                .ifPresent(successor -> replace(own, successor));
+    /// Decides when all followers have responded, because a leader that has vanished would delay
+    /// each poll by its timeout, and again when the leader has.
+    private final class Poll {
+        private final VoterProgress own;
+        private final int voterCount;
+        private final List<VoterProgress> reports = new ArrayList<>();
+        private int responseCount;
+        private boolean hasEnded;
+        private boolean hasChosen;
+
+        Poll(VoterProgress own, int voterCount) {
+            this.own = own;
+            this.voterCount = voterCount;
+        }
+
+        /// @param report `null` if the voter has not responded in time
+        void onResponse(@Nullable VoterProgress report) {
+            choose(report).ifPresent(successor -> replace(own, successor));
+        }
+
+        private synchronized Optional<VoterProgress> choose(@Nullable VoterProgress report) {
+            responseCount++;
+            if (report != null) {
+                reports.add(report);
+            }
+            long followers =
+                    reports.stream().filter(each -> each.nodeId() != own.leaderId()).count();
+            if (hasChosen || (responseCount < voterCount && followers < voterCount - 1)) {
+                return Optional.empty();
+            }
+            if (!hasEnded) {
+                hasEnded = true;
+                polling.set(false);
+            }
+            var successor =
+                    SuccessorChoice.of(own.term(), own.leaderId(), voterCount, reports, timeoutMs);
+            hasChosen = successor.isPresent();
+            return successor;
+        }
     }
 
     private void replace(VoterProgress own, VoterProgress successor) {
@@ -87,7 +119,7 @@ public final class StalledLeaderReplacer {
                     .addKeyValue("successor", successor.nodeId())
                     .log(
                             "electing another controller, because the current one makes no progress"
-                                    + " while a majority of the voters does: check its metadata disk");
+                                    + " while a majority of the voters does: check its machine and its metadata disk");
         }
         startElection.accept(successor);
     }

@@ -5,6 +5,7 @@ import io.moldau.env.Tasks;
 import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.NodeImage;
 import io.moldau.metadata.Outcome;
+import io.moldau.peer.Backoff;
 import io.moldau.peer.PeerChannels;
 import io.moldau.quorum.MetadataQuorum;
 import io.moldau.quorum.controller.ProgressReport;
@@ -33,23 +34,30 @@ import org.slf4j.event.Level;
 /// Registers this node and keeps a session with the current quorum leader for as long as the node
 /// runs, like Kafka's `BrokerLifecycleManager`.
 ///
-/// A failed session indicates to each side that the other may have crashed. This side then probes
-/// the controller's port, and starts an election if the connection is refused
-/// ([LeaderFailureDetector]).
+/// A broken session indicates to each side that the other may have crashed. A voter then probes the
+/// controller's port, and starts an election if the connection is refused
+/// ([LeaderFailureDetector]). A session that is only silent is replaced without a probe: if the
+/// process exits later, the new session breaks.
 ///
 /// All state is confined to one thread; the public methods may be called from any thread.
 public final class NodeSession implements AutoCloseable {
     private static final Logger LOGGER = LoggerFactory.getLogger(NodeSession.class);
     private static final RateLimitedLogger FAILURES = new RateLimitedLogger(LOGGER, Level.INFO);
     private static final long HEARTBEAT_INTERVAL_MS = 250;
-    private static final long RETRY_MS = 50;
-    private static final long SLOW_RETRY_MS = 400;
-    private static final int QUICK_RETRIES = 10;
+    private static final long RETRY_MS_MIN = 50;
+
+    /// Well below the session timeout, within which a new controller expects a session.
+    private static final long RETRY_MS_MAX = 400;
+
     private static final long NOT_STALE = -1;
+
+    /// A voter tests a controller that has been silent for this fraction of the session timeout, so
+    /// that the election ends at about the time at which the controller is to be fenced.
+    private static final int TIMEOUT_TO_SILENCE_RATIO = 3;
 
     private final MetadataQuorum quorum;
     private final Supplier<PeerChannels> channels;
-    private final SessionHost localHost;
+    private final QuorumController localHost;
     private final NodeRegistration registration;
     private final LocalNode node;
     private final long timeoutNanos;
@@ -61,13 +69,22 @@ public final class NodeSession implements AutoCloseable {
     private final CompletableFuture<Void> shutdownCompleted = new CompletableFuture<>();
     private final AtomicBoolean heartbeatQueued = new AtomicBoolean();
     private final LeaderFailureDetector failureDetector;
+    private final Backoff connectBackoff = new Backoff(RETRY_MS_MIN, RETRY_MS_MAX);
+    private final Backoff registerBackoff = new Backoff(RETRY_MS_MIN, RETRY_MS_MAX);
 
     private volatile long nodeEpoch = -1;
     private volatile int controllerId = -1;
     private @Nullable SessionAttempt attempt;
-    private boolean connectScheduled;
-    private int retries;
     private boolean wantsShutdown;
+
+    /// The time since the controller's last response. It counts heartbeat intervals, and therefore
+    /// not a pause of this node.
+    private long silentMs;
+
+    private boolean hasTestedController;
+
+    /// Identifies the retry that may connect. A retry for an earlier controller does nothing.
+    private long lastRetry;
 
     /// Read once per interval, because heartbeats are more frequent while topics are created.
     private List<ProgressReport.Directory> directories = List.of();
@@ -121,6 +138,7 @@ public final class NodeSession implements AutoCloseable {
                 }
                 responded = true;
                 if (attempt == this) {
+                    endSilence();
                     updateStaleness(response);
                 }
                 if (attempt == this && wantsShutdown && response.shutdownWaiting() == 0) {
@@ -144,7 +162,7 @@ public final class NodeSession implements AutoCloseable {
     private NodeSession(
             MetadataQuorum quorum,
             Supplier<PeerChannels> channels,
-            SessionHost localHost,
+            QuorumController localHost,
             NodeRegistration registration,
             LocalNode node,
             long timeoutMs,
@@ -157,7 +175,12 @@ public final class NodeSession implements AutoCloseable {
         this.timeoutNanos = TimeUnit.MILLISECONDS.toNanos(timeoutMs);
         this.onRejected = onRejected;
         this.failureDetector =
-                new LeaderFailureDetector(quorum, channels, this::schedule, this::isUnresponsive);
+                new LeaderFailureDetector(
+                        quorum,
+                        registration.nodeId(),
+                        channels,
+                        this::schedule,
+                        this::isUnresponsive);
     }
 
     /// Starts registering the node.
@@ -170,7 +193,7 @@ public final class NodeSession implements AutoCloseable {
     public static NodeSession open(
             MetadataQuorum quorum,
             Supplier<PeerChannels> channels,
-            SessionHost localHost,
+            QuorumController localHost,
             NodeRegistration registration,
             LocalNode node,
             long timeoutMs,
@@ -298,30 +321,62 @@ public final class NodeSession implements AutoCloseable {
             // The local image was stale. It now has the current epoch.
             case Outcome.Rejected(var error, _)
                     when error == Errors.STALE_BROKER_EPOCH && !isSuperseded() ->
-                    schedule(this::register, RETRY_MS);
+                    scheduleRegister();
             case Outcome.Rejected(_, var message) -> onRejected.accept(message);
             case null, default -> {
                 FAILURES.event(String.valueOf(failure))
                         .setCause(failure)
                         .log("node registration failed; retrying");
-                schedule(this::register, RETRY_MS);
+                scheduleRegister();
             }
         }
+    }
+
+    private void scheduleRegister() {
+        schedule(this::register, registerBackoff.nextDelayMs());
     }
 
     private void onLeader(int leader) {
         if (leader == controllerId) {
             return;
         }
+        if (leader == registration.nodeId()) {
+            localHost.onSucceeded(controllerId, silentMs);
+        }
         controllerId = leader;
-        retries = 0;
+        endSilence();
+        connectBackoff.reset();
         failureDetector.reset();
         closeAttempt();
         connect();
     }
 
+    private void endSilence() {
+        silentMs = 0;
+        hasTestedController = false;
+    }
+
+    /// Ratis notices a silent leader after up to twice its longest election timeout. The voters
+    /// replace it sooner if they wait for a commit, so this submits an empty command.
+    private void countSilence() {
+        if (controllerId < 0 || controllerId == registration.nodeId() || nodeEpoch < 0) {
+            return;
+        }
+        silentMs += HEARTBEAT_INTERVAL_MS;
+        if (!hasTestedController
+                && silentMs > HEARTBEAT_INTERVAL_MS
+                && TimeUnit.MILLISECONDS.toNanos(silentMs) * TIMEOUT_TO_SILENCE_RATIO
+                        >= timeoutNanos) {
+            hasTestedController = true;
+            if (failureDetector.isVoter()) {
+                var _ = quorum.urgentBarrier();
+            }
+        }
+    }
+
     private void onFirstResponse() {
-        retries = 0;
+        connectBackoff.reset();
+        registerBackoff.reset();
         failureDetector.reset();
     }
 
@@ -366,15 +421,14 @@ public final class NodeSession implements AutoCloseable {
     }
 
     private void scheduleConnect() {
-        if (!connectScheduled) {
-            connectScheduled = true;
-            schedule(
-                    () -> {
-                        connectScheduled = false;
+        long retry = ++lastRetry;
+        schedule(
+                () -> {
+                    if (retry == lastRetry) {
                         connect();
-                    },
-                    retries++ < QUICK_RETRIES ? RETRY_MS : SLOW_RETRY_MS);
-        }
+                    }
+                },
+                connectBackoff.nextDelayMs());
     }
 
     private void onEnded(SessionAttempt ended, SessionEnd reason) {
@@ -386,11 +440,14 @@ public final class NodeSession implements AutoCloseable {
                 .addKeyValue("controller", ended.host)
                 .addKeyValue("reason", reason)
                 .log("session with the controller ended");
+        if (reason != SessionEnd.BROKEN) {
+            endSilence();
+        }
         switch (reason) {
             case UNKNOWN_NODE -> onUnknownNode();
             case BROKEN -> {
-                suspect(ended.host);
                 scheduleConnect();
+                failureDetector.suspect(ended.host);
             }
             case NOT_CONTROLLER, REPLACED -> scheduleConnect();
         }
@@ -399,13 +456,7 @@ public final class NodeSession implements AutoCloseable {
     /// Registers again after a delay. The controller's image may be ahead of the local one, which
     /// will then show whether another process has taken this node id.
     private void onUnknownNode() {
-        schedule(this::register, RETRY_MS);
-    }
-
-    private void suspect(int host) {
-        if (host != registration.nodeId()) {
-            failureDetector.suspect(host);
-        }
+        scheduleRegister();
     }
 
     private boolean isUnresponsive(int host) {
@@ -421,16 +472,15 @@ public final class NodeSession implements AutoCloseable {
             return;
         }
         directories = node.directories();
+        countSilence();
         if (attempt == null) {
             endStalenessIfCaughtUp();
-            connect();
         } else if (System.nanoTime() - attempt.lastResponseNanos > timeoutNanos) {
-            int host = attempt.host;
             LOGGER.atInfo()
-                    .addKeyValue("controller", host)
+                    .addKeyValue("controller", attempt.host)
                     .log("no heartbeat response from the controller");
             closeAttempt();
-            suspect(host);
+            scheduleConnect();
         } else {
             attempt.sendHeartbeat();
         }

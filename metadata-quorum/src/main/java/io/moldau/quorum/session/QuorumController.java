@@ -11,6 +11,7 @@ import io.moldau.metadata.decision.LeadershipCounts;
 import io.moldau.peer.PeerChannels;
 import io.moldau.peer.ProbeResult;
 import io.moldau.quorum.MetadataQuorum;
+import io.moldau.quorum.QuorumConfig;
 import io.moldau.quorum.controller.ControllerCore;
 import io.moldau.quorum.controller.ControllerEffect;
 import io.moldau.quorum.controller.ControllerEffect.CloseSession;
@@ -21,6 +22,7 @@ import io.moldau.quorum.controller.ControllerEffect.Submit;
 import io.moldau.quorum.controller.ControllerEvent;
 import io.moldau.quorum.controller.ControllerEvent.Member;
 import io.moldau.quorum.controller.ControllerEvent.Membership;
+import io.moldau.quorum.controller.ControllerEvent.FormerControllerSilent;
 import io.moldau.quorum.controller.ControllerSettings;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -35,6 +37,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -52,6 +55,10 @@ public final class QuorumController implements SessionHost, AutoCloseable {
     private static final long TICK_MS_MAX = 200;
     private static final int SHUTDOWN_NOT_STARTED = -1;
 
+    /// Ratis dates the last response of a follower that has sent none back by the longest election
+    /// timeout, which is at least this.
+    private static final long QUORUM_RESPONSE_AGE_MS_MAX = 2 * QuorumConfig.Timeouts.MIN_MS;
+
     private final MetadataQuorum quorum;
     private final int nodeId;
     private final Supplier<PeerChannels> channels;
@@ -65,6 +72,7 @@ public final class QuorumController implements SessionHost, AutoCloseable {
     private volatile boolean isLeader;
     private @Nullable ControllerCore core;
     private @Nullable ScheduledFuture<?> tickTask;
+    private @Nullable FormerController formerController;
     private final Map<Long, HostedSession> sessions = new HashMap<>();
     private final List<Waiter> waiters = new ArrayList<>();
     private Membership membership = Membership.NONE;
@@ -120,6 +128,8 @@ public final class QuorumController implements SessionHost, AutoCloseable {
         }
     }
 
+    private record FormerController(int nodeId, long silentSinceMs) {}
+
     private record Waiter(long index, CompletableFuture<Boolean> visible) {}
 
     private QuorumController(
@@ -155,6 +165,14 @@ public final class QuorumController implements SessionHost, AutoCloseable {
         }
         isLeader = isLocalLeader;
         run(isLocalLeader ? () -> activate(term) : this::deactivate);
+    }
+
+    /// Called when this node has won an election, before or after the controller is activated.
+    ///
+    /// @param silentMs for how long node `formerId` had not responded to this node's heartbeats
+    void onSucceeded(int formerId, long silentMs) {
+        var former = new FormerController(formerId, nowMs() - silentMs);
+        run(() -> formerController = former);
     }
 
     private void onPublished() {
@@ -241,6 +259,7 @@ public final class QuorumController implements SessionHost, AutoCloseable {
     private void deactivate() {
         LOGGER.atInfo().log("this node is no longer the controller");
         core = null;
+        formerController = null;
         if (tickTask != null) {
             tickTask.cancel(false);
         }
@@ -261,7 +280,29 @@ public final class QuorumController implements SessionHost, AutoCloseable {
             appliedSettings = currentSettings;
             step(new ControllerEvent.SettingsChanged(currentSettings));
         }
+        reportFormerController();
         step(new ControllerEvent.Tick());
+    }
+
+    private void reportFormerController() {
+        var former = formerController;
+        if (former == null) {
+            return;
+        }
+        var node = image().node(former.nodeId());
+        if (node == null || node.fenced() || respondsInQuorum(node.id())) {
+            formerController = null;
+        } else {
+            step(new FormerControllerSilent(node.id(), nowMs() - former.silentSinceMs()));
+        }
+    }
+
+    /// A node that follows this one is alive: it may have been this node that was unreachable.
+    private boolean respondsInQuorum(int id) {
+        var status = quorum.status();
+        long sinceMs = System.currentTimeMillis() - QUORUM_RESPONSE_AGE_MS_MAX;
+        return Stream.concat(status.voters().stream(), status.observers().stream())
+                .anyMatch(member -> member.id() == id && member.lastFetchTimestampMs() > sinceMs);
     }
 
     private void step(ControllerEvent event) {
@@ -269,9 +310,12 @@ public final class QuorumController implements SessionHost, AutoCloseable {
         if (activeCore == null) {
             return; // A late event from a leadership that has ended.
         }
-        long nowMs = TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
-        activeCore.step(event, nowMs).forEach(effect -> perform(effect, activeCore));
+        activeCore.step(event, nowMs()).forEach(effect -> perform(effect, activeCore));
         completeWaiters();
+    }
+
+    private static long nowMs() {
+        return TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
     }
 
     /// Delivers a completion event unless its controller has been replaced, because request ids are
