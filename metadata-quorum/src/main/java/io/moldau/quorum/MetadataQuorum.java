@@ -190,7 +190,7 @@ public final class MetadataQuorum implements MetadataStore, AutoCloseable {
         divergence =
                 new DivergenceMonitor(
                         directory.identity().cluster(),
-                        new RatisMember(runtime, failure),
+                        new RatisMember(runtime, failure, config.dir()),
                         server,
                         member -> channels.to(addresses.of(RaftPeerId.valueOf(member))));
     }

@@ -24,6 +24,7 @@ final class QuorumStartup {
         disableRatisExit();
         QuorumDirectory directory;
         try {
+            DivergenceMark.check(config.dir());
             directory = QuorumDirectory.open(config, syncer);
         } catch (IOException failed) {
             throw startFailure(config, failed);

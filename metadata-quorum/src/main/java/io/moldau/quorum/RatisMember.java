@@ -4,13 +4,15 @@ import io.moldau.metadata.codec.StateChecksum;
 import io.moldau.quorum.divergence.LocalMember;
 import io.moldau.quorum.durability.CommittedEntries.Conflict;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.Objects;
 import java.util.Optional;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 
 /// Gives the comparison of states access to this node's Ratis server.
-record RatisMember(QuorumRuntime runtime, QuorumFailure failure) implements LocalMember {
+record RatisMember(QuorumRuntime runtime, QuorumFailure failure, Path directory)
+        implements LocalMember {
     @Override
     public Optional<View> view() {
         var node = runtime.current();
@@ -72,6 +74,7 @@ record RatisMember(QuorumRuntime runtime, QuorumFailure failure) implements Loca
 
     @Override
     public void fail(String reason) {
+        DivergenceMark.write(directory, reason);
         failure.report(reason);
     }
 }

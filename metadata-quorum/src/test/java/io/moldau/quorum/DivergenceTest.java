@@ -4,6 +4,7 @@ import static io.moldau.metadata.Images.id;
 import static io.moldau.quorum.TestCluster.TIMEOUT;
 import static io.moldau.quorum.TestCluster.forEachConcurrently;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.InstanceOfAssertFactories.STRING;
 import static org.awaitility.Awaitility.await;
 
@@ -71,6 +72,21 @@ class DivergenceTest {
 
         await().atMost(TIMEOUT).until(() -> hasFailed(leader));
         assertThat(cluster.running()).filteredOn(DivergenceTest::hasFailed).hasSize(1);
+    }
+
+    @Test
+    void aNodeThatHasStoppedDoesNotStartAgain() {
+        cluster = new TestCluster(temp).bootstrap(3);
+        var follower = cluster.follower();
+        plant(follower);
+        await().atMost(TIMEOUT).until(() -> hasFailed(follower));
+        follower.kill();
+
+        assertThatThrownBy(follower::restart)
+                .isInstanceOf(QuorumStartException.class)
+                .hasMessageContaining("moldau recover --rejoin");
+        follower.server().close();
+        follower.channels().close();
     }
 
     @Test
