@@ -28,7 +28,8 @@ public final class ClusterImage {
     public static final int PRODUCER_ID_BLOCK_SIZE = 1000;
 
     static final ClusterImage EMPTY =
-            new ClusterImage(Parts.EMPTY, TopicEditHistory.EMPTY, 0, NO_CONTROLLER);
+            new ClusterImage(
+                    Parts.EMPTY, TopicEditHistory.EMPTY, DeletedTopics.EMPTY, 0, NO_CONTROLLER);
 
     /// The replicated part of the image. It is equal on any two nodes at the same applied index.
     ///
@@ -44,6 +45,7 @@ public final class ClusterImage {
             PMap<Uuid, TopicImage> topicsById,
             PMap<String, String> namesByCollisionKey,
             TopicTrash trash,
+            DeletedTopics deletedTopics,
             PMap<ConfigResource, PMap<String, String>> configs,
             PMap<String, GroupImage> groups,
             PMap<String, ConsumerGroupImage> consumerGroups,
@@ -70,6 +72,7 @@ public final class ClusterImage {
                         HashTreePMap.empty(),
                         HashTreePMap.empty(),
                         TopicTrash.EMPTY,
+                        DeletedTopics.EMPTY,
                         HashTreePMap.empty(),
                         HashTreePMap.empty(),
                         HashTreePMap.empty(),
@@ -89,12 +92,23 @@ public final class ClusterImage {
 
     private final Parts parts;
     private final TopicEditHistory topicEdits;
+
+    /// The deletions that this node has applied from the log since it loaded a snapshot, while the
+    /// feature level did not allow them in [Parts]. They must not affect the result of a command.
+    private final DeletedTopics localDeletions;
+
     private final long appliedIndex;
     private final int controllerId;
 
-    ClusterImage(Parts parts, TopicEditHistory topicEdits, long appliedIndex, int controllerId) {
+    ClusterImage(
+            Parts parts,
+            TopicEditHistory topicEdits,
+            DeletedTopics localDeletions,
+            long appliedIndex,
+            int controllerId) {
         this.parts = parts;
         this.topicEdits = topicEdits;
+        this.localDeletions = localDeletions;
         this.appliedIndex = appliedIndex;
         this.controllerId = controllerId;
     }
@@ -108,13 +122,15 @@ public final class ClusterImage {
     public ClusterImage at(long index) {
         return index == appliedIndex
                 ? this
-                : new ClusterImage(parts, topicEdits, index, controllerId);
+                : new ClusterImage(parts, topicEdits, localDeletions, index, controllerId);
     }
 
     /// Returns the same metadata with `id` as the controller. The controller ID is not replicated:
     /// each node learns it from the quorum.
     public ClusterImage withController(int id) {
-        return id == controllerId ? this : new ClusterImage(parts, topicEdits, appliedIndex, id);
+        return id == controllerId
+                ? this
+                : new ClusterImage(parts, topicEdits, localDeletions, appliedIndex, id);
     }
 
     /// Returns false if at most the applied index differs. Compares by identity, because unchanged
@@ -156,6 +172,10 @@ public final class ClusterImage {
 
     TopicEditHistory topicEdits() {
         return topicEdits;
+    }
+
+    DeletedTopics localDeletions() {
+        return localDeletions;
     }
 
     /// Returns the resources whose overrides changed since `earlier`, including those whose last
@@ -266,6 +286,16 @@ public final class ClusterImage {
     /// Returns the deleted topics that can be restored.
     public TopicTrash trash() {
         return parts.trash;
+    }
+
+    /// Returns true if a command has deleted the topic and it cannot be restored. Returns false for
+    /// a topic that is merely missing; see [DeletedTopics]. The result may differ between nodes, so
+    /// a decision must not use it.
+    public boolean wasDeleted(Uuid topicId) {
+        return topic(topicId) == null
+                && !trash().contains(topicId)
+                && (parts.deletedTopics.ids().contains(topicId)
+                        || localDeletions.ids().contains(topicId));
     }
 
     public @Nullable PartitionImage partition(String topic, int partition) {

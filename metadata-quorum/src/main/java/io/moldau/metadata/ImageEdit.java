@@ -29,6 +29,8 @@ public final class ImageEdit {
     private PMap<Uuid, TopicImage> topicsById;
     private PMap<String, String> namesByCollisionKey;
     private TopicTrash trash;
+    private DeletedTopics deletedTopics;
+    private DeletedTopics localDeletions;
     private PMap<ConfigResource, PMap<String, String>> configs;
     private PMap<String, GroupImage> groups;
     private PMap<String, ConsumerGroupImage> consumerGroups;
@@ -58,6 +60,8 @@ public final class ImageEdit {
         topicsById = parts.topicsById();
         namesByCollisionKey = parts.namesByCollisionKey();
         trash = parts.trash();
+        deletedTopics = parts.deletedTopics();
+        localDeletions = base.localDeletions();
         configs = parts.configs();
         groups = parts.groups();
         consumerGroups = parts.consumerGroups();
@@ -192,6 +196,26 @@ public final class ImageEdit {
         links = links.withoutTopic(topic.name());
         balancer = balancer.withoutTopic(topic.id());
         return this;
+    }
+
+    /// Records that a topic was deleted for good, which allows the nodes to delete its records.
+    public ImageEdit markDeleted(Uuid topicId) {
+        if (FeatureLevel.DELETED_TOPICS.isIn(featureLevel)) {
+            deletedTopics = deletedTopics.with(topicId);
+        } else {
+            localDeletions = localDeletions.with(topicId);
+        }
+        return this;
+    }
+
+    public ImageEdit deletedTopics(DeletedTopics restored) {
+        deletedTopics = restored;
+        return this;
+    }
+
+    /// Deletes a topic in the trash for good.
+    public ImageEdit purge(Uuid topicId) {
+        return trash(trash.without(topicId)).markDeleted(topicId);
     }
 
     public ImageEdit trash(TopicTrash changed) {
@@ -349,6 +373,7 @@ public final class ImageEdit {
                         topicsById,
                         namesByCollisionKey,
                         trash,
+                        deletedTopics,
                         configs,
                         groups,
                         consumerGroups,
@@ -364,6 +389,7 @@ public final class ImageEdit {
                         balancer,
                         quotas,
                         kafkaImport);
-        return new ClusterImage(parts, topicEdits, base.appliedIndex(), base.controllerId());
+        return new ClusterImage(
+                parts, topicEdits, localDeletions, base.appliedIndex(), base.controllerId());
     }
 }

@@ -196,13 +196,15 @@ public final class LogTrash {
     }
 
     /// Turns a log into a [StrayLog] whose topic name is the topic ID.
-    public synchronized void markAsStray(Entry entry) {
+    ///
+    /// @param reason logged for the operator
+    public synchronized void markAsStray(Entry entry, String reason) {
         var renamed = remove(entry, PartitionDirectoryName.STRAY);
         if (disk.exists(renamed)) {
             directories.onStrayFound(renamed);
             LOGGER.atError()
                     .addKeyValue("directory", renamed)
-                    .addKeyValue("reason", "the metadata has no record of its topic id")
+                    .addKeyValue("reason", reason)
                     .log("partition directory set aside, not deleted; see moldau strays list");
         }
     }

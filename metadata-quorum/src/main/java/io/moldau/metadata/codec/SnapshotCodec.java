@@ -6,6 +6,7 @@ import com.google.protobuf.UnsafeByteOperations;
 import io.moldau.metadata.BalancerImage;
 import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.DecidedTransaction;
+import io.moldau.metadata.DeletedTopics;
 import io.moldau.metadata.FeatureLevel;
 import io.moldau.metadata.NodeImage;
 import io.moldau.metadata.OffsetBlock;
@@ -22,6 +23,7 @@ import io.moldau.metadata.machine.MetadataState;
 import io.moldau.metadata.share.command.ShareGroupCodec;
 import io.moldau.metadata.streams.command.StreamsGroupCodec;
 import io.moldau.metadata.tier.TieredLogs;
+import io.moldau.proto.metadata.DeletedTopicIds;
 import io.moldau.proto.metadata.GroupOffsets;
 import io.moldau.proto.metadata.Node;
 import io.moldau.proto.metadata.OffsetHistory;
@@ -44,11 +46,12 @@ import org.apache.kafka.common.config.ConfigResource;
 /// ```
 /// header | nodes | topics | trash | configs | groups | offsets by group and topic | transactions
 ///     | users | delegation tokens | ACLs | quotas | links | consumer groups | share groups
-///     | streams groups | balancer | tiered storage | backups | offset history | end
+///     | streams groups | balancer | tiered storage | backups | deleted topics | offset history
+///     | end
 /// ```
 ///
-/// Records are sorted by key, so that equal states are encoded as equal bytes. The offset history
-/// is written in eviction order.
+/// Records are sorted by key, so that equal states are encoded as equal bytes. The deleted topics
+/// and the offset history are written in eviction order.
 public final class SnapshotCodec {
     /// The version of the file format.
     static final int VERSION = 1;
@@ -160,6 +163,7 @@ public final class SnapshotCodec {
         }
         writeTieredLogs(image.tieredLogs());
         writeBackups(image.backups());
+        writeDeletedTopics(image.parts().deletedTopics());
         for (var group : offsets.history().entrySet()) {
             var history = OffsetHistory.newBuilder().setGroup(group.getKey());
             group.getValue()
@@ -185,6 +189,14 @@ public final class SnapshotCodec {
         }
         for (var backup : backups.byNumber().values()) {
             write(SnapshotRecord.newBuilder().setBackup(backup));
+        }
+    }
+
+    private void writeDeletedTopics(DeletedTopics deleted) throws IOException {
+        if (!deleted.ids().isEmpty()) {
+            var ids = DeletedTopicIds.newBuilder();
+            deleted.ids().forEach(id -> ids.addIds(toProto(id)));
+            write(SnapshotRecord.newBuilder().setDeletedTopics(ids));
         }
     }
 

@@ -4,6 +4,7 @@ import static io.moldau.metadata.codec.ProtoValues.fromProto;
 
 import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.CommittedOffsetRows;
+import io.moldau.metadata.DeletedTopics;
 import io.moldau.metadata.FeatureLevel;
 import io.moldau.metadata.ImageEdit;
 import io.moldau.metadata.NodeImage;
@@ -86,6 +87,10 @@ final class SnapshotReader {
                 var trashed = TrashCodec.decode(record.getTrashEntry());
                 edit.put(trashed);
                 offsets.addToTrash(trashed.id(), TrashCodec.offsets(record.getTrashEntry()));
+            }
+            case DELETED_TOPICS -> {
+                var ids = record.getDeletedTopics().getIdsList().stream();
+                edit.deletedTopics(DeletedTopics.of(ids.map(ProtoValues::fromProto).toList()));
             }
             case CONFIGS ->
                     edit.configs(

@@ -182,7 +182,7 @@ public final class TopicDecisions {
         if (topic == null) {
             return Decision.unknownTopic(command.topicId(), image);
         }
-        return done(new ImageEdit(image).remove(topic).build());
+        return done(new ImageEdit(image).remove(topic).markDeleted(topic.id()).build());
     }
 
     public static Decision createPartitions(CreatePartitions submitted, ClusterImage image) {

@@ -47,7 +47,7 @@ public final class TrashDecisions {
             case TrashTopic trash -> trash(trash, image);
             case RestoreTopic(var topicId) -> restore(topicId, image);
             case PurgeTopic(var topicId) when image.trash().contains(topicId) ->
-                    done(new ImageEdit(image).trash(image.trash().without(topicId)).build());
+                    done(new ImageEdit(image).purge(topicId).build());
             case PurgeTopic(var topicId) -> notInTrash(topicId, image);
         };
     }
@@ -64,9 +64,9 @@ public final class TrashDecisions {
         if (topic == null) {
             return Decision.unknownTopic(command.topicId(), image);
         }
-        var trash = image.trash();
-        if (trash.all().size() >= TopicTrash.TOPICS_MAX) {
-            trash = trash.without(trash.oldestFirst().getFirst().id());
+        var edit = new ImageEdit(image);
+        if (image.trash().all().size() >= TopicTrash.TOPICS_MAX) {
+            edit.purge(image.trash().oldestFirst().getFirst().id());
         }
         var trashed =
                 new TrashedTopic(
@@ -77,7 +77,7 @@ public final class TrashDecisions {
                         sharePartitions(topic.id(), image),
                         openTransactions(topic.id(), image),
                         decidedTransactions(topic.id(), image));
-        return done(new ImageEdit(image).remove(topic).trash(trash.with(trashed)).build());
+        return done(edit.remove(topic).put(trashed).build());
     }
 
     private static List<ShareGroupImage> sharePartitions(Uuid topicId, ClusterImage image) {

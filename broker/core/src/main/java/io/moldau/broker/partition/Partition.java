@@ -1,6 +1,7 @@
 package io.moldau.broker.partition;
 
 import io.moldau.broker.disk.DataDir;
+import io.moldau.broker.replica.LogRemoval;
 import io.moldau.broker.replica.PartitionView;
 import io.moldau.broker.replica.Replica;
 import io.moldau.broker.replica.ReplicaContext;
@@ -436,18 +437,18 @@ public final class Partition implements MovableLog {
         replica.logHandle().reconfigure();
     }
 
-    /// Deletes the files of a partition that is no longer assigned to this node.
-    void delete(boolean toTrash) {
+    /// Removes the files of a partition that is no longer assigned to this node.
+    void delete(LogRemoval removal) {
         replica.stop();
         failDelayedRequests(notLeader());
         recordDeleter.failAll(Errors.UNKNOWN_TOPIC_OR_PARTITION);
         try {
-            replica.delete(toTrash);
+            replica.delete(removal);
         } catch (KafkaStorageException | UncheckedIOException e) {
             LOGGER.atWarn()
                     .addKeyValue("partition", this)
                     .setCause(e)
-                    .log("failed to delete partition files; the next startup deletes them");
+                    .log("failed to remove partition files; the next startup tries again");
         }
     }
 

@@ -1,6 +1,7 @@
 package io.moldau.broker.partition;
 
 import io.moldau.broker.disk.DataDir;
+import io.moldau.broker.replica.LogRemoval;
 import io.moldau.broker.replica.PartitionView;
 import io.moldau.broker.replica.ReplicaContext;
 import io.moldau.broker.replica.ReplicationPeers;
@@ -10,6 +11,7 @@ import io.moldau.broker.shard.Shard;
 import io.moldau.broker.shard.Shards;
 import io.moldau.broker.storage.LogManager;
 import io.moldau.broker.storage.LogRecoveryManager;
+import io.moldau.broker.storage.LogRemovals;
 import io.moldau.broker.traffic.NodeTraffic;
 import io.moldau.env.Clock;
 import io.moldau.log.LogConfig;
@@ -168,7 +170,7 @@ public final class ReplicaManager {
                     if (change.before() != null
                             && (change.after() == null
                                     || !change.before().id().equals(change.after().id()))) {
-                        removeTopic(change.before(), after.trash().contains(change.before().id()));
+                        removeTopic(change.before(), after);
                     }
                     if (change.after() != null) {
                         applyTopic(change.after(), after);
@@ -233,7 +235,9 @@ public final class ReplicaManager {
             var name = new TopicPartition(topic.name(), i);
             var existing = partitions.get(name);
             if (!isLocalReplica(assigned)) {
-                removePartition(name, false);
+                if (existing != null) {
+                    removePartition(name, LogRemovals.ofMoved(existing.leadership(), assigned));
+                }
             } else if (existing == null) {
                 addPartition(name, topic.id(), viewOf(name, assigned, source));
             } else if (!assigned.equals(existing.leadership())) {
@@ -335,18 +339,19 @@ public final class ReplicaManager {
         }
     }
 
-    private void removeTopic(TopicImage topic, boolean toTrash) {
+    private void removeTopic(TopicImage topic, ClusterImage after) {
+        var removal = LogRemovals.ofMissingTopic(topic.id(), after);
         for (int i = 0; i < topic.partitions().size(); i++) {
-            removePartition(new TopicPartition(topic.name(), i), toTrash);
+            removePartition(new TopicPartition(topic.name(), i), removal);
         }
         traffic.remove(topic.name());
     }
 
-    private void removePartition(TopicPartition name, boolean toTrash) {
+    private void removePartition(TopicPartition name, LogRemoval removal) {
         var partition = partitions.remove(name);
         if (partition != null) {
             logManager.recovery().remove(name);
-            var deletion = new PendingDeletion(partition, toTrash);
+            var deletion = new PendingDeletion(partition, removal);
             deleting.put(name, deletion);
             partition
                     .shard()

@@ -267,12 +267,12 @@ public final class Replica {
         roleManager.stop();
     }
 
-    /// Deletes the replica's files, or moves them to the trash.
+    /// Closes the replica's log for good, and disposes of its files.
     ///
     /// @throws KafkaStorageException if the log cannot be opened
     /// @throws UncheckedIOException on a disk error
-    public void delete(boolean toTrash) {
-        logHandle.delete(toTrash);
+    public void delete(LogRemoval removal) {
+        logHandle.delete(removal);
     }
 
     private final class LogEvents implements ReplicaLogHandle.Listener {

@@ -399,16 +399,16 @@ public final class ReplicaLogHandle {
         }
     }
 
-    /// Deletes the log's files, or moves them to the trash.
-    void delete(boolean toTrash) {
+    /// Closes the log for good, and disposes of its files.
+    void delete(LogRemoval removal) {
         deletePredecessor();
         asyncOpener.cancel();
         reopenAtMs = nowMs(); // A recently failed log may have been opened asynchronously since.
         try {
-            if (toTrash) {
-                logProvider.moveToTrash(name, topicId);
-            } else {
-                logProvider.delete(name, log());
+            switch (removal) {
+                case LogRemoval.Delete() -> logProvider.delete(name, log());
+                case LogRemoval.MoveToTrash() -> logProvider.moveToTrash(name, topicId);
+                case LogRemoval.SetAside(var reason) -> logProvider.setAside(name, log(), reason);
             }
         } finally {
             logProvider.unregister(name);

@@ -2,11 +2,12 @@ package io.moldau.broker.storage;
 
 import io.moldau.log.LogName;
 import io.moldau.metadata.ClusterImage;
+import java.util.function.IntSupplier;
 import org.apache.kafka.common.Uuid;
 
-/// The action to take for a partition directory that is not open. This is the only place that
-/// decides to delete one: the metadata must have assigned the replica to this node, and no longer
-/// do so.
+/// The action to take for a partition directory that is not open. It is deleted only if the
+/// metadata has assigned the replica to this node, and has since deleted the topic or moved the
+/// replica.
 sealed interface DirectoryDisposition {
     record Keep() implements DirectoryDisposition {}
 
@@ -16,10 +17,12 @@ sealed interface DirectoryDisposition {
 
     record MarkAsStray(String reason) implements DirectoryDisposition {}
 
-    /// @param latestEpoch the latest leader epoch in the log; -1 to skip the comparison
+    /// @param isOutdated true if the data directory and the metadata may be from different runs
+    /// @param latestEpoch reads the latest leader epoch in the log
     static DirectoryDisposition of(
             LogName log,
-            int latestEpoch,
+            boolean isOutdated,
+            IntSupplier latestEpoch,
             int nodeId,
             ClusterImage image,
             AssignedReplicas assigned) {
@@ -40,21 +43,33 @@ sealed interface DirectoryDisposition {
             return new MoveToTrash(); // It is deleted from there if it is not assigned.
         }
         if (owner == null) {
-            return wasAssigned
-                    ? new Delete("its topic was deleted")
-                    : new MarkAsStray("the metadata has no record of its topic id");
+            return ofMissingTopic(log.topicId(), wasAssigned, image);
         }
         if (!owner.name().equals(log.partition().topic())) {
             return new MarkAsStray("its topic id belongs to topic " + owner.name());
         }
+        // If the log were kept, its later records would be treated as corrupt and truncated. If it
+        // were deleted, a reassignment that was rolled back would lose them.
+        if (owner.hasPartition(index)
+                && (!isAssigned || isOutdated)
+                && latestEpoch.getAsInt() > owner.partitions().get(index).leaderEpoch()) {
+            return new MarkAsStray("it has a later leader epoch than the metadata");
+        }
         if (isAssigned) {
-            // If the log were kept, its later records would be treated as corrupt and truncated.
-            return latestEpoch > owner.partitions().get(index).leaderEpoch()
-                    ? new MarkAsStray("it has a later leader epoch than the metadata")
-                    : new Keep();
+            return new Keep();
         }
         return wasAssigned && owner.hasPartition(index)
                 ? new Delete("its replica was moved to another node")
                 : new MarkAsStray("the metadata has no record of this replica on this node");
+    }
+
+    private static DirectoryDisposition ofMissingTopic(
+            Uuid topicId, boolean wasAssigned, ClusterImage image) {
+        if (!wasAssigned) {
+            return new MarkAsStray("the metadata has no record of its topic id");
+        }
+        return image.wasDeleted(topicId)
+                ? new Delete("its topic was deleted")
+                : new MarkAsStray(LogRemovals.NO_DELETION);
     }
 }

@@ -32,12 +32,15 @@ record StartupReconciler(
         }
         found.sort(FoundLog.PREFERRED_FIRST);
         for (var log : found) {
-            int latestEpoch =
-                    log.managed().dir.isOutdated()
-                            ? log.logs().latestEpoch(log.name().partition())
-                            : -1;
             applyDisposition(
-                    log, DirectoryDisposition.of(log.name(), latestEpoch, nodeId, image, assigned));
+                    log,
+                    DirectoryDisposition.of(
+                            log.name(),
+                            log.managed().dir.isOutdated(),
+                            () -> log.logs().latestEpoch(log.name().partition()),
+                            nodeId,
+                            image,
+                            assigned));
         }
         registerAssigned(nodeId, image);
     }

@@ -46,9 +46,9 @@ public final class TrashedLogs {
                 if (isKept(id, initial, staged)) {
                     locations.merge(id, directory, (a, b) -> a.isOutdated() ? b : a);
                 } else if (assigned.contains(id)) {
-                    logs.trash().purge(entry);
+                    remove(entry, logs.trash(), initial);
                 } else {
-                    logs.trash().markAsStray(entry);
+                    logs.trash().markAsStray(entry, "the metadata has no record of its topic id");
                 }
             }
         }
@@ -65,6 +65,19 @@ public final class TrashedLogs {
             }
         }
         return replicas;
+    }
+
+    /// Removes a log that is no longer assigned to this node. If its topic still exists, the
+    /// replica was moved.
+    private static void remove(LogTrash.Entry entry, LogTrash trash, ClusterImage current) {
+        var topicId = entry.topicId();
+        if (current.wasDeleted(topicId)
+                || current.trash().contains(topicId)
+                || current.topic(topicId) != null) {
+            trash.purge(entry);
+        } else {
+            trash.markAsStray(entry, LogRemovals.NO_DELETION);
+        }
     }
 
     private static AssignedReplicas.Id idOf(LogTrash.Entry entry) {
@@ -132,7 +145,7 @@ public final class TrashedLogs {
         for (var entry : entries) {
             var id = idOf(entry);
             if (!isKept(id, current, staged)) {
-                logs.trash().purge(entry);
+                remove(entry, logs.trash(), current);
                 locations.remove(id);
                 assigned.remove(id);
             }

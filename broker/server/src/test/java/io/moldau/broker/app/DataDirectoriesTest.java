@@ -200,6 +200,31 @@ class DataDirectoriesTest {
     }
 
     @Test
+    void doesNotTreatAMetadataLogWithOtherEntriesAsADeletion() throws Exception {
+        start(a).close();
+        var fork = root.resolve("fork");
+        copy(a, fork);
+        try (var node = start(fork)) {
+            for (var topic : List.of("first", "second", "third")) {
+                createAndFill(node, topic, "other");
+                delete(node, topic);
+            }
+        }
+        try (var node = start(a)) {
+            createAndFill(node, "orders", "own");
+        }
+        try (var entries = Files.list(a.resolve("quorum"))) {
+            var log = entries.filter(Files::isDirectory).findFirst().orElseThrow();
+            copy(fork.resolve(a.relativize(log)), log);
+        }
+
+        start(a).close();
+
+        assertThat(strays(a)).containsExactly("orders-0", "orders-1");
+        assertThat(records(a)).contains(value("own", "orders", 0), value("own", "orders", 1));
+    }
+
+    @Test
     void anOlderCopyOfALogDirectoryCountsAsLossUntilTheNodeHasRegistered() throws Exception {
         start(a, b).close();
         copy(b, root.resolve("backup"));

@@ -15,18 +15,22 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.moldau.metadata.FeatureLevel;
 import io.moldau.metadata.PartitionImage;
 import io.moldau.testing.Tier;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.NewPartitionReassignment;
 import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -102,6 +106,52 @@ class ReturningNodeTest {
                 .contains(value("own", "kept", 0))
                 .doesNotContain(value("own", "deleted", 0), value("own", "moved", 0));
         assertThat(strays(logs(3))).isEmpty();
+    }
+
+    @Test
+    @Tag(Tier.FULL)
+    void deletesATopicWhoseDeletionItLearnsFromASnapshot() throws Exception {
+        await().atMost(TIMEOUT)
+                .until(() -> nodes.get(1).image().supports(FeatureLevel.DELETED_TOPICS));
+        fill("deleted", 1, 3);
+        nodes.stop(3);
+        delete(nodes.get(1), "deleted");
+        commitOffsetsUntilTheLogIsPurged();
+        assertThat(hasMetadataFile(3, "snapshot\\..*")).isFalse();
+
+        nodes.start(3);
+        nodes.stop(3);
+
+        assertThat(hasMetadataFile(3, "snapshot\\..*")).isTrue();
+        assertThat(records(logs(3))).doesNotContain(value("own", "deleted", 0));
+        assertThat(strays(logs(3))).isEmpty();
+    }
+
+    private void commitOffsetsUntilTheLogIsPurged() throws Exception {
+        int partitions = 50;
+        createTopic(nodes.get(1), new NewTopic("filler", partitions, (short) 1));
+        var offsets = new HashMap<TopicPartition, OffsetAndMetadata>();
+        for (int i = 0; i < partitions; i++) {
+            offsets.put(
+                    new TopicPartition("filler", i), new OffsetAndMetadata(0, "x".repeat(4000)));
+        }
+        var firstSegment = "log_(inprogress_0|0-.*)";
+        try (var admin = admin(nodes.get(1))) {
+            await().atMost(TIMEOUT)
+                    .pollInterval(Duration.ofMillis(1))
+                    .ignoreExceptions()
+                    .until(() -> {
+                        admin.alterConsumerGroupOffsets("filler", offsets).all().get();
+                        return !hasMetadataFile(1, firstSegment)
+                                && !hasMetadataFile(2, firstSegment);
+                    });
+        }
+    }
+
+    private boolean hasMetadataFile(int id, String pattern) throws IOException {
+        try (var paths = Files.walk(metadata(id))) {
+            return paths.anyMatch(path -> path.getFileName().toString().matches(pattern));
+        }
     }
 
     /// Creates `orders` on nodes 3 and 2. Both must have a record before it is acknowledged.

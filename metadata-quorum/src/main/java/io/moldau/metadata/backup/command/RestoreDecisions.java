@@ -295,7 +295,12 @@ public final class RestoreDecisions {
         if (restore.getWholeCluster() && restore.getPublished()) {
             state.setOrigin(restore.getSource());
         }
-        return done(image.backups().with(state), image);
+        var edit = new ImageEdit(image).backups(image.backups().with(state));
+        if (!restore.getPublished()) { // The nodes delete what they have downloaded.
+            restore.getTopicsList()
+                    .forEach(topic -> edit.markDeleted(Uuid.fromString(topic.getTopicId())));
+        }
+        return Decision.done(edit.build());
     }
 
     static Decision endInheritance(long generation, ClusterImage image) {
