@@ -3,6 +3,7 @@ package io.moldau.chaos.released;
 import io.moldau.chaos.run.AcceptanceSupport;
 import io.moldau.chaos.run.ClusterProcess;
 import java.io.IOException;
+import java.net.URI;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -12,6 +13,7 @@ import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
+import java.util.stream.Collectors;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.record.internal.RecordBatch;
 import org.apache.kafka.common.utils.internals.BufferSupplier;
@@ -20,9 +22,13 @@ import org.apache.kafka.common.utils.internals.BufferSupplier;
 /// switch versions on the same data.
 ///
 /// Only the classes of a release's own modules are stored. They run with the libraries of the
-/// current executable.
+/// current executable, except that they get Ratis's server without the build's changes.
 public final class ReleasedVersion {
     private static final String CLASSES = "released.jar";
+
+    /// The system property that names a release's real executable, to run instead of the stored
+    /// classes.
+    private static final String REAL_EXECUTABLE = "moldau.released.executable";
 
     private final Path directory;
 
@@ -44,7 +50,11 @@ public final class ReleasedVersion {
         /// Version 0.2.0. It neither reports stalls nor knows impairments.
         LEVEL_7(
                 "9ea6a229df70892b6036b421602de861980576ac",
-                "e4b66a3fbc6a9e728114f6117f9dc0a8913610785246adb79e8e4816cfeeb9fd");
+                "e4b66a3fbc6a9e728114f6117f9dc0a8913610785246adb79e8e4816cfeeb9fd"),
+        /// Version 0.3.0. It keeps no record of deleted topics.
+        LEVEL_10(
+                "3d0c984245f9d19c768f51227bb6f6eb4e1e8b44",
+                "1f4b19ff4018feacf084881d88720cd4d573725f2b950efc00a27879cb2e9241");
 
         private final String commit;
 
@@ -111,22 +121,45 @@ public final class ReleasedVersion {
                 Files.createDirectories(
                         AcceptanceSupport.workDirectory().resolve(name + "-versions"));
         Files.write(directory.resolve(CLASSES), release.readJar());
-        var script = directory.resolve("moldau");
+        var version = new ReleasedVersion(directory);
+        var classPath =
+                version.classPath(Version.RELEASED).stream()
+                        .map(Path::toString)
+                        .collect(Collectors.joining(":"));
+        var script = version.executable();
         Files.writeString(
                 script,
                 """
                 #!/bin/sh
                 if [ -e "%1$s/released" ]; then
+                    [ -z "%4$s" ] || exec "%4$s" "$@"
                     exec "$JAVA_HOME/bin/java" -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Xmx300m \\
                         -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote \\
                         --sun-misc-unsafe-memory-access=allow --enable-native-access=ALL-UNNAMED \\
-                        $MOLDAU_JVM_OPTS -cp "%1$s/%2$s:%3$s" io.moldau.cli.Main "$@"
+                        $MOLDAU_JVM_OPTS -cp "%2$s" io.moldau.cli.Main "$@"
                 fi
                 exec "%3$s" "$@"
                 """
-                        .formatted(directory, CLASSES, AcceptanceSupport.executable()));
+                        .formatted(
+                                directory,
+                                classPath,
+                                AcceptanceSupport.executable(),
+                                System.getProperty(REAL_EXECUTABLE, "")));
         Files.setPosixFilePermissions(script, PosixFilePermissions.fromString("rwxr-xr-x"));
-        return new ReleasedVersion(directory);
+        return version;
+    }
+
+    /// Returns the `ratis-server` jar of the tests' class path.
+    private static Path unchangedRatis() {
+        return ReleasedVersion.class
+                .getClassLoader()
+                .resources("org/apache/ratis/server/impl/RaftServerImpl.class")
+                .map(url -> url.getPath().split("!", 2)[0])
+                .filter(jar -> jar.matches("file:.*/ratis-server-[^/]+\\.jar"))
+                .map(jar -> Path.of(URI.create(jar)))
+                .findFirst()
+                .orElseThrow(
+                        () -> new IllegalStateException("ratis-server is not on the class path"));
     }
 
     /// Returns the executable, which runs the version that is selected when a node starts.
@@ -138,7 +171,7 @@ public final class ReleasedVersion {
     List<Path> classPath(Version version) {
         var current = AcceptanceSupport.executable();
         return version == Version.RELEASED
-                ? List.of(directory.resolve(CLASSES), current)
+                ? List.of(directory.resolve(CLASSES), unchangedRatis(), current)
                 : List.of(current);
     }
 
