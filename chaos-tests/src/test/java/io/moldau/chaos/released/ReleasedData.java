@@ -44,6 +44,9 @@ import java.util.zip.ZipInputStream;
 ///   and `y` in the tiered topic `archive`, the user `kim` and an offset of the group `billing`.
 ///   `moldau recover` wrote that snapshot. After it, `orders` got `c`, was backed up again and was
 ///   restored as `copy`.
+/// - `level-11` (killed) has `a` and `b` in `orders`, and a metadata snapshot with the deletion of
+///   the topic `gone`. Its directory and its line in `assigned-replicas` were then put back, as if
+///   the disk had been offline.
 public final class ReleasedData {
     static final String LEVEL_10_KEY = "the key of the released level-10 backups";
 

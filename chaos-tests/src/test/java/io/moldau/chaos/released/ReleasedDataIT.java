@@ -320,6 +320,23 @@ class ReleasedDataIT {
         }
     }
 
+    @Test
+    void opensALevel11DirectoryAndDeletesWhatItsSnapshotHasDeleted() throws Exception {
+        // given
+        var launch = launchOn("level-11");
+
+        // when
+        try (var broker = BrokerProcess.start(launch)) {
+            // then
+            assertThat(read(broker, ORDERS_0))
+                    .extracting(ConsumerRecord::value)
+                    .containsExactly("a", "b");
+            assertThat(broker.data())
+                    .isDirectoryNotContaining("glob:**/gone-0")
+                    .isDirectoryNotContaining("glob:**-stray");
+        }
+    }
+
     private static List<String> firstShareDeliveries(BrokerProcess broker) {
         Map<String, Object> settings =
                 Map.of("bootstrap.servers", broker.bootstrap(), "group.id", "workers");
