@@ -119,6 +119,10 @@ final class PatchRatis {
                             "LeaderCorrections.otherObservers",
                             new Local(1, "RaftServerImpl")),
                     new Redirect(
+                            "LeaderStateImpl.checkAndUpdateConfiguration",
+                            "close",
+                            "LeaderCorrections.closeAfterRemoval"),
+                    new Redirect(
                             "LeaderStateImpl.onFollowerTerm",
                             "isCaughtUp",
                             "LeaderCorrections.heedsTermOf"));

@@ -34,6 +34,12 @@ final class LeaderCorrections {
                 .toList();
     }
 
+    /// Ratis closes a removed leader under its lock, and waits there for the requests that wait for
+    /// that lock.
+    static void closeAfterRemoval(RaftServerImpl server) {
+        Thread.ofPlatform().name("quorum-close").daemon(true).start(server::close);
+    }
+
     /// Ratis ignores the higher term of a node that is being added, which then never accepts an
     /// entry.
     static boolean heedsTermOf(FollowerInfo follower) {
