@@ -384,8 +384,8 @@
                   <moldau.seed>${night.seed}</moldau.seed>
                   <fuzz.seed>${night.seed}</fuzz.seed>
                   <moldau.quorum.durability.seed>${night.seed}</moldau.quorum.durability.seed>
-                  <moldau.quorum.chaos.seed>${night.seed}</moldau.quorum.chaos.seed>
-                  <moldau.quorum.chaos.rounds>50</moldau.quorum.chaos.rounds>
+                  <moldau.quorum.random.seed>${night.seed}</moldau.quorum.random.seed>
+                  <moldau.quorum.random.seconds>1200</moldau.quorum.random.seconds>
                 </systemPropertyVariables>
               </configuration>
             </plugin>
