@@ -20,6 +20,7 @@ import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
+import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.proto.RaftProtos.StartLeaderElectionReplyProto;
@@ -41,6 +42,7 @@ final class RaftLink {
     private final RaftCallGate gate = new RaftCallGate();
     private final AtomicInteger leadershipTransfers = new AtomicInteger();
     private final QuorumConfig.Timeouts timeouts;
+    private final VoteRequests votes;
     private final LongSupplier stalledMs;
     private final LeadershipNotifier leadership;
     private volatile boolean hasCaughtUp;
@@ -82,6 +84,7 @@ final class RaftLink {
     RaftLink(
             QuorumConfig.Timeouts timeouts, LongSupplier stalledMs, LeadershipNotifier leadership) {
         this.timeouts = timeouts;
+        this.votes = new VoteRequests(timeouts);
         this.stalledMs = stalledMs;
         this.leadership = leadership;
     }
@@ -99,10 +102,16 @@ final class RaftLink {
         hasCaughtUp = true;
     }
 
-    /// Until it has caught up, a node ignores a leader's response that it is not a member, because
-    /// it may be asking to join again.
-    boolean hasCaughtUp() {
-        return hasCaughtUp;
+    /// Returns false if a leader's response that this node is not a member must be ignored. A
+    /// starting node may be asking to join again, and version 0.3.0 sends it to observers too.
+    boolean stopsIfRemoved() throws IOException {
+        var division = serving().division();
+        return hasCaughtUp
+                && division.getRaftConf().getPeer(division.getId(), RaftPeerRole.LISTENER) == null;
+    }
+
+    VoteRequests votes() {
+        return votes;
     }
 
     long stalledMs() {

@@ -120,8 +120,8 @@ final class RaftService {
                 request.getServerRequest(), HEADERS.get(), link.gate().call(guard::lastIndex));
         var response =
                 request.getPreVote()
-                        ? link.gate().call(() -> VoteRequests.handle(division, request))
-                        : link.gate().callExclusively(() -> VoteRequests.handle(division, request));
+                        ? link.gate().call(() -> link.votes().handle(division, request))
+                        : link.gate().callExclusively(() -> link.votes().handle(division, request));
         link.syncVote(request);
         return response;
     }

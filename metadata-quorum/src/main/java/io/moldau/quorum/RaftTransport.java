@@ -19,6 +19,7 @@ import org.apache.ratis.rpc.RpcType;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.RaftServerRpc;
 import org.apache.ratis.server.ServerFactory;
+import org.apache.ratis.server.impl.Corrections;
 import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.server.leader.LeaderState;
 import org.apache.ratis.server.leader.LogAppender;
@@ -62,7 +63,12 @@ public final class RaftTransport implements RpcType {
     }
 
     private record Calls(RpcType getRpcType, RaftLink link, RaftServer server)
-            implements RaftServerRpc {
+            implements RaftServerRpc, Corrections.Transport {
+        @Override
+        public boolean hasRejectedCandidate() {
+            return link.votes().hasRejectedCandidate();
+        }
+
         @Override
         public void start() throws IOException {
             link.serve(server);
@@ -93,7 +99,7 @@ public final class RaftTransport implements RpcType {
                 throws IOException {
             link.beforeRequestingVote(request);
             var response = link.calls().requestVote(request);
-            return link.hasCaughtUp()
+            return link.stopsIfRemoved()
                     ? response
                     : response.toBuilder().setShouldShutdown(false).build();
         }

@@ -1,6 +1,7 @@
 package io.moldau.quorum;
 
 import java.io.IOException;
+import java.util.concurrent.TimeUnit;
 import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.protocol.RaftPeerId;
@@ -13,12 +14,23 @@ import org.apache.ratis.server.protocol.TermIndex;
 /// therefore rejected without adopting its term if the candidate is not a voter here and its log is
 /// older. That rejects no vote that Ratis would grant.
 final class VoteRequests {
-    private VoteRequests() {}
+    private final long rememberNanos;
+    private volatile long rejectedUntilNanos = System.nanoTime();
 
-    static RequestVoteReplyProto handle(
-            RaftServer.Division division, RequestVoteRequestProto request) throws IOException {
+    VoteRequests(QuorumConfig.Timeouts timeouts) {
+        // This node's election timer expires at least once in that time.
+        rememberNanos = TimeUnit.MILLISECONDS.toNanos(2 * timeouts.electionMsMax());
+    }
+
+    RequestVoteReplyProto handle(RaftServer.Division division, RequestVoteRequestProto request)
+            throws IOException {
         var server = division.getRaftServer();
-        if (request.getPreVote() || !isFromFormerVoter(division, request)) {
+        if (!hasOlderLog(division, request)) {
+            return server.requestVote(request);
+        }
+        rejectedUntilNanos = System.nanoTime() + rememberNanos;
+        var candidate = RaftPeerId.valueOf(request.getServerRequest().getRequestorId());
+        if (division.getRaftConf().getPeer(candidate) != null) {
             return server.requestVote(request);
         }
         // A pre-vote changes nothing, and its response tells a removed node to stop.
@@ -27,12 +39,13 @@ final class VoteRequests {
         return response.build();
     }
 
-    private static boolean isFromFormerVoter(
+    /// Returns true if a candidate with an older log has recently asked for this node's vote.
+    boolean hasRejectedCandidate() {
+        return System.nanoTime() - rejectedUntilNanos < 0;
+    }
+
+    private static boolean hasOlderLog(
             RaftServer.Division division, RequestVoteRequestProto request) {
-        var candidate = RaftPeerId.valueOf(request.getServerRequest().getRequestorId());
-        if (division.getRaftConf().getPeer(candidate) != null) {
-            return false;
-        }
         var last = division.getRaftLog().getLastEntryTermIndex();
         if (last == null) {
             last = division.getStateMachine().getLastAppliedTermIndex();

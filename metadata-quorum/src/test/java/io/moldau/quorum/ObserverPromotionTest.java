@@ -20,10 +20,12 @@ import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
+import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.protocol.RaftGroup;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.statemachine.impl.BaseStateMachine;
 import org.apache.ratis.util.ProtoUtils;
 import org.junit.jupiter.api.Test;
@@ -39,6 +41,9 @@ class ObserverPromotionTest {
     private final RaftPeer leader = peer(1, RaftPeerRole.FOLLOWER);
     private final RaftPeer observer = peer(2, RaftPeerRole.LISTENER);
 
+    private final RaftLink link =
+            new RaftLink(QuorumConfig.Timeouts.DEFAULTS, () -> 0, new LeadershipNotifier());
+
     @TempDir Path temp;
 
     private static RaftPeer peer(int nodeId, RaftPeerRole role) {
@@ -50,7 +55,6 @@ class ObserverPromotionTest {
 
     private RaftServer startObserver() throws IOException {
         var parameters = new Parameters();
-        var link = new RaftLink(QuorumConfig.Timeouts.DEFAULTS, () -> 0, new LeadershipNotifier());
         parameters.put(RaftTransport.LINK, link, RaftLink.class);
         var server =
                 RaftServer.newBuilder()
@@ -83,6 +87,47 @@ class ObserverPromotionTest {
                                 .setIndex(0)
                                 .setConfigurationEntry(membership))
                 .build();
+    }
+
+    /// The candidate has a promotion that was never committed, so it needs the observer's vote. No
+    /// voter can win, because the observer has an entry of a later term.
+    @Test
+    void anObserverThatRejectsAnOlderLogBecomesACandidate() throws IOException {
+        try (var server = startObserver()) {
+            // given
+            var division = server.getDivision(GROUP);
+            var append = promotion().toBuilder().setLeaderTerm(3).setLeaderCommit(0);
+            append.getEntriesBuilder(0)
+                    .setTerm(3)
+                    .getConfigurationEntryBuilder()
+                    .removePeers(1)
+                    .addListeners(observer.getRaftPeerProto());
+            server.appendEntries(append.build());
+            var request =
+                    RequestVoteRequestProto.newBuilder()
+                            .setServerRequest(append.getServerRequest())
+                            .setCandidateLastEntry(TermIndex.valueOf(2, 5).toProto())
+                            .setPreVote(true)
+                            .build();
+
+            // when
+            await().atMost(TIMEOUT.multipliedBy(3))
+                    .until(() ->
+                            !link.votes().handle(division, request).getServerReply().getSuccess()
+                                    && division.getInfo().getLeaderId() == null);
+
+            // then
+            assertThat(division.getInfo().getCurrentTerm()).isEqualTo(3);
+        }
+    }
+
+    @Test
+    void anObserverIgnoresALeaderThatTellsItToStop() throws IOException {
+        try (var _ = startObserver()) {
+            link.onCaughtUp();
+
+            assertThat(link.stopsIfRemoved()).isFalse();
+        }
     }
 
     /// Regression test: in a chaos run, a node that rejoined after losing its disk stopped

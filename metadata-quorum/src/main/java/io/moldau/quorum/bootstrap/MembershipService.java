@@ -67,9 +67,9 @@ public final class MembershipService extends MembershipGrpc.MembershipImplBase {
         discoveryResponder = newResponder;
     }
 
-    /// Sets the listener for the member that the sender of a discovery request expects here.
+    /// Adds a listener for the member that the sender of a discovery request expects here.
     public void onExpectedMember(Consumer<ExpectedMember> listener) {
-        expectedListener = listener;
+        expectedListener = expectedListener.andThen(listener);
     }
 
     /// Starts accepting join requests.

@@ -166,6 +166,17 @@ public final class QuorumMonitor implements AutoCloseable {
                 && !theirs.isSeparateFrom(cluster);
     }
 
+    /// Learns the address of a member that has sent a discovery request. An observer that has moved
+    /// sends nothing else, and the others may need its vote.
+    public void onContacted(ExpectedMember request) {
+        var sender = request.sender();
+        if (isOther(sender)
+                && members.all().stream()
+                        .anyMatch(member -> member.directoryId().equals(sender.directoryId()))) {
+            members.restartedAt(sender);
+        }
+    }
+
     private void onReply(DiscoveryClient.Reply reply) {
         if (!(reply instanceof DiscoveryClient.Reply.Received(var response))
                 || !(response.state() instanceof DiscoveryResponse.Formed(var theirs, _, _))) {

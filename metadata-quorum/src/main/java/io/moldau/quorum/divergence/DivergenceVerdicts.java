@@ -4,6 +4,7 @@ import io.moldau.proto.divergence.CompareRequest;
 import io.moldau.proto.divergence.PositionResponse;
 import io.moldau.quorum.divergence.LocalMember.View;
 import io.moldau.quorum.durability.CommittedEntries.Conflict;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -50,6 +51,9 @@ final class DivergenceVerdicts {
     }
 
     void onChecksums(CompareRequest request, View view) {
+        if (Collections.disjoint(request.getVotersList(), view.members())) {
+            return; // From the cluster before a recovery, which keeps the cluster id.
+        }
         var voters = new HashSet<>(view.voters());
         voters.addAll(request.getVotersList());
         var comparison = comparisonOf(request, voters);

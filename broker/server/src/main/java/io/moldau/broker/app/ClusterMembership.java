@@ -335,6 +335,7 @@ final class ClusterMembership implements AutoCloseable {
                                     failure::complete,
                                     admission::onExcluded));
             monitor.start();
+            service.onExpectedMember(monitor::onContacted);
             recorder = addComponent(rollbackCheck.recorder(opened));
             recorder.start();
         }

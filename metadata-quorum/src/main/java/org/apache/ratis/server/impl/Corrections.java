@@ -5,6 +5,12 @@ import java.lang.invoke.VarHandle;
 
 /// Checks that the corrections are in effect, and gives them access to Ratis's private fields.
 public final class Corrections {
+    /// Implemented by the transport, which sees the vote requests of other nodes.
+    public interface Transport {
+        /// Returns true if a candidate has just asked for this node's vote with an older log.
+        boolean hasRejectedCandidate();
+    }
+
     private Corrections() {}
 
     /// @throws IllegalStateException if Ratis's own jar precedes Moldau's classes on the class path

@@ -46,12 +46,16 @@ final class ElectionCorrections {
 
     /// Called when the election timeout has passed. A node that is losing its vote remains a
     /// candidate until that change is committed, because it may have the only log that can win.
+    /// So may an observer that a candidate counts as a voter, because of a promotion that was never
+    /// committed.
     static boolean mayStartElection(RaftServerImpl server) {
         if (!server.isRunning()) {
             return false;
         }
         var id = server.getId();
         return server.getRaftConf().getPeer(id, RaftPeerRole.FOLLOWER) != null
+                || (server.getServerRpc() instanceof Corrections.Transport transport
+ && transport.hasRejectedCandidate())
                 || MembershipCorrections.sinceLastCommitted(server.getState()).stream()
                         .anyMatch(membership ->
                                 membership.getPeer(id, RaftPeerRole.FOLLOWER) != null);
