@@ -45,8 +45,8 @@ final class ElectionCorrections {
     }
 
     /// Called when the election timeout has passed. A node that is losing its vote remains a
-    /// candidate until that change is committed, because it may have the only log that can win.
-    /// So may an observer that a candidate counts as a voter, because of a promotion that was never
+    /// candidate until that change is committed, because it may have the only log that can win. So
+    /// may an observer that a candidate counts as a voter, because of a promotion that was never
     /// committed.
     static boolean mayStartElection(RaftServerImpl server) {
         if (!server.isRunning()) {
@@ -55,7 +55,7 @@ final class ElectionCorrections {
         var id = server.getId();
         return server.getRaftConf().getPeer(id, RaftPeerRole.FOLLOWER) != null
                 || (server.getServerRpc() instanceof Corrections.Transport transport
- && transport.hasRejectedCandidate())
+                        && transport.hasRejectedCandidate())
                 || MembershipCorrections.sinceLastCommitted(server.getState()).stream()
                         .anyMatch(membership ->
                                 membership.getPeer(id, RaftPeerRole.FOLLOWER) != null);
