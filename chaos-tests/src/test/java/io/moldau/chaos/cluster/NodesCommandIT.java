@@ -146,6 +146,35 @@ class NodesCommandIT {
     }
 
     @Test
+    void aRunningNodeThatIsReplacedByAVoterLosesItsVote() {
+        runNodes("add", String.valueOf(observerId()));
+
+        var replaced = runNodes("replace", "2", "4");
+
+        assertThat(replaced.output()).contains("stop the old node and remove it");
+        awaitVoters(List.of(1, 3, 4));
+    }
+
+    @Test
+    void aRemovalThatEndangersTheQuorumIsRejected() {
+        // given
+        runNodes("add", String.valueOf(observerId()));
+        runNodes("drain", "2");
+        cluster.node(3).kill();
+        view.awaitNodes(NODES - 1);
+
+        // when
+        var whileAVoterIsDown = runNodes("remove", "2");
+        List.of(3, 4, 2).forEach(this::removeVoter);
+        var onlyVoter = runNodes("remove", "1", "--force");
+
+        // then
+        assertThat(whileAVoterIsDown.output()).contains("would lose its majority if it stopped");
+        assertThat(onlyVoter.output()).contains("Node 1 is the only voter: make another");
+        assertThat(view.partitions(TOPIC).getFirst().replicas()).anyMatch(node -> node.id() == 1);
+    }
+
+    @Test
     void observerIsPromotedToVoter() {
         // when
         var added = runNodes("add", String.valueOf(observerId()));

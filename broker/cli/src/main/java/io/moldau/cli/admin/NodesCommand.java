@@ -161,8 +161,11 @@ public final class NodesCommand extends CommandGroup {
                                 .formatted(nodeId, replicas, nodeId));
             }
             if (!force && !isStopped(admin, nodeId, System.nanoTime())) {
+                throw CliException.failure(whyNotStopped(ClusterState.describeNodes(admin)));
+            }
+            if (cluster.voter(nodeId).isPresent() && cluster.quorum().voters().size() == 1) {
                 throw CliException.failure(
-                        "Node %s is running and would register again: stop it first, or add --force."
+                        "Node %s is the only voter: make another node a voter with moldau nodes add first."
                                 .formatted(nodeId));
             }
             boolean isDrained = replicas > 0 && drainForRemoval(admin, cluster);
@@ -183,6 +186,22 @@ public final class NodesCommand extends CommandGroup {
                         "The replication factor of %s is now lower; after adding a node, raise it with moldau topics alter --replication-factor."
                                 .formatted(String.join(", ", reduced)));
             }
+        }
+
+        private String whyNotStopped(ClusterState cluster) {
+            if (cluster.quorum().leaderId() < 0) {
+                return "The metadata quorum has no leader, so no node can be removed: start its voters first.";
+            }
+            var voters = cluster.quorum().voters();
+            long othersOnline =
+                    cluster.allNodes().stream()
+                            .filter(node -> node.id() != nodeId && !node.isFenced())
+                            .filter(node -> cluster.voter(node.id()).isPresent())
+                            .count();
+            return (othersOnline > voters.size() / 2 || voters.size() == 1
+                            ? "Node %s is running and would register again: stop it first, or add --force."
+                            : "Node %s is running, and the quorum would lose its majority if it stopped: start the voters that are down, or add --force to remove it while it runs.")
+                    .formatted(nodeId);
         }
 
         private void forceDemotion(ReplicaState voter) throws IOException {
@@ -289,8 +308,9 @@ public final class NodesCommand extends CommandGroup {
                 drain(admin, cluster, request, true);
             }
             boolean isStopped = isStopped(admin, oldId, startNanos);
+            // Also if it is running, so that the quorum keeps its majority when it stops.
+            demote(admin, cluster, oldId);
             if (isStopped) {
-                demote(admin, cluster, oldId);
                 unregister(admin, oldId);
             }
             var ending = isStopped ? ", which was removed" : "; stop the old node and remove it";
