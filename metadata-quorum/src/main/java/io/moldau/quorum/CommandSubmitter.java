@@ -186,6 +186,9 @@ final class CommandSubmitter {
     }
 
     private synchronized @Nullable SubmissionBatch next() {
+        if (stopReason != null) {
+            return null; // Nothing would fail a batch that entered the window now.
+        }
         if (resendNeeded) {
             if (inFlight > 0 || System.nanoTime() < resumeNanos || hasOverdueCommands()) {
                 return null;

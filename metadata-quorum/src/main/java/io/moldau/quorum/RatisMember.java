@@ -74,7 +74,9 @@ record RatisMember(QuorumRuntime runtime, QuorumFailure failure, Path directory)
 
     @Override
     public void fail(String reason) {
-        DivergenceMark.write(directory, reason);
+        if (failure.reason().isEmpty()) {
+            DivergenceMark.write(directory, reason);
+        }
         failure.report(reason);
     }
 }

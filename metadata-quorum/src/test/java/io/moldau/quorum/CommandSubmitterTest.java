@@ -14,9 +14,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import org.apache.ratis.protocol.Message;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -40,6 +42,22 @@ class CommandSubmitterTest {
 
     private static MetadataCommand command(long number) {
         return new CommitOffsets("g", number, -1, List.of(), -1);
+    }
+
+    /// A node whose quorum failed during its start waited for ever for its first command.
+    @Test
+    void aSubmissionFailsIfTheSubmitterStopsWhileItLooksForTheLeader() {
+        var stopping = new AtomicReference<CommandSubmitter>();
+        stopping.set(
+                new CommandSubmitter(
+                        () -> {
+                            // Another thread fails the window, and leaves the queue to this one.
+                            stopping.get().stop("the quorum has failed");
+                            return _ -> new CompletableFuture<>();
+                        },
+                        () -> 1));
+
+        assertThat(stopping.get().barrier()).isCompletedExceptionally();
     }
 
     @ParameterizedTest
