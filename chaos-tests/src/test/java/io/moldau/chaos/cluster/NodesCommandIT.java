@@ -175,6 +175,16 @@ class NodesCommandIT {
     }
 
     @Test
+    void aRunningNodeThatIsRemovedStops() {
+        var removed = runNodes("remove", "3", "--force");
+
+        assertThat(removed.output()).contains("Node 3 was removed.");
+        await().atMost(TIMEOUT).until(() -> !cluster.node(3).isAlive());
+        assertThat(cluster.node(3).logText()).contains("no longer a member");
+        assertThat(listNodes()).containsOnlyKeys(1, 2, 4);
+    }
+
+    @Test
     void observerIsPromotedToVoter() {
         // when
         var added = runNodes("add", String.valueOf(observerId()));

@@ -55,7 +55,8 @@ public final class QuorumMonitor implements AutoCloseable {
     /// @param joinAddresses the addresses in `cluster.join`
     /// @param onProblem receives the reason why the quorum has no majority, with the remedy, or an
     ///   empty string
-    /// @param onSuperseded called if the cluster was recovered without this node, which must stop
+    /// @param onSuperseded called if this node was removed, or the cluster was recovered without
+    ///   it; it must stop
     /// @param onExcluded receives the leader's response if this node is starting and not a member
     public QuorumMonitor(
             Uuid directoryId,
@@ -158,12 +159,20 @@ public final class QuorumMonitor implements AutoCloseable {
             return leader.isPresent();
         }
         // An observer starts no election, so it keeps the id of a leader that is gone.
-        return client.discover(leader.get(), RESPONSE_TIMEOUT_MS).join()
+        if (!(client.discover(leader.get(), RESPONSE_TIMEOUT_MS).join()
                         instanceof DiscoveryClient.Reply.Received(var response)
                 && response.state() instanceof DiscoveryResponse.Formed(var theirs, _, var isLeader)
                 && isLeader
                 && !theirs.supersedes(cluster)
-                && !theirs.isSeparateFrom(cluster);
+                && !theirs.isSeparateFrom(cluster)
+                && theirs.clusterId().equals(cluster.clusterId()))) {
+            return false;
+        }
+        // A node that is still being added is not yet in its own membership.
+        if (response.excludes(directoryId) && !members.all().stream().allMatch(this::isOther)) {
+            onSuperseded.accept(MembershipCheck.removedMessage(cluster.clusterId(), leader.get()));
+        }
+        return true;
     }
 
     /// Learns the address of a member that has sent a discovery request. An observer that has moved

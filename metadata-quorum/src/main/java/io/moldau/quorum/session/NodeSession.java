@@ -454,9 +454,17 @@ public final class NodeSession implements AutoCloseable {
     }
 
     /// Registers again after a delay. The controller's image may be ahead of the local one, which
-    /// will then show whether another process has taken this node id.
+    /// will then show whether another process has taken this node id. A node that was removed from
+    /// the quorum must not register again, and never passes the barrier.
     private void onUnknownNode() {
-        scheduleRegister();
+        var _ =
+                quorum.urgentBarrier()
+                        .whenComplete((_, failure) ->
+                                schedule(
+                                        failure == null
+                                                ? this::scheduleRegister
+                                                : this::onUnknownNode,
+                                        failure == null ? 0 : RETRY_MS_MAX));
     }
 
     private boolean isUnresponsive(int host) {

@@ -199,7 +199,7 @@ public final class NodesCommand extends CommandGroup {
                             .filter(node -> cluster.voter(node.id()).isPresent())
                             .count();
             return (othersOnline > voters.size() / 2 || voters.size() == 1
-                            ? "Node %s is running and would register again: stop it first, or add --force."
+                            ? "Node %s is running: stop it first, or add --force."
                             : "Node %s is running, and the quorum would lose its majority if it stopped: start the voters that are down, or add --force to remove it while it runs.")
                     .formatted(nodeId);
         }
