@@ -16,8 +16,7 @@ import org.slf4j.LoggerFactory;
 /// Publishes the latest image and the committed offsets to all readers.
 ///
 /// The apply thread writes, and so does a separate thread when the leader changes. Writers are
-/// serialized; readers never block. The published state never goes backwards, although a node that
-/// restarts Ratis applies earlier entries again.
+/// serialized; readers never block. The published state never goes backwards.
 ///
 /// Listeners run under this object's lock, and take Ratis's lock if they submit a command. A thread
 /// that holds Ratis's lock must therefore never wait for this one.

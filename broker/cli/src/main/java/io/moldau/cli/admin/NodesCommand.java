@@ -175,7 +175,8 @@ public final class NodesCommand extends CommandGroup {
                 if (!force || !(failure.getCause() instanceof InvalidRequestException)) {
                     throw failure;
                 }
-                printNotice(failure.getCause().getMessage() + " Continuing because of --force.");
+                printNotice(
+                        "The remaining voters have no majority online; continuing because of --force.");
                 forceDemotion(cluster.voter(nodeId).orElseThrow());
             }
             unregister(admin, nodeId);
@@ -204,7 +205,7 @@ public final class NodesCommand extends CommandGroup {
                     .formatted(nodeId);
         }
 
-        private void forceDemotion(ReplicaState voter) throws IOException {
+        private void forceDemotion(ReplicaState voter) {
             var request =
                     new RemoveRaftVoterRequestData()
                             .setClusterId(null)
@@ -218,9 +219,16 @@ public final class NodesCommand extends CommandGroup {
                                 Short.MAX_VALUE,
                                 RemoveRaftVoterResponseData.class);
                 if (response.errorCode() != Errors.NONE.code()) {
-                    throw CliException.failure(response.errorMessage());
+                    throw CliException.failure(unfinished(response.errorMessage()));
                 }
+            } catch (IOException noResponse) {
+                throw CliException.failure(unfinished(noResponse.getMessage()));
             }
+        }
+
+        private String unfinished(String reason) {
+            return "Node %s may have lost its vote, but is not removed (%s). The metadata cannot change until a majority of the other voters is online: start them, and repeat this command."
+                    .formatted(nodeId, reason);
         }
 
         private boolean drainForRemoval(Admin admin, ClusterState cluster) throws Exception {
