@@ -81,10 +81,13 @@ public enum FeatureLevel {
     BACKUPS(10),
 
     /// The IDs of deleted topics, which snapshots contain.
-    DELETED_TOPICS(11);
+    DELETED_TOPICS(11),
+
+    /// The claims that prove which cluster owns the objects in a store, and moves between stores.
+    STORE_CLAIMS(12);
 
     /// The highest level that this build supports. It also supports all lower levels.
-    public static final int NEWEST = 11;
+    public static final int NEWEST = 12;
 
     /// The name under which ApiVersions reports the level.
     public static final String FEATURE_NAME = "moldau.version";
