@@ -2,6 +2,7 @@ package io.moldau.broker.objectstore;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.List;
 
 /// Objects by key. Calls block, and several threads may call at once.
 ///
@@ -34,6 +35,14 @@ public interface ObjectStore extends AutoCloseable {
 
     /// Deletes an object, if it exists.
     void delete(String key) throws IOException;
+
+    /// Deletes the objects that exist, with as few requests as the store allows. After a failure,
+    /// any of them may have been deleted. A store that wraps another must forward this method.
+    default void deleteAll(List<String> keys) throws IOException {
+        for (var key : keys) {
+            delete(key);
+        }
+    }
 
     /// Returns up to `limit` objects whose keys start with `prefix`, in ascending order. A page may
     /// be shorter although more objects follow, but is then not empty.
