@@ -87,7 +87,13 @@ final class SettingsDocument {
         broker(text, "SASL", SaslSettings.ALL);
         broker(text, "Delegation tokens", TokenSettings.ALL);
         broker(text, "Schema registry", SchemaRegistrySettings.ALL);
-        broker(text, "Object store", ObjectStoreSettings.ALL);
+        broker(text, "Object store", ObjectStoreSettings.DOCUMENTED);
+        text.append(
+                """
+
+                Each `remote.storage.s3.*` setting also exists as `remote.storage.next.s3.*`, for the target of a move, and as
+                `backup.source.s3.*`, for the source of a restore. See [other stores](object-store.md#other-stores).
+                """);
         broker(text, "Tiered storage", TieringSettings.ALL);
         broker(text, "Defaults for tiered topics", TieringSettings.TOPIC_DEFAULTS);
         broker(text, "Backups", BackupSettings.ALL);

@@ -2,6 +2,7 @@ package io.moldau.broker.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.moldau.broker.config.definition.ObjectStoreSettings;
 import io.moldau.broker.config.definition.Setting;
 import io.moldau.broker.config.definition.SettingTable;
 import io.moldau.broker.config.definition.TopicSetting;
@@ -32,10 +33,17 @@ class SettingsDocumentTest {
 
         assertThat(
                         Stream.concat(
-                                SettingTable.broker().stream().map(Setting::name),
+                                SettingTable.broker().stream()
+                                        .filter(
+                                                setting ->
+                                                        !ObjectStoreSettings.OTHER_STORES.contains(
+                                                                setting))
+                                        .map(Setting::name),
                                 SettingTable.topic().stream().map(TopicSetting::name)))
-                .allSatisfy(name ->
-                        assertThat(rows).anyMatch(row -> row.startsWith("| `" + name + "` |")));
+                .allSatisfy(
+                        name ->
+                                assertThat(rows)
+                                        .anyMatch(row -> row.startsWith("| `" + name + "` |")));
     }
 
     @Test
@@ -46,8 +54,9 @@ class SettingsDocumentTest {
                         SettingTable.topic().stream().map(TopicSetting::setting));
 
         assertThat(all)
-                .allMatch(setting ->
-                        setting.documentation().endsWith(".")
-                                && !setting.documentation().contains("|"));
+                .allMatch(
+                        setting ->
+                                setting.documentation().endsWith(".")
+                                        && !setting.documentation().contains("|"));
     }
 }

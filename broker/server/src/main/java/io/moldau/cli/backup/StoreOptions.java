@@ -7,6 +7,7 @@ import io.moldau.broker.backup.format.BackupSelector;
 import io.moldau.broker.backup.format.KeyRing;
 import io.moldau.broker.backup.format.StoredBackup;
 import io.moldau.broker.config.BrokerConfig;
+import io.moldau.broker.config.InvalidSettingException;
 import io.moldau.broker.config.SettingSources;
 import io.moldau.broker.config.definition.BackupSettings;
 import io.moldau.broker.objectstore.ObjectStore;
@@ -73,11 +74,7 @@ final class StoreOptions {
 
     <T> T read(Reader<T> reader) {
         var config = config();
-        var storeConfig =
-                ObjectStoreSetup.storeConfig(config)
-                        .orElseThrow(() ->
-                                CliException.usage(
-                                        "This command reads the store itself, not through a cluster. Name it with --from URL, or with --config and a node's settings file."));
+        var storeConfig = storeConfig(config);
         KeyRing.Source keys =
                 () -> {
                     var file = BackupSetup.keyFile(config);
@@ -91,6 +88,21 @@ final class StoreOptions {
             return reader.read(store, keys);
         } catch (IOException e) {
             throw failure(storeConfig.toString(), e);
+        }
+    }
+
+    private StoreConfig storeConfig(BrokerConfig config) {
+        if (url == null) {
+            return ObjectStoreSetup.storeConfig(config)
+                    .orElseThrow(
+                            () ->
+                                    CliException.usage(
+                                            "This command reads the store itself, not through a cluster. Name it with --from URL, or with --config and a node's settings file."));
+        }
+        try {
+            return ObjectStoreSetup.storeAt(url, config);
+        } catch (IllegalArgumentException invalid) {
+            throw new InvalidSettingException(invalid.getMessage());
         }
     }
 
@@ -110,9 +122,6 @@ final class StoreOptions {
 
     private BrokerConfig config() {
         var flags = new LinkedHashMap<>(overrides);
-        if (url != null) {
-            flags.put(StoreConfig.URL, url);
-        }
         if (keyFile != null) {
             flags.put(BackupSettings.KEY_FILE.name(), keyFile.toString());
         }

@@ -8,6 +8,7 @@ import io.moldau.cli.common.FormattedCommand;
 import io.moldau.cli.text.Table;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
@@ -50,6 +51,7 @@ public final class ConfigCheckCommand extends FormattedCommand {
         json.put("cluster", report.cluster());
         json.put("ports", ports(report.ports()).asObjects());
         json.put("objectStore", report.objectStore().orElse(null));
+        json.put("nextObjectStore", report.nextObjectStore().orElse(null));
         json.put("error", report.failure().map(CliException::getMessage).orElse(null));
         printJson(json);
     }
@@ -68,12 +70,13 @@ public final class ConfigCheckCommand extends FormattedCommand {
             out.println();
         }
         report.cluster().forEach(out::println);
-        report.objectStore()
-                .ifPresent(url ->
-                        out.println(
-                                "The node can write, read, list and delete objects in "
-                                        + url
-                                        + "."));
+        Stream.concat(report.objectStore().stream(), report.nextObjectStore().stream())
+                .forEach(
+                        url ->
+                                out.println(
+                                        "The node can write, read, list and delete objects in "
+                                                + url
+                                                + "."));
     }
 
     private static String detail(ClassifiedSetting line) {

@@ -27,12 +27,14 @@ import java.util.Optional;
 ///
 /// @param cluster descriptions of the role and the cluster; empty if startup fails earlier
 /// @param objectStore the URL of the object store, if the node has one and can use it
+/// @param nextObjectStore the same for the target of a move
 /// @param failure the first error that startup would report, with its exit status
 record ConfigCheckReport(
         List<ClassifiedSetting> settings,
         List<String> cluster,
         List<PortAccess> ports,
         Optional<String> objectStore,
+        Optional<String> nextObjectStore,
         Optional<CliException> failure) {
 
     /// Runs the checks in the same order as startup.
@@ -41,6 +43,7 @@ record ConfigCheckReport(
         var cluster = new ArrayList<String>();
         var ports = new ArrayList<PortAccess>();
         Optional<String> objectStore = Optional.empty();
+        Optional<String> nextObjectStore = Optional.empty();
         CliException failure = null;
         try {
             settings.addAll(sources.classify());
@@ -55,6 +58,7 @@ record ConfigCheckReport(
             ports.addAll(PortAccess.ofNode(plan));
             AuditSubsystem.check(config);
             objectStore = ObjectStoreSetup.probe(config);
+            nextObjectStore = ObjectStoreSetup.probeNext(config);
         } catch (IOException unusable) {
             failure =
                     new CliException(
@@ -66,7 +70,12 @@ record ConfigCheckReport(
             failure = new CliException(rejected.reason().exitCode(), rejected.getMessage());
         }
         return new ConfigCheckReport(
-                settings, cluster, ports, objectStore, Optional.ofNullable(failure));
+                settings,
+                cluster,
+                ports,
+                objectStore,
+                nextObjectStore,
+                Optional.ofNullable(failure));
     }
 
     private static void markUnusableReporters(
@@ -75,9 +84,11 @@ record ConfigCheckReport(
             return;
         }
         var effect = new SettingEffect(SettingEffect.Status.IGNORED, String.join(" ", failures));
-        settings.replaceAll(line ->
-                line.name().equals(MetricsSettings.METRIC_REPORTERS.name())
-                        ? new ClassifiedSetting(line.name(), line.value(), line.source(), effect)
-                        : line);
+        settings.replaceAll(
+                line ->
+                        line.name().equals(MetricsSettings.METRIC_REPORTERS.name())
+                                ? new ClassifiedSetting(
+                                        line.name(), line.value(), line.source(), effect)
+                                : line);
     }
 }

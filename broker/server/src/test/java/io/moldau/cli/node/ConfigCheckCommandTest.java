@@ -141,6 +141,29 @@ class ConfigCheckCommandTest {
     }
 
     @Test
+    void probesTheTargetOfAMove() throws IOException {
+        var next = directory.resolve("next");
+        var settings =
+                "remote.storage.url=%s\nremote.storage.next.url=%s"
+                        .formatted(directory.toUri(), next.toUri());
+        assertThat(check(settings)).isEqualTo(ExitStatus.BAD_SETTING);
+        assertThat(text(err)).contains("remote.storage.next.url", next + " does not exist");
+        Files.createDirectory(next);
+
+        assertThat(check(settings)).isZero();
+
+        assertThat(text(out)).contains("delete objects in file://" + next);
+    }
+
+    @Test
+    void hidesTheSecretsOfOtherStores() throws IOException {
+        check(
+                "backup.source.s3.secret.access.key=hunter2\nremote.storage.next.s3.session.token=hunter2");
+
+        assertThat(text(out)).contains("(hidden)").doesNotContain("hunter2");
+    }
+
+    @Test
     void reportsACacheDirectoryThatCannotBeCreated() throws IOException {
         var file = Files.createFile(directory.resolve("file"));
 

@@ -7,8 +7,10 @@ import static io.moldau.broker.config.definition.Setting.optionalString;
 import static io.moldau.broker.config.definition.Setting.password;
 import static io.moldau.broker.config.definition.Setting.withoutDefault;
 
+import io.moldau.broker.objectstore.StoreRole;
 import io.moldau.broker.objectstore.StoreUrl;
 import java.util.List;
+import java.util.stream.Stream;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigDef.LambdaValidator;
 import org.apache.kafka.common.config.ConfigDef.Range;
@@ -24,12 +26,22 @@ public final class ObjectStoreSettings {
                             "The object store for tiered storage and backups: s3://BUCKET/PREFIX, or file:///DIRECTORY on a file system that all nodes share. It must be the same store on every node.")
                     .withValidator(
                             LambdaValidator.with(
-                                    (_, value) -> validateUrl(value),
+                                    (_, value) -> validateUrl(value, false),
                                     () -> "s3://BUCKET/PREFIX or file:///DIRECTORY"));
 
-    public static final List<Setting> ALL =
+    public static final Setting NEXT_URL =
+            optionalString(
+                            "remote.storage.next.url",
+                            "The store to which `moldau remote move` moves the cluster's objects. It must be the same store on every node.")
+                    .withValidator(
+                            LambdaValidator.with(
+                                    (_, value) -> validateUrl(value, true),
+                                    () -> "s3://BUCKET/PREFIX or file:///DIRECTORY"));
+
+    private static final String S3_PREFIX = "remote.storage.s3.";
+
+    private static final List<Setting> S3 =
             List.of(
-                    URL,
                     optionalString(
                             "remote.storage.s3.endpoint",
                             "The URL of the S3 server, such as https://minio.example:9000. If not set, it is that of Amazon S3 in the region."),
@@ -88,14 +100,36 @@ public final class ObjectStoreSettings {
                                     "How often a request is repeated after a timeout, a network error or a temporary error of the server.")
                             .withValidator(Range.between(0, 100)));
 
+    /// The settings that `docs/settings.md` lists.
+    public static final List<Setting> DOCUMENTED =
+            Stream.concat(Stream.of(URL, NEXT_URL), S3.stream()).toList();
+
+    /// The same settings for the target of a move, and for the source of a restore.
+    public static final List<Setting> OTHER_STORES =
+            Stream.of("remote.storage.next.s3.", "backup.source.s3.")
+                    .flatMap(
+                            prefix ->
+                                    S3.stream()
+                                            .map(
+                                                    setting ->
+                                                            setting.withName(
+                                                                    setting.name()
+                                                                            .replace(
+                                                                                    S3_PREFIX,
+                                                                                    prefix))))
+                    .toList();
+
+    public static final List<Setting> ALL =
+            Stream.concat(DOCUMENTED.stream(), OTHER_STORES.stream()).toList();
+
     private ObjectStoreSettings() {}
 
-    private static void validateUrl(@Nullable Object value) {
+    private static void validateUrl(@Nullable Object value, boolean isNext) {
         if (value == null || value.toString().isEmpty()) {
             return;
         }
         try {
-            StoreUrl.parse(value.toString());
+            StoreUrl.parse(value.toString(), isNext ? StoreRole.NEXT : StoreRole.OWN);
         } catch (IllegalArgumentException invalid) {
             throw new ConfigException(invalid.getMessage());
         }

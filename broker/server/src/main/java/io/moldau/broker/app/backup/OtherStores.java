@@ -4,6 +4,7 @@ import io.moldau.broker.app.remote.ObjectStoreSetup;
 import io.moldau.broker.config.BrokerConfig;
 import io.moldau.broker.objectstore.ObjectStore;
 import io.moldau.broker.objectstore.ObjectStores;
+import io.moldau.broker.objectstore.StoreRole;
 import io.moldau.broker.objectstore.StoreStats;
 import io.moldau.broker.objectstore.StoreUrl;
 import io.moldau.metadata.ClusterImage;
@@ -13,7 +14,7 @@ import java.util.Map;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Supplier;
 
-/// The stores that a node restores from, besides its own. They have its `remote.storage.s3.*`
+/// The stores that a node restores from, besides its own. They have its `backup.source.s3.*`
 /// settings. Thread-safe.
 public final class OtherStores implements AutoCloseable {
     /// At this number, the stores that the metadata does not name are closed.
@@ -36,10 +37,16 @@ public final class OtherStores implements AutoCloseable {
         if (url.isEmpty()) {
             return "";
         }
-        var parsed = StoreUrl.parse(url.strip());
+        var parsed = StoreUrl.parse(url.strip(), StoreRole.SOURCE);
         boolean isOwn =
                 ObjectStoreSetup.storeConfig(config)
                         .filter(own -> own.url().equals(parsed))
+                        .filter(
+                                own ->
+                                        own.location()
+                                                .equals(
+                                                        ObjectStoreSetup.storeAt(url, config)
+                                                                .location()))
                         .isPresent();
         return isOwn ? "" : parsed.toString();
     }

@@ -7,6 +7,7 @@ import io.moldau.broker.config.definition.Setting;
 import io.moldau.broker.objectstore.ObjectStores;
 import io.moldau.broker.objectstore.StoreConfig;
 import io.moldau.broker.objectstore.StoreProbe;
+import io.moldau.broker.objectstore.StoreRole;
 import io.moldau.broker.objectstore.StoreStats;
 import java.io.IOException;
 import java.util.HashMap;
@@ -24,25 +25,41 @@ public final class ObjectStoreSetup {
     ///
     /// @throws InvalidSettingException if the store's settings are invalid
     public static Optional<StoreConfig> storeConfig(BrokerConfig config) {
-        if (!isConfigured(config)) {
-            return Optional.empty();
-        }
+        return isConfigured(config)
+                ? Optional.of(named(StoreRole.OWN, ObjectStoreSettings.URL, config))
+                : Optional.empty();
+    }
+
+    /// Returns the target of a move; empty if `remote.storage.next.url` is not set.
+    ///
+    /// @throws InvalidSettingException if that store's settings are invalid
+    public static Optional<StoreConfig> nextStoreConfig(BrokerConfig config) {
+        return config.find(ObjectStoreSettings.NEXT_URL)
+                .filter(url -> !url.isBlank())
+                .map(_ -> named(StoreRole.NEXT, ObjectStoreSettings.NEXT_URL, config));
+    }
+
+    /// Returns the configuration of the source of a restore.
+    ///
+    /// @throws IllegalArgumentException if the URL or a setting is invalid
+    public static StoreConfig storeAt(String url, BrokerConfig config) {
+        return store(StoreRole.SOURCE, url, config);
+    }
+
+    private static StoreConfig named(StoreRole role, Setting url, BrokerConfig config) {
         try {
-            return Optional.of(storeAt(config.find(ObjectStoreSettings.URL).orElseThrow(), config));
+            return store(role, config.find(url).orElseThrow(), config);
         } catch (IllegalArgumentException invalid) {
             throw new InvalidSettingException(invalid.getMessage());
         }
     }
 
-    /// Returns the configuration of any store, with the node's `remote.storage.s3.*` settings.
-    ///
-    /// @throws IllegalArgumentException if the URL or a setting is invalid
-    public static StoreConfig storeAt(String url, BrokerConfig config) {
+    private static StoreConfig store(StoreRole role, String url, BrokerConfig config) {
         // Only the defined settings, because a client can add others dynamically.
         var settings = new HashMap<>(config.originals());
         settings.keySet().retainAll(ObjectStoreSettings.ALL.stream().map(Setting::name).toList());
-        settings.put(StoreConfig.URL, url);
-        return StoreConfig.of(settings);
+        settings.values().removeIf(String::isBlank);
+        return StoreConfig.of(role, url, settings, System.getenv());
     }
 
     /// Runs the [StoreProbe] if a store is configured, and returns the store's URL.
@@ -58,9 +75,23 @@ public final class ObjectStoreSetup {
         if (problem.isPresent()) {
             throw new InvalidSettingException(problem.get() + ".");
         }
-        try (var store = ObjectStores.open(storeConfig.get(), new StoreStats())) {
+        return Optional.of(probe(storeConfig.get()));
+    }
+
+    /// Runs the [StoreProbe] on the target of a move if there is one, and returns its URL.
+    public static Optional<String> probeNext(BrokerConfig config) throws IOException {
+        var next = nextStoreConfig(config);
+        try {
+            return next.isEmpty() ? Optional.empty() : Optional.of(probe(next.get()));
+        } catch (IOException e) {
+            throw new IOException("In remote.storage.next.url: " + e.getMessage(), e);
+        }
+    }
+
+    private static String probe(StoreConfig config) throws IOException {
+        try (var store = ObjectStores.open(config, new StoreStats())) {
             StoreProbe.run(store, "");
         }
-        return Optional.of(storeConfig.get().toString());
+        return config.toString();
     }
 }
