@@ -82,6 +82,9 @@ public enum FeatureLevel {
 
     /// The IDs of deleted topics, which snapshots contain.
     DELETED_TOPICS(11),
+    /// The gaps and the verification of backups, the brokers' backup keys, and backups of tiered
+    /// segments that are still being copied.
+    BACKUP_CHECKS(12),
 
     /// The claims that prove which cluster owns the objects in a store, and moves between stores.
     STORE_CLAIMS(12);

@@ -2,14 +2,17 @@ package io.moldau.metadata.backup;
 
 import io.moldau.proto.backup.Backup;
 import io.moldau.proto.backup.BackupState;
+import io.moldau.proto.backup.Damage;
 import io.moldau.proto.backup.Inheritance;
 import io.moldau.proto.backup.Restore;
 import io.moldau.proto.tiering.TieredLog;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
@@ -25,6 +28,12 @@ public record Backups(PSortedMap<Long, Backup> byNumber, BackupState state) {
     /// The most backups that a cluster keeps.
     public static final int BACKUPS_MAX = 2_000;
 
+    /// The most gaps that a backup lists.
+    public static final int GAPS_MAX = 20;
+
+    /// The most damaged objects that the state lists.
+    public static final int DAMAGE_MAX = 200;
+
     public Backups with(Backup backup) {
         return new Backups(byNumber.plus(backup.getNumber(), backup), state);
     }
@@ -37,11 +46,34 @@ public record Backups(PSortedMap<Long, Backup> byNumber, BackupState state) {
         return new Backups(byNumber.minus(number), state);
     }
 
-    /// Returns the backups that can be restored, oldest first.
-    public List<Backup> complete() {
+    /// Returns the backups that have a manifest, oldest first.
+    public List<Backup> published() {
         return byNumber.values().stream()
                 .filter(backup -> backup.getState() == Backup.State.COMPLETE)
                 .toList();
+    }
+
+    /// Returns the published backups that have neither gaps nor known damage, oldest first.
+    public List<Backup> complete() {
+        return published().stream()
+                .filter(backup -> backup.getGapCount() == 0 && !isDamaged(backup))
+                .toList();
+    }
+
+    /// Returns true if the verification has found that the backup needs a missing or corrupt
+    // object.
+    public boolean isDamaged(Backup backup) {
+        return Collections.binarySearch(
+                        state.getVerification().getDamagedNumbersList(), backup.getNumber())
+                >= 0;
+    }
+
+    /// Returns the keys of the objects that the store lists, but that are known to be corrupt.
+    public Set<String> corruptKeys() {
+        return state.getVerification().getDamageList().stream()
+                .filter(Damage::getCorrupt)
+                .map(damage -> damage.getGap().getKey())
+                .collect(Collectors.toSet());
     }
 
     /// Returns the number of the attempt in progress, or 0.
@@ -107,8 +139,9 @@ public record Backups(PSortedMap<Long, Backup> byNumber, BackupState state) {
                 Stream.concat(
                         Stream.ofNullable(restore()).map(Restore::getSource),
                         state.getInheritancesList().stream().map(Inheritance::getSource));
-        return sources.anyMatch(source ->
-                source.getClusterId().equals(backup.getClusterId())
-                        && source.getNumber() == backup.getNumber());
+        return sources.anyMatch(
+                source ->
+                        source.getClusterId().equals(backup.getClusterId())
+                                && source.getNumber() == backup.getNumber());
     }
 }

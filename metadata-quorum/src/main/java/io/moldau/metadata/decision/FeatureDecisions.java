@@ -107,6 +107,11 @@ public final class FeatureDecisions {
                 && !image.supports(FeatureLevel.BACKUPS)) {
             return levelTooLow("Backups require");
         }
+        if (command instanceof MetadataCommand.ChangeBackups(var change)
+                && (change.hasVerify() || change.hasRecheck() || change.hasReportKeys())
+                && !image.supports(FeatureLevel.BACKUP_CHECKS)) {
+            return levelTooLow("The checks of backups require");
+        }
         if (command instanceof ChangeLink && !image.supports(FeatureLevel.CLUSTER_LINKS)) {
             return levelTooLow("Cluster links require");
         }

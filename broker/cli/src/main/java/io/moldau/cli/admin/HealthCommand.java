@@ -28,7 +28,7 @@ import picocli.CommandLine.Option;
 @Command(
         name = "health",
         description =
-                "List the cluster's problems. The exit status is 0 if the cluster is healthy, 9 if it is degraded, and 10 if it rejects some reads or writes. A warning, such as an expiring certificate, does not change it.")
+                "List the cluster's problems. The exit status is 0 if the cluster is healthy, 9 if it is degraded, and 10 if it rejects some reads or writes. Without --strict, a warning does not change it, even if the object store or the backups fail.")
 final class HealthCommand extends AdminCommand {
     private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
     private static final int BACKUPS_TIMEOUT_MS = 2_000;
@@ -41,6 +41,12 @@ final class HealthCommand extends AdminCommand {
             converter = DurationConverter.Seconds.class)
     private double waitSeconds;
 
+    @Option(
+            names = "--strict",
+            description =
+                    "count every failure as degraded: of the object store, uploads, backups, links or the audit log, an expired certificate, and checks that could not be made")
+    private boolean strict;
+
     private Health health = Health.HEALTHY;
 
     @Override
@@ -51,18 +57,30 @@ final class HealthCommand extends AdminCommand {
         var reported = "";
         while (true) {
             var result = reader.read();
-            var worst = result.problems().stream().max(Comparator.comparing(ProblemKind::healthOf));
-            health = worst.map(ProblemKind::healthOf).orElse(Health.HEALTHY);
+            var worst = result.problems().stream().max(Comparator.comparing(this::healthOf));
+            health = worst.map(this::healthOf).orElse(Health.HEALTHY);
+            var cause = worst.map(Problem::message).orElse("");
+            if (strict && health == Health.HEALTHY && !result.omission().isEmpty()) {
+                health = Health.DEGRADED;
+                cause = result.omission();
+            }
             if (health == Health.HEALTHY || deadline - System.nanoTime() <= 0) {
                 print(result);
                 return;
             }
-            if (!reported.equals(worst.get().message())) {
-                reported = worst.get().message();
+            if (!reported.equals(cause)) {
+                reported = cause;
                 printNotice("Waiting. " + reported);
             }
             Thread.sleep(POLL_INTERVAL);
         }
+    }
+
+    private Health healthOf(Problem problem) {
+        var own = ProblemKind.healthOf(problem);
+        return strict && own == Health.HEALTHY && ProblemKind.isFailure(problem)
+                ? Health.DEGRADED
+                : own;
     }
 
     private static String checkOf(Problem problem) {
@@ -84,8 +102,10 @@ final class HealthCommand extends AdminCommand {
         // Without a controller, the node would wait for one.
         var backups =
                 result.problems().stream()
-                                .anyMatch(problem ->
-                                        problem.kind().equals(ProblemKind.NO_CONTROLLER.id()))
+                                .anyMatch(
+                                        problem ->
+                                                problem.kind()
+                                                        .equals(ProblemKind.NO_CONTROLLER.id()))
                         ? Optional.<BackupListing>empty()
                         : BackupClient.findState(client(), BACKUPS_TIMEOUT_MS);
         var backupAgeMs =
@@ -100,6 +120,11 @@ final class HealthCommand extends AdminCommand {
         } else {
             var extent = health == Health.UNAVAILABLE ? "partly or wholly " : "";
             printStatus("The cluster is " + extent + status + ".");
+            if (health == Health.HEALTHY
+                    && result.problems().stream().anyMatch(ProblemKind::isFailure)) {
+                printStatus(
+                        "It serves all requests, but has failures that need attention. With --strict, they change the exit status.");
+            }
             if (backupAgeMs.isPresent()) {
                 printStatus(
                         "The last complete backup began %s ago."

@@ -202,9 +202,10 @@ class BackupCommandsTest {
 
         assertThat(offline("backup list").assertSuccess()).doesNotContain(id);
         until(() -> pieces().isEmpty());
-        until(() ->
-                Files.readString(directory.resolve("audit.jsonl"))
-                        .matches("(?s).*CreateBackup.*DeleteBackup.*" + id + ".*"));
+        until(
+                () ->
+                        Files.readString(directory.resolve("audit.jsonl"))
+                                .matches("(?s).*CreateBackup.*DeleteBackup.*" + id + ".*"));
     }
 
     @Test
@@ -277,11 +278,12 @@ class BackupCommandsTest {
         run("configs set brokers backup.interval.ms=1h backup.topics=none").assertSuccess();
         assertThat(run("cluster health").text()).contains("backup.topics matches no topic");
         run("configs set brokers backup.topics=ord.*").assertSuccess();
-        until(() ->
-                run("cluster health")
-                        .text()
-                        .matches(
-                                "The cluster is healthy.\nThe last complete backup began .* ago.\n"));
+        until(
+                () ->
+                        run("cluster health")
+                                .text()
+                                .matches(
+                                        "The cluster is healthy.\nThe last complete backup began .* ago.\n"));
         assertThat(get("/api/v1/cluster")).containsPattern("\"lastBackupMs\": ?\\d");
 
         Files.delete(key);
@@ -290,6 +292,9 @@ class BackupCommandsTest {
         until(() -> run("cluster health").text().contains("failing-backups"));
         assertThat(run("cluster health").assertSuccess())
                 .contains("overdue-backups", "The last complete backup began 3 h ago");
+        var strict = run("cluster health --strict");
+        assertThat(strict.text()).startsWith("The cluster is degraded.");
+        assertThat(strict.status()).isEqualTo(9);
         assertThat(get("/metrics"))
                 .containsPattern("moldau_backup_overdue 1")
                 .containsPattern("moldau_backup_age_seconds 108\\d\\d");

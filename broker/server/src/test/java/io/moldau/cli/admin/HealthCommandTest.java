@@ -2,6 +2,8 @@ package io.moldau.cli.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.moldau.broker.admin.model.ClusterModel.Problem;
+import io.moldau.broker.admin.model.ProblemKind;
 import io.moldau.broker.admin.model.ProblemList;
 import io.moldau.broker.admin.resource.ApiNodes;
 import io.moldau.cli.MonitoredNodeFixture;
@@ -42,5 +44,17 @@ class HealthCommandTest {
                     .startsWith("The cluster is healthy.")
                     .containsPattern("warning +certificates +1 +A certificate of node 1 expires");
         }
+    }
+
+    @Test
+    void onlyAnExpiredCertificateIsAFailure() {
+        var problems = new ProblemList();
+        problems.checkCertificate(1, 3L);
+        problems.checkCertificate(2, -1L);
+
+        assertThat(problems.build(all -> all))
+                .filteredOn(ProblemKind::isFailure)
+                .extracting(Problem::node)
+                .containsExactly(2);
     }
 }

@@ -35,6 +35,9 @@ public final class BackupDecisions {
             case FORGET -> forget(change.getForget(), image);
             case SETTLE -> settle(change.getSettle(), image);
             case ADOPT -> adopt(change.getAdopt(), image);
+            case VERIFY -> CheckDecisions.verify(change.getVerify(), image);
+            case RECHECK -> CheckDecisions.recheck(image);
+            case REPORT_KEYS -> CheckDecisions.reportKeys(change.getReportKeys(), image);
             case BEGIN_RESTORE -> RestoreDecisions.begin(change.getBeginRestore(), image);
             case REPORT_RESTORE -> RestoreDecisions.report(change.getReportRestore(), image);
             case PUBLISH_TOPICS -> RestoreDecisions.publish(change.getPublishTopics(), image);

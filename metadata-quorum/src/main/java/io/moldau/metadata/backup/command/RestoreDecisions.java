@@ -135,9 +135,10 @@ public final class RestoreDecisions {
     private static SortedSet<Integer> nodesOf(Restore restore) {
         var nodes = new TreeSet<Integer>();
         restore.getTopicsList()
-                .forEach(topic ->
-                        topic.getPartitionsList()
-                                .forEach(each -> nodes.addAll(each.getReplicasList())));
+                .forEach(
+                        topic ->
+                                topic.getPartitionsList()
+                                        .forEach(each -> nodes.addAll(each.getReplicasList())));
         return nodes;
     }
 
@@ -250,6 +251,7 @@ public final class RestoreDecisions {
                 Inheritance.newBuilder()
                         .setTopicId(topic.getTopicId())
                         .setGeneration(tiered.generation())
+                        .addAllEarlierSources(topic.getEarlierSourcesList())
                         .setSource(restore.getSource());
         for (int i = 0; i < topic.getPartitionsCount(); i++) {
             if (topic.getPartitions(i).hasTier()) {

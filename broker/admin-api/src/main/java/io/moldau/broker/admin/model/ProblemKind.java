@@ -4,6 +4,7 @@ import io.moldau.broker.admin.model.ClusterModel.Problem;
 import io.moldau.broker.admin.model.ClusterModel.Severity;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /// The kinds of problems, the most severe first. The names and the checks are a public interface.
@@ -25,6 +26,9 @@ public enum ProblemKind {
     UPLOADS_BEHIND(Severity.WARNING, Health.HEALTHY, "uploads"),
     BACKUP_OVERDUE(Severity.WARNING, Health.HEALTHY, "overdue-backups"),
     BACKUP_FAILING(Severity.WARNING, Health.HEALTHY, "failing-backups"),
+    BACKUP_INCOMPLETE(Severity.WARNING, Health.HEALTHY, "incomplete-backups"),
+    BACKUP_DAMAGED(Severity.WARNING, Health.HEALTHY, "damaged-backups"),
+    BACKUP_KEYS_DIFFER(Severity.WARNING, Health.HEALTHY, "backup-keys"),
     DISK_FILLING(Severity.WARNING, Health.HEALTHY, "filling-disks"),
     CERTIFICATE_EXPIRING(Severity.WARNING, Health.HEALTHY, "certificates"),
     AUDIT_LOG_FAILING(Severity.WARNING, Health.HEALTHY, "audit-log"),
@@ -68,6 +72,20 @@ public enum ProblemKind {
         return of(problem)
                 .map(kind -> kind.health)
                 .orElse(problem.severity() == Severity.CRITICAL ? Health.DEGRADED : Health.HEALTHY);
+    }
+
+    /// Returns true if something has failed, and false if the problem only warns of a failure to
+    /// come or of high load.
+    public static boolean isFailure(Problem problem) {
+        var forecasts =
+                Set.of(
+                        DISK_FILLING,
+                        CERTIFICATE_EXPIRING,
+                        NODE_BUSY,
+                        NODE_NEAR_LIMIT,
+                        GROUP_LAGGING);
+        return problem.severity() == Severity.CRITICAL
+                || of(problem).filter(forecasts::contains).isEmpty();
     }
 
     /// Returns empty for a kind of a later release.

@@ -62,13 +62,14 @@ public final class BackupKeeper {
             publication.start(
                     () ->
                             context.call(() -> adopt(backups))
-                                    .thenCompose(changes ->
-                                            Lanes.run(
-                                                    changes,
-                                                    1,
-                                                    change ->
-                                                            context.submit(change)
-                                                                    .thenApply(_ -> true))),
+                                    .thenCompose(
+                                            changes ->
+                                                    Lanes.run(
+                                                            changes,
+                                                            1,
+                                                            change ->
+                                                                    context.submit(change)
+                                                                            .thenApply(_ -> true))),
                     () -> {});
         } else if (backups.state().getLastNumber() > 0) {
             for (var each : unlisted.values()) {
@@ -83,11 +84,12 @@ public final class BackupKeeper {
                 sweep.start(
                         () ->
                                 context.call(() -> BackupSweep.run(context.ownBackups(), backups))
-                                        .whenComplete((_, cause) -> {
-                                            if (cause != null) {
-                                                sweepDueMs = Long.MIN_VALUE;
-                                            }
-                                        }),
+                                        .whenComplete(
+                                                (_, cause) -> {
+                                                    if (cause != null) {
+                                                        sweepDueMs = Long.MIN_VALUE;
+                                                    }
+                                                }),
                         () -> {});
             }
         }
@@ -97,7 +99,7 @@ public final class BackupKeeper {
     private Deque<BackupChange.Builder> adopt(Backups known) throws IOException {
         var store = context.ownBackups();
         var entries = BackupCatalog.list(store.store(), store.keys().clusterId());
-        if (entries.isEmpty() && !known.complete().isEmpty()) {
+        if (entries.isEmpty() && !known.published().isEmpty()) {
             throw new BackupException(
                     "The store has none of this cluster's backups. Correct remote.storage.url, or remove them from the list with 'moldau backup delete'.");
         }
@@ -200,17 +202,20 @@ public final class BackupKeeper {
             deleting.stream()
                     .filter(this::hasNoWritesInFlight)
                     .findFirst()
-                    .ifPresent(backup ->
-                            deletion.start(
-                                    () ->
-                                            unlist(backup)
-                                                    .thenCompose(_ ->
-                                                            context.submit(
-                                                                    BackupChange.newBuilder()
-                                                                            .setForget(
-                                                                                    backup
-                                                                                            .getNumber()))),
-                                    () -> {}));
+                    .ifPresent(
+                            backup ->
+                                    deletion.start(
+                                            () ->
+                                                    unlist(backup)
+                                                            .thenCompose(
+                                                                    _ ->
+                                                                            context.submit(
+                                                                                    BackupChange
+                                                                                            .newBuilder()
+                                                                                            .setForget(
+                                                                                                    backup
+                                                                                                            .getNumber()))),
+                                            () -> {}));
         }
     }
 
@@ -231,9 +236,10 @@ public final class BackupKeeper {
                         .toList();
         return scheduled.stream()
                 .limit(retentionMs < 0 ? 0 : Math.max(0, scheduled.size() - 1))
-                .filter(backup ->
-                        context.clock().wallMs() - backup.getBegunMs() > retentionMs
-                                && !backups.isBeingRead(backup))
+                .filter(
+                        backup ->
+                                context.clock().wallMs() - backup.getBegunMs() > retentionMs
+                                        && !backups.isBeingRead(backup))
                 .findFirst();
     }
 
@@ -246,12 +252,13 @@ public final class BackupKeeper {
     }
 
     private CompletableFuture<Boolean> unlist(Backup backup) {
-        return context.call(() -> {
-            var store = context.ownBackups();
-            store.store().delete(store.keys().manifest(BackupKeys.idOf(backup)));
-            store.store().delete(store.keys().of(backup.getMetadata().getKey()));
-            return true;
-        });
+        return context.call(
+                () -> {
+                    var store = context.ownBackups();
+                    store.store().delete(store.keys().manifest(BackupKeys.idOf(backup)));
+                    store.store().delete(store.keys().of(backup.getMetadata().getKey()));
+                    return true;
+                });
     }
 
     /// A sweep reads the lists of all backups, so it does not follow each expiry.

@@ -1,9 +1,10 @@
 package io.moldau.broker.backup.format;
 
+import io.moldau.broker.objectstore.ObjectStore;
 import io.moldau.broker.tiering.format.ChunkBuffers;
 import io.moldau.broker.tiering.format.SegmentReader;
 import io.moldau.metadata.TopicImage;
-import io.moldau.metadata.tier.KeyPrefixes;
+import io.moldau.proto.backup.Gap;
 import io.moldau.proto.backup.LogBackup;
 import io.moldau.proto.tiering.RemoteSegment;
 import io.moldau.proto.tiering.TieredLog;
@@ -11,9 +12,9 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
-import java.util.TreeSet;
+import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.LongConsumer;
 
 /// Checks the objects that have a backup's records. Blocks.
@@ -23,58 +24,44 @@ public final class BackupCheck {
     private final StoredBackup backup;
     private final BackupStore store;
     private final SegmentReader segments;
+    private final StoreListing listing;
     private final ChunkBuffers buffers = new ChunkBuffers(BUFFER_BYTES);
 
+    /// For a backup that refers to no other store.
     public BackupCheck(StoredBackup backup) {
+        this(backup, _ -> backup.store().store());
+    }
+
+    /// @param otherStores returns the store with a URL, from which the backup's cluster was still
+    ///   copying tiered segments
+    public BackupCheck(StoredBackup backup, Function<String, ObjectStore> otherStores) {
+        var image = backup.metadata().image();
         this.backup = backup;
         this.store = backup.store();
-        this.segments = store.segments();
+        this.segments =
+                new BackupStore(
+                                new FallbackStore(
+                                        store.store(),
+                                        () -> ObjectSources.byPrefix(image),
+                                        otherStores),
+                                store.keys())
+                        .segments();
+        this.listing = new StoreListing(store, image, otherStores, Set.of());
     }
 
-    /// Returns a message for each object of the topic that is missing or has the wrong size. Only
-    /// lists objects.
-    public List<String> findMissing(TopicImage topic) throws IOException {
-        var problems = new ArrayList<String>();
-        var sizes = store.sizes(store.keys().pieces(topic.id().toString()));
+    /// Returns the records of the topic that were not backed up, or whose objects are missing or
+    /// have the wrong size; by partition and offset. Only lists objects.
+    public List<Gap> findGaps(TopicImage topic) throws IOException {
+        var gaps = new ArrayList<Gap>();
         for (var log : backup.logsOf(topic)) {
-            for (var piece : log.getPiecesList()) {
-                var key = store.keys().piece(log, piece);
-                var size = sizes.get(key);
-                if (size == null || size != piece.getSizeBytes()) {
-                    var damage =
-                            size == null
-                                    ? BackupException.missing(key)
-                                    : BackupException.damaged(
-                                            key,
-                                            "has %s bytes instead of %s"
-                                                    .formatted(size, piece.getSizeBytes()));
-                    problems.add(describe(topic, log, damage));
-                }
-            }
-            long covered = log.hasTier() ? listedEnd(log.getTier()) : 0;
-            if (covered < log.getTier().getEndOffset()) {
-                var key =
-                        KeyPrefixes.ofLog(store.keys().clusterId(), log.getTier())
-                                + String.format(Locale.ROOT, "%020d-*.segment", covered);
-                problems.add(describe(topic, log, BackupException.missing(key)));
-            }
+            gaps.addAll(listing.findGaps(topic.name(), log));
         }
-        return problems;
+        return gaps;
     }
 
-    /// Returns the offset up to which the listed segments continue each other.
-    private long listedEnd(TieredLog tier) throws IOException {
-        var reached = new TreeSet<>(List.of(tier.getOldest().getStartOffset()));
-        segments.list(
-                tier,
-                (key, _) -> {
-                    if (reached.contains(key.startOffset())
-                            && key.endOffset() <= tier.getEndOffset()) {
-                        reached.add(key.endOffset());
-                    }
-                    return key.startOffset() >= tier.getEndOffset();
-                });
-        return reached.last();
+    /// Returns a message for each result of [#findGaps].
+    public List<String> findMissing(TopicImage topic) throws IOException {
+        return findGaps(topic).stream().map(Gaps::describe).toList();
     }
 
     /// Reads all records of the topic, and returns a message for each object that is missing or

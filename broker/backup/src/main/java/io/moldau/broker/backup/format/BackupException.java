@@ -21,6 +21,10 @@ public final class BackupException extends IOException {
         return damaged(key, "is missing");
     }
 
+    static BackupException corrupt(String key) {
+        return damaged(key, "does not match its checksum");
+    }
+
     static BackupException damaged(String key, String problem) {
         return new BackupException(
                 "The object %s %s. %s%s"
