@@ -44,6 +44,11 @@ import java.util.zip.ZipInputStream;
 ///   and `y` in the tiered topic `archive`, the user `kim` and an offset of the group `billing`.
 ///   `moldau recover` wrote that snapshot. After it, `orders` got `c`, was backed up again and was
 ///   restored as `copy`.
+/// - `0.3.0` (commit 3d0c9842, level 10, killed) has two backups in `0.3.0-store`, with
+///   [#LEVEL_10_KEY]. Each record's value is its offset, and each object of the tiered topic
+///   `archive` has five. The first backup has 0 to 9 of `archive` and 0 to 4 of `orders`. The
+///   second has 7 to 14 of `archive`, 0 to 9 of `orders`, and offset 3 of the group `billing`.
+///   After it, `archive` was restored as `copy`, and got 15 to 19.
 /// - `level-11` (killed) has `a` and `b` in `orders`, and a metadata snapshot with the deletion of
 ///   the topic `gone`. Its directory and its line in `assigned-replicas` were then put back, as if
 ///   the disk had been offline.
