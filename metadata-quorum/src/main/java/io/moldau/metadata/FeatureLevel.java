@@ -86,6 +86,9 @@ public enum FeatureLevel {
     /// segments that are still being copied.
     BACKUP_CHECKS(12),
 
+    /// Restores of a whole cluster that keep its producers; see [ForeignEpochs].
+    FOREIGN_EPOCHS(12),
+
     /// The claims that prove which cluster owns the objects in a store, and moves between stores.
     STORE_CLAIMS(12);
 

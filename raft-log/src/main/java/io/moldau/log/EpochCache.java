@@ -81,6 +81,10 @@ final class EpochCache {
         return this;
     }
 
+    int earliest() {
+        return entries().isEmpty() ? -1 : entries().getFirst().epoch();
+    }
+
     int latest() {
         return entries().isEmpty() ? -1 : entries().getLast().epoch();
     }

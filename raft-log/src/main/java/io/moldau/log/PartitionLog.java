@@ -228,6 +228,16 @@ public final class PartitionLog {
         producers.setOnlyCopy(onlyCopy);
     }
 
+    /// Declares the batches with a leader epoch below `epoch` to be *foreign*: they were written to
+    /// another log and copied. A producer may use their ID and sequence numbers again here, so only
+    /// their open transactions are part of the producer state. The log does not store the value; it
+    /// must be set after each open, before an epoch is started or a batch appended.
+    ///
+    /// @param epoch 0 if no batches are foreign
+    public void setForeignEpochEnd(int epoch) {
+        producers.setForeignEpochEnd(epoch, segments, bounds.endOffset());
+    }
+
     /// Returns the first offset of the local log. A tiered topic may have earlier records in the
     /// object store. Thread-safe.
     public long logStartOffset() {

@@ -89,6 +89,15 @@ final class ProducerEntry {
         return copy;
     }
 
+    /// Discards the batches below `offset`. Returns true if there were any.
+    boolean dropBelow(long offset) {
+        int before = count;
+        while (count > 0 && lastOffset(count - 1) < offset) {
+            count--;
+        }
+        return count < before;
+    }
+
     /// Moves to a new producer epoch and discards the retained batches.
     void toEpoch(short newEpoch) {
         epoch = newEpoch;

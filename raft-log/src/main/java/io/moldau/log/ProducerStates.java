@@ -18,6 +18,26 @@ final class ProducerStates {
     private final Map<Long, ProducerEntry> entries = new HashMap<>();
     private final OpenTransactions transactions = new OpenTransactions();
 
+    /// See [PartitionLog#setForeignEpochEnd].
+    private int foreignEpochEnd;
+
+    ProducerStates() {}
+
+    ProducerStates(int foreignEpochEnd) {
+        this.foreignEpochEnd = foreignEpochEnd;
+    }
+
+    /// Returns true if batches of this leader epoch were copied from another log.
+    boolean isForeign(int leaderEpoch) {
+        return foreignEpochEnd > 0 && leaderEpoch < foreignEpochEnd;
+    }
+
+    /// Forgets the batches that have become foreign.
+    void setForeignEpochEnd(int epoch, ForeignBatches foreign, long logEndOffset) {
+        foreignEpochEnd = epoch;
+        foreign.removeFrom(entries.values(), logEndOffset);
+    }
+
     /// Returns true if the producer is known, or fewer than `limit` producers are.
     boolean hasCapacityFor(long producerId, int limit) {
         return entries.size() < limit || entries.containsKey(producerId);
@@ -135,15 +155,38 @@ final class ProducerStates {
         }
     }
 
+    /// Notes a foreign transactional batch. Its producer is known only until the marker, for the
+    /// last stable offset and the transaction index.
+    void updateForeign(long producerId, short epoch, long baseOffset, long nowMs) {
+        var entry = entryOf(producerId, epoch, nowMs);
+        if (entry.currentTxnFirstOffset < 0) {
+            entry.currentTxnFirstOffset = baseOffset;
+            transactions.begin(baseOffset);
+        }
+    }
+
+    /// Returns true if the producer has a transaction open.
+    boolean isInTransaction(long producerId) {
+        return openEpoch(producerId) >= 0;
+    }
+
     /// Updates the state for the marker at `offset`. Returns the aborted transaction, or null if
     /// the marker commits or the producer had no open transaction in this partition.
     @Nullable AbortedTransaction completeTransaction(
             TxnEndMarker marker, long offset, long timestampMs, long nowMs) {
         boolean unknown = !entries.containsKey(marker.producerId());
+        if (isInTransaction(marker.producerId()) && !hasBatchesOf(marker.producerId())) {
+            return endTransaction(entries.remove(marker.producerId()), marker, offset); // Foreign.
+        }
         var entry = entryOf(marker.producerId(), marker.producerEpoch(), nowMs);
         entry.acceptsAnySequence |= unknown;
         entry.coordinatorEpoch = marker.coordinatorEpoch();
         entry.lastTimestampMs = timestampMs;
+        return endTransaction(entry, marker, offset);
+    }
+
+    private @Nullable AbortedTransaction endTransaction(
+            ProducerEntry entry, TxnEndMarker marker, long offset) {
         long first = entry.currentTxnFirstOffset;
         if (first < 0) {
             return null;

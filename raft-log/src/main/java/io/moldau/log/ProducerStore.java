@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
@@ -30,19 +31,23 @@ final class ProducerStore {
     private final Path directory;
     private final TreeSet<Long> snapshots;
     private final DeferredFileOps deferredOps;
+    private final EpochCache epochs;
 
     /// Offsets of the snapshots that this process wrote, which are known to be valid.
     private final Set<Long> validSnapshots = new HashSet<>();
 
     private @Nullable ProducerStates states;
     private boolean onlyCopy;
+    private int foreignEpochEnd;
 
     /// @param snapshotOffsets the offsets of the existing snapshot files
     ProducerStore(
             Disk disk,
             Path directory,
             Collection<Long> snapshotOffsets,
-            DeferredFileOps deferredOps) {
+            DeferredFileOps deferredOps,
+            EpochCache epochs) {
+        this.epochs = epochs;
         this.disk = disk;
         this.directory = directory;
         this.snapshots = new TreeSet<>(snapshotOffsets);
@@ -59,11 +64,47 @@ final class ProducerStore {
     void inherit(ProducerStore previous) {
         states = previous.states;
         onlyCopy = previous.onlyCopy;
+        foreignEpochEnd = previous.foreignEpochEnd;
     }
 
     /// See [PartitionLog#setOnlyCopy].
     void setOnlyCopy(boolean isOnlyCopy) {
         onlyCopy = isOnlyCopy;
+    }
+
+    /// See [PartitionLog#setForeignEpochEnd].
+    void setForeignEpochEnd(int epoch, LogSegments segments, long logEndOffset) {
+        if (epoch == foreignEpochEnd) {
+            return;
+        }
+        foreignEpochEnd = epoch;
+        var foreign = foreignBatches(segments);
+        if (states != null) {
+            states.setForeignEpochEnd(epoch, foreign, logEndOffset);
+        }
+        // If the log is empty, its next epoch replaces the one that shows this snapshot's origin.
+        if (foreign.endOffset() >= logEndOffset && snapshots.contains(logEndOffset)) {
+            deferredOps.runPending();
+            var _ = read(logEndOffset, segments);
+        }
+    }
+
+    private ForeignBatches foreignBatches(LogSegments segments) {
+        return foreignEpochEnd == 0
+                ? ForeignBatches.NONE
+                : ForeignBatches.of(epochs.rebuildIfCorrupt(segments), foreignEpochEnd);
+    }
+
+    /// Reads a snapshot without its foreign batches. A snapshot that has any is replaced, because
+    /// it may outlast the leader epochs by which they are recognized.
+    private Optional<List<ProducerEntry>> read(long offset, LogSegments segments) {
+        var file = file(offset);
+        var entries = ProducerSnapshot.read(disk, file);
+        if (entries.isPresent() && foreignBatches(segments).removeFrom(entries.get(), offset)) {
+            var content = ProducerSnapshot.encode(entries.get());
+            deferredOps.add(() -> AtomicFile.replace(disk, file, content.duplicate(), true));
+        }
+        return entries;
     }
 
     /// @throws CorruptLogException if the records are corrupt and another replica may have them
@@ -79,7 +120,8 @@ final class ProducerStore {
                         .addKeyValue("directory", directory)
                         .setCause(e)
                         .log("records are corrupt; continuing without producer state");
-                states = new ProducerStates(); // Unknown producers are safer than stale state.
+                // Unknown producers are safer than stale state.
+                states = new ProducerStates(foreignEpochEnd);
             }
         }
         return states;
@@ -88,7 +130,7 @@ final class ProducerStore {
     /// Replays the log from the latest snapshot, even below the log start offset, because a
     /// transaction that is open in the snapshot may have ended there.
     private ProducerStates rebuildState(LogSegments segments, long logEndOffset, long nowMs) {
-        var rebuilt = new ProducerStates();
+        var rebuilt = new ProducerStates(foreignEpochEnd);
         long from = restore(rebuilt, segments, logEndOffset, nowMs);
         ProducerReplay.replay(segments, from, logEndOffset, rebuilt, nowMs);
         return rebuilt;
@@ -110,7 +152,7 @@ final class ProducerStore {
         for (var offset = snapshots.floor(logEndOffset);
                 offset != null && offset >= oldest;
                 offset = snapshots.lower(offset)) {
-            var entries = ProducerSnapshot.read(disk, file(offset));
+            var entries = read(offset, segments);
             if (entries.isPresent() && mayLackMarker(entries.get(), offset)) {
                 continue;
             }
@@ -153,11 +195,22 @@ final class ProducerStore {
             return null;
         }
         long timestampMs = BatchLayout.maxTimestamp(batch, at);
+        boolean isForeign = states.isForeign(BatchLayout.leaderEpoch(batch, at));
         if (BatchLayout.isControl(batch, at)) {
+            if (isForeign && !states.isInTransaction(producerId)) {
+                return null;
+            }
             long offset = BatchLayout.baseOffset(batch, at);
             return TxnEndMarker.read(batch, at)
                     .map(marker -> states.completeTransaction(marker, offset, timestampMs, nowMs))
                     .orElse(null);
+        }
+        if (isForeign) {
+            if (BatchLayout.isTransactional(batch, at)) {
+                short epoch = BatchLayout.producerEpoch(batch, at);
+                states.updateForeign(producerId, epoch, BatchLayout.baseOffset(batch, at), nowMs);
+            }
+            return null;
         }
         int delta = BatchLayout.lastOffsetDelta(batch, at);
         states.update(
@@ -184,7 +237,7 @@ final class ProducerStore {
 
     /// Replaces the state of an empty log that starts at `offset`, and makes it durable.
     void install(long offset, List<ProducerEntry> entries, long nowMs) {
-        var installed = new ProducerStates();
+        var installed = new ProducerStates(foreignEpochEnd);
         entries.forEach(entry -> installed.restore(entry, nowMs));
         states = installed;
         write(offset, entries);
@@ -249,7 +302,7 @@ final class ProducerStore {
 
     void clear() {
         removeIf(_ -> true);
-        states = new ProducerStates();
+        states = new ProducerStates(foreignEpochEnd);
     }
 
     private boolean removeIf(Predicate<Long> unwanted) {

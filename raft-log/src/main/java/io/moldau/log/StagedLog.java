@@ -53,7 +53,8 @@ public final class StagedLog {
 
     /// Makes the log durable, with all records committed.
     ///
-    /// @param keepsProducers false to forget the producers, whose IDs may belong to others here
+    /// @param keepsProducers false if the batches are [foreign][PartitionLog#setForeignEpochEnd].
+    ///   The log cannot tell that of producers whose batches are all below its start
     public void complete(long restoreId, boolean keepsProducers) {
         if (!keepsProducers && !log.segments.isEmpty()) {
             log.roll();

@@ -2,6 +2,7 @@ package io.moldau.metadata.decision;
 
 import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.FeatureLevel;
+import io.moldau.metadata.ForeignEpochs;
 import io.moldau.metadata.ImageEdit;
 import io.moldau.metadata.MetadataCommand;
 import io.moldau.metadata.PartitionImage;
@@ -24,7 +25,7 @@ import org.apache.kafka.common.Uuid;
 /// and producer IDs are raised above any that it can have assigned.
 public final class ClusterRecovery {
     /// Added to leader epochs, partition epochs and the node epoch.
-    public static final int EPOCH_INCREMENT = 100_000;
+    public static final int EPOCH_INCREMENT = ForeignEpochs.RANGE;
 
     public static final long PRODUCER_ID_INCREMENT = 1L << 30;
 

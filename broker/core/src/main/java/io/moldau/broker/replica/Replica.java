@@ -284,6 +284,7 @@ public final class Replica {
         @Override
         public void onOpened(PartitionLog log) {
             log.setOnlyCopy(roleManager.isLastCopy());
+            logHandle.setForeignEpochs(view().image());
             highWatermark.onOpened(log, roleManager.role() instanceof ReplicaRole.SoleReplica);
             logHandle.repairEpochCache(roleManager.latestEpoch());
             if (roleManager.role() instanceof ReplicaRole.SoleReplica) {

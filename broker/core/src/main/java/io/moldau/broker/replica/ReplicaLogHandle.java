@@ -10,6 +10,8 @@ import io.moldau.log.LogConfig;
 import io.moldau.log.PartitionLog;
 import io.moldau.log.segment.CorruptLogException;
 import io.moldau.log.segment.LogCorruption;
+import io.moldau.metadata.ForeignEpochs;
+import io.moldau.metadata.PartitionImage;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.concurrent.RejectedExecutionException;
@@ -271,6 +273,13 @@ public final class ReplicaLogHandle {
         }
     }
 
+    /// Tells the log which of its batches were copied from another log, if it is open.
+    void setForeignEpochs(PartitionImage image) {
+        if (log != null) {
+            log.setForeignEpochEnd(ForeignEpochs.end(image));
+        }
+    }
+
     /// Repairs the leader epoch cache. No leader has had an epoch later than `latestEpoch`, so a
     /// later epoch in the log is corruption.
     void repairEpochCache(int latestEpoch) {
@@ -339,10 +348,11 @@ public final class ReplicaLogHandle {
                     try {
                         task.load();
                     } finally {
-                        shard.offer(() -> {
-                            task.complete();
-                            onLoaded.run();
-                        });
+                        shard.offer(
+                                () -> {
+                                    task.complete();
+                                    onLoaded.run();
+                                });
                     }
                 };
         try {

@@ -127,6 +127,7 @@ final class RoleManager implements RoleOwner {
                 "leader epoch %s is lower than the previous epoch %s",
                 next.image().leaderEpoch(),
                 previous.leaderEpoch());
+        logHandle.runGuarded(() -> logHandle.setForeignEpochs(next.image()));
         if (continuesIn(previous, next.image())) {
             previous.onMetadata(next);
         } else {
@@ -265,14 +266,15 @@ final class RoleManager implements RoleOwner {
         if (isRoleDeferred) {
             return;
         }
-        logHandle.runGuarded(() -> {
-            if (!(role instanceof ReplicaRole.Offline)) {
-                role.tick();
-            } else if (view.image().leader() != PartitionImage.NO_LEADER) {
-                applyMetadata();
-            }
-            failureHandler.tick(role);
-        });
+        logHandle.runGuarded(
+                () -> {
+                    if (!(role instanceof ReplicaRole.Offline)) {
+                        role.tick();
+                    } else if (view.image().leader() != PartitionImage.NO_LEADER) {
+                        applyMetadata();
+                    }
+                    failureHandler.tick(role);
+                });
     }
 
     @Override

@@ -217,7 +217,7 @@ public final class RestoreDecisions {
                         new PartitionImage(
                                 replicas.getFirst(),
                                 topic.getLeaderEpoch(),
-                                0,
+                                partition.getPartitionEpoch(),
                                 replicas,
                                 replicas,
                                 List.of(),

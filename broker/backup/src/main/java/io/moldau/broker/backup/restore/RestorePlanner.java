@@ -8,6 +8,8 @@ import io.moldau.broker.backup.format.StoredBackup;
 import io.moldau.broker.backup.work.BackupContext;
 import io.moldau.broker.objectstore.ObjectStore;
 import io.moldau.metadata.ClusterImage;
+import io.moldau.metadata.FeatureLevel;
+import io.moldau.metadata.ForeignEpochs;
 import io.moldau.metadata.ImageEdit;
 import io.moldau.metadata.MetadataCommand.CreateTopic;
 import io.moldau.metadata.PartitionImage;
@@ -161,6 +163,12 @@ public final class RestorePlanner {
         for (var log : backup.logsOf(source)) {
             var partition =
                     topic.addPartitionsBuilder().addAllReplicas(assignment.get(log.getPartition()));
+            if (request.isWholeCluster() && image.supports(FeatureLevel.FOREIGN_EPOCHS)) {
+                partition.setPartitionEpoch(
+                        ForeignEpochs.partitionEpochContinuing(
+                                source.partitions().get(log.getPartition()),
+                                topic.getLeaderEpoch()));
+            }
             if (inherits && log.hasTier()) {
                 partition.setTier(log.getTier());
             }
@@ -191,17 +199,20 @@ public final class RestorePlanner {
         var defaults = context.topicDefaults();
         backup.manifest()
                 .getTopicDefaultsMap()
-                .forEach((name, value) -> {
-                    if (!value.equals(defaults.get(name))) {
-                        configs.putIfAbsent(name, value);
-                    }
-                });
+                .forEach(
+                        (name, value) -> {
+                            if (!value.equals(defaults.get(name))) {
+                                configs.putIfAbsent(name, value);
+                            }
+                        });
         configs.keySet().removeAll(NODE_CONFIGS);
         configs.putAll(request.configs());
         if (context.store() == null) {
             configs.keySet()
-                    .removeIf(name ->
-                            name.startsWith("remote.") || name.startsWith("local.retention."));
+                    .removeIf(
+                            name ->
+                                    name.startsWith("remote.")
+                                            || name.startsWith("local.retention."));
         }
         return configs;
     }

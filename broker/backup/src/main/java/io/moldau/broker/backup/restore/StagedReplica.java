@@ -7,6 +7,7 @@ import io.moldau.broker.disk.DataDir;
 import io.moldau.env.FailureCauses;
 import io.moldau.log.LogTrash;
 import io.moldau.log.StagedLog;
+import io.moldau.metadata.ForeignEpochs;
 import io.moldau.proto.backup.Restore;
 import io.moldau.proto.backup.RestoredTopic;
 import java.io.IOException;
@@ -61,6 +62,10 @@ final class StagedReplica {
                                 name,
                                 entry.topicId(),
                                 context.logConfigs().apply(topic.getConfigsMap()));
+                int partitionEpoch = topic.getPartitions(entry.partition()).getPartitionEpoch();
+                staged.log()
+                        .setForeignEpochEnd(
+                                ForeignEpochs.end(topic.getLeaderEpoch(), partitionEpoch));
             }
             int bytes = download.step(staged.log());
             if (bytes >= 0) {
