@@ -89,6 +89,10 @@ public enum FeatureLevel {
     /// Restores of a whole cluster that keep its producers; see [ForeignEpochs].
     FOREIGN_EPOCHS(12),
 
+    /// Parallel uploads of a partition, commits of several segments at once, and remote logs that
+    /// record lost offsets.
+    TIERED_REPAIRS(12),
+
     /// The claims that prove which cluster owns the objects in a store, and moves between stores.
     STORE_CLAIMS(12);
 

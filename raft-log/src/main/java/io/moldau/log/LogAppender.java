@@ -375,7 +375,15 @@ final class LogAppender {
                         lastOffset,
                         config.segmentBytes(),
                         config.segmentIndexBytes())
-                || (active.sizeBytes() > 0 && active.ageMs(timestamp, nowMs) > segmentMs(active));
+                || (active.sizeBytes() > 0 && ageMs(active, timestamp, nowMs) > segmentMs(active));
+    }
+
+    /// A first timestamp in the future must not keep a tiered log's records from being uploaded.
+    private long ageMs(Segment active, long timestamp, long nowMs) {
+        long ageMs = active.ageMs(timestamp, nowMs);
+        return ageMs < 0 && config.tiered().uploads() && active.startedMs() > nowMs
+                ? nowMs - active.localStartedMs(nowMs)
+                : ageMs;
     }
 
     /// Returns the age at which the segment is rolled.

@@ -2,6 +2,7 @@ package io.moldau.log;
 
 import io.moldau.log.clean.IdleRollPolicy;
 import io.moldau.log.clean.RetentionPolicy;
+import io.moldau.log.segment.Segment;
 import java.util.ArrayList;
 
 /// Periodic maintenance of one log: producer expiration, time-based segment rolls and retention.
@@ -57,7 +58,7 @@ final class LogMaintenance {
         if (!segments.isEmpty()) {
             int expired = Math.max(countExpired(nowMs, highWatermark), countBelowLogStart());
             // Keep one segment: its base offset records the log end offset.
-            if (expired == segments.count() || (mayRoll && rollDueMs() <= nowMs)) {
+            if (expired == segments.count() || (mayRoll && rollDueMs(nowMs) <= nowMs)) {
                 appender.roll(nowMs);
             }
             if (expired > 0) {
@@ -65,7 +66,7 @@ final class LogMaintenance {
                 bounds.startAt(Math.max(bounds.startOffset(), segments.first().baseOffset()));
                 dropped = true;
             }
-            nextMs = Math.min(nextMs, Math.min(rollDueMs(), expiryMs()));
+            nextMs = Math.min(nextMs, Math.min(rollDueMs(nowMs), expiryMs(nowMs)));
         }
         dueMs = nextMs;
         return dropped;
@@ -75,30 +76,44 @@ final class LogMaintenance {
         return config.localRetention();
     }
 
-    private long rollDueMs() {
+    /// A timestamp in the future extends the retention of the records, but not their time on the
+    /// disks of a log that is being uploaded.
+    private long retainedFromMs(Segment segment, long nowMs) {
+        return config.tiered().uploads()
+                ? segment.localTimestampMs(nowMs)
+                : segment.largestTimestampMs();
+    }
+
+    private long rolledFromMs(Segment segment, long nowMs) {
+        return config.tiered().uploads() ? segment.localStartedMs(nowMs) : segment.startedMs();
+    }
+
+    private long rollDueMs(long nowMs) {
         var active = segments.last();
         if (active.sizeBytes() == 0) {
             return Long.MAX_VALUE;
         }
         return new IdleRollPolicy(appender.segmentMs(active), retention().retentionMs())
-                .dueMs(active.startedMs(), appender.lastAppendMs());
+                .dueMs(rolledFromMs(active, nowMs), appender.lastAppendMs());
     }
 
     /// Returns when the oldest segment expires. The time is in the past if the high watermark
     /// blocks its deletion.
-    private long expiryMs() {
+    private long expiryMs(long nowMs) {
         var oldest = segments.first();
         return oldest.sizeBytes() == 0
                 ? Long.MAX_VALUE
-                : retention().expiryMs(oldest.largestTimestampMs());
+                : retention().expiryMs(retainedFromMs(oldest, nowMs));
     }
 
     private int countExpired(long nowMs, long highWatermark) {
         var candidates =
                 segments.all().stream()
-                        .map(segment ->
-                                new RetentionPolicy.Candidate(
-                                        segment.sizeBytes(), segment.largestTimestampMs()))
+                        .map(
+                                segment ->
+                                        new RetentionPolicy.Candidate(
+                                                segment.sizeBytes(),
+                                                retainedFromMs(segment, nowMs)))
                         .toList();
         int expired = retention().countExpired(candidates, nowMs);
         if (expired == segments.count() && segments.last().sizeBytes() == 0) {
@@ -121,7 +136,9 @@ final class LogMaintenance {
                             segments.endOffset(i, bounds.endOffset()),
                             segment.sizeBytes(),
                             segment.startedMs(),
-                            segment.largestTimestampMs()));
+                            segment.largestTimestampMs(),
+                            rolledFromMs(segment, nowMs),
+                            retainedFromMs(segment, nowMs)));
         }
         long segmentMs =
                 segments.isEmpty() ? config.segmentMsMax() : appender.segmentMs(segments.last());

@@ -26,12 +26,32 @@ public record LogSummary(
     /// @param startedMs the timestamp of its first batch, or its creation time
     /// @param largestTimestampMs the largest record timestamp, or the last modification time if the
     ///   records have none; -1 if the segment is empty
+    /// @param rolledFromMs `startedMs`, unless that is in the future and the log is being uploaded
+    /// @param retainedFromMs likewise for `largestTimestampMs`; the local retention counts from it
     public record Segment(
             long baseOffset,
             long endOffset,
             long sizeBytes,
             long startedMs,
-            long largestTimestampMs) {}
+            long largestTimestampMs,
+            long rolledFromMs,
+            long retainedFromMs) {
+        public Segment(
+                long baseOffset,
+                long endOffset,
+                long sizeBytes,
+                long startedMs,
+                long largestTimestampMs) {
+            this(
+                    baseOffset,
+                    endOffset,
+                    sizeBytes,
+                    startedMs,
+                    largestTimestampMs,
+                    startedMs,
+                    largestTimestampMs);
+        }
+    }
 
     public long sizeBytes() {
         return segments.stream().mapToLong(Segment::sizeBytes).sum();

@@ -41,9 +41,13 @@ public record TieredConfig(
                 : current;
     }
 
+    boolean uploads() {
+        return enabled && !copyDisabled;
+    }
+
     /// Returns the retention of the segments on the local disk.
     RetentionPolicy localRetention(RetentionPolicy total) {
-        if (!enabled || copyDisabled) {
+        if (!uploads()) {
             return total;
         }
         return new RetentionPolicy(
@@ -53,13 +57,14 @@ public record TieredConfig(
 
     /// Returns true if a closed segment has reached either of the lags that delay its upload.
     ///
+    /// @param ageMs negative for a timestamp in the future, which ends the delay as in Kafka
     /// @param laterBytes the size of the segments after it
     public boolean isUploadDue(long ageMs, long laterBytes, RetentionPolicy local) {
         long lagMs = copyLagMs == AS_LOCAL ? local.retentionMs() : copyLagMs;
         long lagBytes = copyLagBytes == AS_LOCAL ? local.retentionBytes() : copyLagBytes;
         return (lagMs < 0 && lagBytes < 0)
                 || lagMs == 0
-                || (lagMs > 0 && ageMs >= lagMs)
+                || (lagMs > 0 && (ageMs >= lagMs || ageMs < 0))
                 || (lagBytes >= 0 && laterBytes >= lagBytes);
     }
 }

@@ -4,6 +4,7 @@ import static io.moldau.log.batch.TestBatches.batchOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.log.batch.TestBatches;
+import io.moldau.log.explain.LogExplanation;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -379,5 +380,51 @@ class LogRetentionTest {
 
         // then
         assertThat(fixture.log.maintain(fixture.clock.wallMs(), 40)).isTrue();
+    }
+
+    @Test
+    void timestampInTheFutureKeepsNoUploadedSegmentOnTheDisk() throws Exception {
+        reconfigure("remote.storage.enable", "true");
+        reconfigure("remote.copy.lag.ms", "1000");
+        long writtenMs = fixture.clock.wallMs();
+        fixture.append(TestBatches.batch().timestamps(writtenMs + 600_000).records(10).build());
+        Files.setLastModifiedTime(
+                fixture.partitionDirectory().resolve("00000000000000000000.log"),
+                FileTime.fromMillis(writtenMs));
+        fixture.clock.advance(1_001);
+        long nowMs = fixture.clock.wallMs();
+
+        fixture.log.maintain(nowMs, 0);
+        fixture.log.flush();
+
+        assertThat(new LogTiering(fixture.log).isUploadDue(0, 10, nowMs)).isTrue();
+        assertThat(
+                        LogExplanation.of(
+                                        fixture.log.summary(nowMs, 10),
+                                        fixture.log.config(),
+                                        nowMs,
+                                        10,
+                                        1)
+                                .getFirst()
+                                .reason())
+                .contains("last written", "deleted at the next check");
+        assertThat(maintain()).isTrue();
+        assertThat(fixture.log.logStartOffset()).isEqualTo(10);
+    }
+
+    @Test
+    void firstTimestampInTheFutureDoesNotKeepATieredSegmentActive() {
+        reconfigure("remote.storage.enable", "true");
+        reconfigure("segment.ms", "1000");
+        fixture.append(
+                TestBatches.batch()
+                        .timestamps(fixture.clock.wallMs() + 600_000)
+                        .records(1)
+                        .build());
+        fixture.clock.advance(1_001);
+
+        fixture.append(1, 1);
+
+        assertThat(fixture.log.segmentCount()).isEqualTo(2);
     }
 }

@@ -48,9 +48,11 @@ public final class LogExplanation {
         this.expiredCount =
                 retention.countExpired(
                         log.segments().stream()
-                                .map(segment ->
-                                        new RetentionPolicy.Candidate(
-                                                segment.sizeBytes(), segment.largestTimestampMs()))
+                                .map(
+                                        segment ->
+                                                new RetentionPolicy.Candidate(
+                                                        segment.sizeBytes(),
+                                                        segment.retainedFromMs()))
                                 .toList(),
                         nowMs);
     }
@@ -183,7 +185,7 @@ public final class LogExplanation {
     }
 
     private String expiryReason(LogSummary.Segment segment) {
-        return nowMs >= retention.expiryMs(segment.largestTimestampMs())
+        return nowMs >= retention.expiryMs(segment.retainedFromMs())
                 ? describeNewestRecord(segment)
                         + ", "
                         + timeSetting
@@ -198,6 +200,10 @@ public final class LogExplanation {
 
     private String describeNewestRecord(LogSummary.Segment segment) {
         long ageMs = nowMs - segment.largestTimestampMs();
+        if (segment.retainedFromMs() != segment.largestTimestampMs()) {
+            return "newest record dated in the future, but last written %s ago"
+                    .formatted(UnitFormat.duration(Math.max(0, nowMs - segment.retainedFromMs())));
+        }
         return ageMs >= 0
                 ? "newest record %s old".formatted(UnitFormat.duration(ageMs))
                 : "newest record dated %s in the future".formatted(UnitFormat.duration(-ageMs));
@@ -206,7 +212,7 @@ public final class LogExplanation {
     private Verdict explainActive(LogSummary.Segment segment) {
         long dueMs =
                 new IdleRollPolicy(log.segmentMs(), retention.retentionMs())
-                        .dueMs(segment.startedMs(), log.lastAppendMs());
+                        .dueMs(segment.rolledFromMs(), log.lastAppendMs());
         if (!config.deletes() && !config.compacts() && !config.tiered().enabled()) {
             return untimed(NextAction.KEPT, "active segment; cleanup.policy is empty");
         }
@@ -224,7 +230,7 @@ public final class LogExplanation {
     }
 
     private String describeExpiry(LogSummary.Segment segment) {
-        long expiryMs = retention.expiryMs(segment.largestTimestampMs());
+        long expiryMs = retention.expiryMs(segment.retainedFromMs());
         if (expiryMs <= nowMs) {
             return "; expired" + BLOCKED_BY_OLDER_SEGMENT;
         }
@@ -246,7 +252,7 @@ public final class LogExplanation {
         if (!config.deletes() && !config.tiered().enabled()) {
             return untimed(NextAction.KEPT, "retained indefinitely: cleanup.policy is empty");
         }
-        long expiryMs = retention.expiryMs(segment.largestTimestampMs());
+        long expiryMs = retention.expiryMs(segment.retainedFromMs());
         if (expiryMs == Long.MAX_VALUE) {
             return untimed(NextAction.KEPT, timeSetting + " is -1, " + describeSizeLimit(index));
         }

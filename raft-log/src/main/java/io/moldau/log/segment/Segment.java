@@ -258,6 +258,12 @@ public final class Segment {
         return first >= 0 ? first : createdMs;
     }
 
+    /// Like [#startedMs], but returns the creation time while that timestamp is in the future.
+    public long localStartedMs(long nowMs) {
+        long started = startedMs();
+        return started <= nowMs ? started : createdMs;
+    }
+
     /// Returns the timestamp of the first batch, or -1 if there is none. Skips the empty batches
     /// that compaction leaves at the start of a leader epoch, which have no timestamp.
     public long firstTimestampMs() {
@@ -289,6 +295,13 @@ public final class Segment {
     public long largestTimestampMs() {
         long largest = maxTimestamp();
         return largest >= 0 || !log.exists() ? largest : log.disk().lastModifiedMs(log.path());
+    }
+
+    /// Returns the time from which the local retention of a tiered log counts: as in Kafka, the
+    /// file's modification time while [#largestTimestampMs] is in the future.
+    public long localTimestampMs(long nowMs) {
+        long largest = largestTimestampMs();
+        return largest <= nowMs || !log.exists() ? largest : log.disk().lastModifiedMs(log.path());
     }
 
     void loadMaxTimestamp() {

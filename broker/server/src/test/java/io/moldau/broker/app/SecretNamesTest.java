@@ -76,11 +76,17 @@ class SecretNamesTest {
         settings.put("offsets.retention.check.interval.ms", "200");
         // Otherwise the internal topics fill the lists of /safe-to-stop.
         settings.put("offsets.topic.num.partitions", "1");
+        // The directory does not exist, so the store fails.
+        settings.put("remote.storage.url", directory.resolve("secret-bucket").toUri().toString());
         nodes = new ApiNodes(directory.resolve("secret-directory"), 1, settings);
         root = nodes.client(1).withPassword("root", PASSWORD);
         guest = nodes.client(1).withPassword("guest", PASSWORD);
         for (var topic : List.of(TOPIC, "secret-deleted", "known-topic")) {
-            root.createTopic(topic, 1, 1, Map.of());
+            root.createTopic(
+                    topic,
+                    1,
+                    1,
+                    Map.of("remote.storage.enable", Boolean.toString(topic.startsWith("known"))));
         }
         commitOffsetThatExpiresSoon();
         root.call(ApiRoutes.DELETE_TOPIC, new TopicRequest("secret-deleted"));
@@ -103,6 +109,7 @@ class SecretNamesTest {
         produceInOpenTransaction();
         rebalanceForAReasonThatNamesATopic();
         rejectRecordsWithoutDeadLetterTopic();
+        awaitName(root, "/api/v1/topics/known-topic/tiers", "secret-bucket");
     }
 
     private static void commitOffsetThatExpiresSoon() throws Exception {
@@ -145,17 +152,19 @@ class SecretNamesTest {
             consumer.enforceRebalance("the metadata of secret-deleted has changed");
             await().atMost(TIMEOUT)
                     .pollInSameThread()
-                    .untilAsserted(() -> {
-                        consumer.poll(POLL);
-                        assertThat(get(root, "/groups/known-group/rebalances"))
-                                .contains("secret-deleted");
-                    });
+                    .untilAsserted(
+                            () -> {
+                                consumer.poll(POLL);
+                                assertThat(get(root, "/groups/known-group/rebalances"))
+                                        .contains("secret-deleted");
+                            });
             consumer.commitSync();
         }
         await().atMost(TIMEOUT)
-                .untilAsserted(() ->
-                        assertThat(get(root, "/groups/known-group/offset-history"))
-                                .contains(TOPIC, "known-topic"));
+                .untilAsserted(
+                        () ->
+                                assertThat(get(root, "/groups/known-group/offset-history"))
+                                        .contains(TOPIC, "known-topic"));
     }
 
     private static void rejectRecordsWithoutDeadLetterTopic() throws Exception {
@@ -178,14 +187,19 @@ class SecretNamesTest {
             consumer.subscribe(List.of(TOPIC, "known-topic"));
             await().atMost(TIMEOUT)
                     .pollInSameThread()
-                    .untilAsserted(() -> {
-                        consumer.poll(POLL)
-                                .forEach(record ->
-                                        consumer.acknowledge(record, AcknowledgeType.REJECT));
-                        assertThat(get(root, "/groups/" + group + "/share-partitions").lines())
-                                .filteredOn(line -> line.contains("dlq.secret-letters"))
-                                .hasSize(2);
-                    });
+                    .untilAsserted(
+                            () -> {
+                                consumer.poll(POLL)
+                                        .forEach(
+                                                record ->
+                                                        consumer.acknowledge(
+                                                                record, AcknowledgeType.REJECT));
+                                assertThat(
+                                                get(root, "/groups/" + group + "/share-partitions")
+                                                        .lines())
+                                        .filteredOn(line -> line.contains("dlq.secret-letters"))
+                                        .hasSize(2);
+                            });
         }
     }
 
@@ -253,19 +267,21 @@ class SecretNamesTest {
     @Test
     void noRouteTellsAnAnonymousClientAName() {
         assertThat(samples("known", "known-share", "secret"))
-                .allSatisfy(sample ->
-                        assertThat(sample.send(nodes.client(1)).toString())
-                                .doesNotContain(SECRET, "known-", "guest")
-                                .doesNotContainPattern("(User:|body=)root"));
+                .allSatisfy(
+                        sample ->
+                                assertThat(sample.send(nodes.client(1)).toString())
+                                        .doesNotContain(SECRET, "known-", "guest")
+                                        .doesNotContainPattern("(User:|body=)root"));
     }
 
     @Test
     void noRouteTellsALimitedUserAHiddenName() {
         assertThat(samples("known", "known-share"))
-                .allSatisfy(sample ->
-                        assertThat(sample.send(guest).toString())
-                                .doesNotContain(SECRET)
-                                .doesNotContainPattern("(User:|body=)root"));
+                .allSatisfy(
+                        sample ->
+                                assertThat(sample.send(guest).toString())
+                                        .doesNotContain(SECRET)
+                                        .doesNotContainPattern("(User:|body=)root"));
     }
 
     @Test
@@ -276,11 +292,12 @@ class SecretNamesTest {
         assertThat(hidden)
                 .filteredOn(sample -> !missing.contains(sample))
                 .isNotEmpty()
-                .allSatisfy(sample -> {
-                    var expected = textOf(missing.get(hidden.indexOf(sample)).send(guest));
-                    assertThat(textOf(sample.send(guest)))
-                            .isEqualTo(expected.replace("missing-", SECRET));
-                });
+                .allSatisfy(
+                        sample -> {
+                            var expected = textOf(missing.get(hidden.indexOf(sample)).send(guest));
+                            assertThat(textOf(sample.send(guest)))
+                                    .isEqualTo(expected.replace("missing-", SECRET));
+                        });
     }
 
     @Test
@@ -288,9 +305,10 @@ class SecretNamesTest {
         try (var client = connect(nodes, "guest")) {
             assertThat(samples("known", "known-share"))
                     .filteredOn(RouteSample::isPage)
-                    .allSatisfy(sample ->
-                            assertThat(read(client, sample.target()))
-                                    .doesNotContain(SECRET, "root"));
+                    .allSatisfy(
+                            sample ->
+                                    assertThat(read(client, sample.target()))
+                                            .doesNotContain(SECRET, "root"));
         }
     }
 
@@ -302,6 +320,7 @@ class SecretNamesTest {
                                 "/groups/known-group/offset-history",
                                 "/groups/known-share-group/share-partitions"))
                 .allSatisfy(target -> awaitName(guest, target, "known-topic"));
+        awaitName(guest, "/api/v1/topics/known-topic/tiers", "failed to");
     }
 
     /// Shows that the samples reach the handlers, and that these have names to hide.
@@ -317,11 +336,16 @@ class SecretNamesTest {
                                                 sample -> textOf(sample.send(root)),
                                                 Collectors.toList())));
 
-        responses.forEach((route, texts) ->
-                assertThat(texts)
-                        .as(route)
-                        .anyMatch(text ->
-                                text.startsWith(route.endsWith("/safe-to-stop") ? "503" : "200")));
+        responses.forEach(
+                (route, texts) ->
+                        assertThat(texts)
+                                .as(route)
+                                .anyMatch(
+                                        text ->
+                                                text.startsWith(
+                                                        route.endsWith("/safe-to-stop")
+                                                                ? "503"
+                                                                : "200")));
         assertThat(
                         List.of(
                                 "/metrics",
@@ -341,9 +365,10 @@ class SecretNamesTest {
                                 "/api/v1/groups/{group}/dead-letters",
                                 "/api/v1/transactions",
                                 "/api/v1/users"))
-                .allSatisfy(path ->
-                        assertThat(responses.get("GET " + path))
-                                .anyMatch(text -> text.contains(SECRET)));
+                .allSatisfy(
+                        path ->
+                                assertThat(responses.get("GET " + path))
+                                        .anyMatch(text -> text.contains(SECRET)));
         awaitName(root, "/safe-to-stop", SECRET);
         assertThat(responses.get("GET /admins")).containsOnly("200 root\n");
     }

@@ -8,7 +8,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /// Deletes the objects of topics that are deleted or no longer tiered. The live broker with the
@@ -63,25 +62,23 @@ final class DroppedPrefixDeleter {
 
     private CompletableFuture<?> delete(String prefix, boolean isLastPass) {
         return Activity.call(context.workers().maintenance(), () -> deleteAll(prefix))
-                .thenCompose(count -> {
-                    emptiedAtMs.put(prefix, context.clock().monotonicMs());
-                    return isLastPass && count == 0
-                            ? context.commands()
-                                    .submit(TieringChange.newBuilder().setForgetPrefix(prefix))
-                            : CompletableFuture.completedFuture(null);
-                });
+                .thenCompose(
+                        count -> {
+                            emptiedAtMs.put(prefix, context.clock().monotonicMs());
+                            return isLastPass && count == 0
+                                    ? context.commands()
+                                            .submit(
+                                                    TieringChange.newBuilder()
+                                                            .setForgetPrefix(prefix))
+                                    : CompletableFuture.completedFuture(null);
+                        });
     }
 
     private long deleteAll(String prefix) throws IOException {
         var store = context.reader().store();
-        var count = new AtomicLong();
-        store.forEach(
-                prefix,
-                object -> {
-                    store.delete(object.key());
-                    count.incrementAndGet();
-                });
-        return count.get();
+        var batch = new BatchedDeletion(store);
+        store.forEach(prefix, object -> batch.add(object.key()));
+        return batch.finish();
     }
 
     @Nullable TieringFailure failure() {

@@ -2,6 +2,7 @@ package io.moldau.broker.tiering;
 
 import io.moldau.broker.tiering.format.SegmentHistory;
 import io.moldau.broker.tiering.format.SegmentReader;
+import io.moldau.metadata.FeatureLevel;
 import io.moldau.metadata.MetadataCommand.ChangeTiering;
 import io.moldau.metadata.MetadataStore;
 import io.moldau.metadata.Outcome;
@@ -26,12 +27,13 @@ record LogCommands(MetadataStore metadata, SegmentReader reader) {
 
     CompletableFuture<Outcome> submit(TieringChange.Builder change) {
         return metadata.submit(new ChangeTiering(change.build()))
-                .thenApply(outcome -> {
-                    if (outcome instanceof Outcome.Rejected(var error, var message)) {
-                        throw error.exception(message);
-                    }
-                    return outcome;
-                });
+                .thenApply(
+                        outcome -> {
+                            if (outcome instanceof Outcome.Rejected(var error, var message)) {
+                                throw error.exception(message);
+                            }
+                            return outcome;
+                        });
     }
 
     /// Returns the change that moves the start offset. Blocks unless `offset` is at least the log's
@@ -41,7 +43,12 @@ record LogCommands(MetadataStore metadata, SegmentReader reader) {
             return dropUpTo(offset);
         }
         var oldest = reader.segmentAt(log, offset);
-        int epoch = SegmentHistory.epochAt(reader.index(log, log.getNewest()), offset);
+        if (SegmentHistory.isGap(oldest)
+                && !metadata.image().supports(FeatureLevel.TIERED_REPAIRS)) {
+            // Earlier versions would not find its objects after they are restored. This throws.
+            var _ = reader.index(log, oldest);
+        }
+        int epoch = SegmentHistory.epochAt(reader.epochs(log), offset);
         return LogChange.newBuilder()
                 .setMoveStart(
                         MoveStart.newBuilder().setOffset(offset).setOldest(oldest).setEpoch(epoch));

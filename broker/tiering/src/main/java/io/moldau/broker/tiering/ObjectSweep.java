@@ -1,6 +1,7 @@
 package io.moldau.broker.tiering;
 
 import io.moldau.broker.objectstore.StoredObject;
+import io.moldau.broker.tiering.format.ObjectDamage;
 import io.moldau.broker.tiering.format.SegmentKey;
 import io.moldau.broker.tiering.format.SegmentReader;
 import io.moldau.metadata.backup.Backups;
@@ -18,6 +19,7 @@ final class ObjectSweep {
     private final Leadership leadership;
     private final Backups backups;
     private final LongAdder deletions;
+    private final BatchedDeletion batch;
 
     /// The last object that was kept.
     private @Nullable Listed previous;
@@ -28,6 +30,7 @@ final class ObjectSweep {
         this.reader = reader;
         this.leadership = leadership;
         this.deletions = deletions;
+        this.batch = new BatchedDeletion(reader.store());
     }
 
     /// @param whole false to stop at the log's start offset
@@ -45,6 +48,7 @@ final class ObjectSweep {
                     }
                     return !whole && key.startOffset() >= startOffset;
                 });
+        batch.finish();
     }
 
     private void check(Listed listed) throws IOException {
@@ -64,24 +68,32 @@ final class ObjectSweep {
         } else if (previous == null || key.startOffset() >= previous.key().endOffset()) {
             previous = listed;
         } else {
-            if (!isCommitted(previous.key())) {
+            if (isAbandoned(previous.key())) {
                 delete(previous.object());
                 previous = null;
             }
-            if (isCommitted(key)) {
-                previous = listed;
-            } else {
+            if (isAbandoned(key)) {
                 delete(listed.object());
+            } else {
+                previous = listed;
             }
         }
     }
 
-    private boolean isCommitted(SegmentKey key) throws IOException {
-        return key.equals(SegmentKey.of(reader.segmentAt(leadership.log(), key.endOffset() - 1)));
+    /// Returns false if a lost index would have to tell. The oldest segment may have been found by
+    /// listing, and is in use even if another upload of its records was committed.
+    private boolean isAbandoned(SegmentKey key) throws IOException {
+        var log = leadership.log();
+        if (key.equals(SegmentKey.of(log.getOldest()))) {
+            return false;
+        }
+        var committed =
+                ObjectDamage.nullIfDamaged(() -> reader.committedAt(log, key.endOffset() - 1));
+        return committed != null && !key.equals(SegmentKey.of(committed));
     }
 
     private void delete(StoredObject object) throws IOException {
         deletions.increment();
-        reader.store().delete(object.key());
+        batch.add(object.key());
     }
 }

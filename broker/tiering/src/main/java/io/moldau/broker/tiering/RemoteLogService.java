@@ -75,25 +75,29 @@ final class RemoteLogService implements RemoteLogs {
 
     @Override
     public CompletableFuture<Long> timestampNear(TieredLog log, long offset) {
-        return calls.run(() ->
-                ChunkLocation.find(context.reader(), log, offset).chunk().getFirstTimestampMs());
+        return calls.run(
+                () ->
+                        ChunkLocation.find(context.reader(), log, offset)
+                                .chunk()
+                                .getFirstTimestampMs());
     }
 
     @Override
     public CompletableFuture<EpochEnd> endOffsetFor(TieredLog log, int epoch) {
-        return lookUp(() -> {
-            int found = epoch;
-            for (var next :
-                    SegmentHistory.epochsFrom(
-                            context.reader().index(log, log.getNewest()), log.getStartOffset())) {
-                if (next.getEpoch() > epoch) {
-                    return new EpochEnd(
-                            found, Math.max(log.getStartOffset(), next.getStartOffset()));
-                }
-                found = next.getEpoch();
-            }
-            return new EpochEnd(found, log.getEndOffset());
-        });
+        return lookUp(
+                () -> {
+                    int found = epoch;
+                    for (var next :
+                            SegmentHistory.epochsFrom(
+                                    context.reader().epochs(log), log.getStartOffset())) {
+                        if (next.getEpoch() > epoch) {
+                            return new EpochEnd(
+                                    found, Math.max(log.getStartOffset(), next.getStartOffset()));
+                        }
+                        found = next.getEpoch();
+                    }
+                    return new EpochEnd(found, log.getEndOffset());
+                });
     }
 
     @Override
@@ -104,29 +108,33 @@ final class RemoteLogService implements RemoteLogs {
                         ? CompletableFuture.completedFuture(LogCommands.dropUpTo(offset))
                         : lookUp(() -> commands.moveStart(log, offset));
         return change.thenCompose(move -> commands.submit(log, leaderEpoch, move))
-                .exceptionallyCompose(failure -> {
-                    var cause = FailureCauses.unwrap(failure);
-                    var current =
-                            commands.metadata()
-                                    .image()
-                                    .tieredLogs()
-                                    .log(Uuid.fromString(log.getTopicId()), log.getPartition());
-                    boolean hasAdvanced =
-                            current != null
-                                    && current.getGeneration() == log.getGeneration()
-                                    && current.getEndOffset() > log.getEndOffset();
-                    if (cause instanceof InvalidUpdateVersionException && hasAdvanced) {
-                        return moveStart(current, leaderEpoch, offset);
-                    }
-                    // Clients retry after these errors.
-                    return CompletableFuture.failedFuture(
-                            cause instanceof KafkaStorageException
-                                            || cause instanceof TimeoutException
-                                    ? cause
-                                    : cause instanceof ApiException
-                                            ? new NotLeaderOrFollowerException(cause.getMessage())
-                                            : new TimeoutException(cause.getMessage()));
-                });
+                .exceptionallyCompose(
+                        failure -> {
+                            var cause = FailureCauses.unwrap(failure);
+                            var current =
+                                    commands.metadata()
+                                            .image()
+                                            .tieredLogs()
+                                            .log(
+                                                    Uuid.fromString(log.getTopicId()),
+                                                    log.getPartition());
+                            boolean hasAdvanced =
+                                    current != null
+                                            && current.getGeneration() == log.getGeneration()
+                                            && current.getEndOffset() > log.getEndOffset();
+                            if (cause instanceof InvalidUpdateVersionException && hasAdvanced) {
+                                return moveStart(current, leaderEpoch, offset);
+                            }
+                            // Clients retry after these errors.
+                            return CompletableFuture.failedFuture(
+                                    cause instanceof KafkaStorageException
+                                                    || cause instanceof TimeoutException
+                                            ? cause
+                                            : cause instanceof ApiException
+                                                    ? new NotLeaderOrFollowerException(
+                                                            cause.getMessage())
+                                                    : new TimeoutException(cause.getMessage()));
+                        });
     }
 
     private <T> CompletableFuture<T> lookUp(StoreCalls.Call<T> call) {

@@ -57,9 +57,10 @@ public interface NameFilter {
         return partition.substring(0, partition.lastIndexOf('-'));
     }
 
-    /// The details after a colon come from a client or a topology. They can name any topic,
-    /// including one that no longer exists.
-    default String visibleRebalanceReason(String reason) {
+    /// Omits the details after a colon, which come from a client, a topology or the object store.
+    /// They can name any topic, including one that no longer exists, or a bucket and its
+    // credentials.
+    default String visibleReason(String reason) {
         int colon = reason.indexOf(": ");
         return colon < 0 || showsFreeText()
                 ? reason

@@ -66,7 +66,7 @@ public record GroupFilter(NameFilter names) {
                 cause.type(),
                 cause.member(),
                 cause.client(),
-                names.visibleRebalanceReason(cause.reason()),
+                names.visibleReason(cause.reason()),
                 cause.advice());
     }
 
@@ -84,12 +84,15 @@ public record GroupFilter(NameFilter names) {
         for (var entry : entries) {
             var offsets = new ArrayList<PartitionOffset>();
             entry.offsets()
-                    .forEach((partition, offset) -> {
-                        var topic = image.topicName(partition.topicId());
-                        if (topic != null && topics.contains(topic)) {
-                            offsets.add(new PartitionOffset(topic, partition.partition(), offset));
-                        }
-                    });
+                    .forEach(
+                            (partition, offset) -> {
+                                var topic = image.topicName(partition.topicId());
+                                if (topic != null && topics.contains(topic)) {
+                                    offsets.add(
+                                            new PartitionOffset(
+                                                    topic, partition.partition(), offset));
+                                }
+                            });
             offsets.sort(
                     Comparator.comparing(PartitionOffset::topic)
                             .thenComparingInt(PartitionOffset::partition));

@@ -17,6 +17,7 @@ import io.moldau.broker.admin.model.TopicModel.StoreRequests;
 import io.moldau.broker.admin.model.TopicModel.TopicListRequest;
 import io.moldau.broker.admin.model.TopicModel.TopicRequest;
 import io.moldau.broker.admin.route.ApiRoutes;
+import io.moldau.broker.admin.route.NameFilter;
 import io.moldau.broker.metrics.RemoteStats;
 import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.TopicImage;
@@ -58,7 +59,7 @@ final class TieringResource {
         reports.concat(TiersReport::partitions).forEach(tier -> local.put(tier.partition(), tier));
         var items =
                 IntStream.range(0, tiered == null ? 0 : topic.partitions().size())
-                        .mapToObj(index -> tiersOf(tiered.log(index), local.get(index)))
+                        .mapToObj(index -> tiersOf(tiered.log(index), local.get(index), call))
                         .toList();
         return Pages.of(
                 PartitionTiers.class,
@@ -68,7 +69,8 @@ final class TieringResource {
                 reports.unavailable());
     }
 
-    private static PartitionTiers tiersOf(TieredLog log, @Nullable LocalTier local) {
+    private static PartitionTiers tiersOf(
+            TieredLog log, @Nullable LocalTier local, NameFilter names) {
         long bytes = TieredLogs.sizeBytes(log);
         long segments = TieredLogs.segmentCount(log);
         if (local == null) {
@@ -98,14 +100,17 @@ final class TieringResource {
                 segments,
                 local.lagSegments(),
                 local.lagBytes(),
-                local.problem());
+                local.problem() == null ? null : names.visibleReason(local.problem()));
     }
 
     private static Page<StoreRequests> requests(ApiCall call, PageQuery page) {
         var reports = call.queryAll(NodeQueries.NODE);
         var items =
-                reports.concat(node ->
-                        node.store() == null ? List.<StoreRequests>of() : node.store().requests());
+                reports.concat(
+                        node ->
+                                node.store() == null
+                                        ? List.<StoreRequests>of()
+                                        : node.store().requests());
         return Pages.of(
                 StoreRequests.class,
                 items,
@@ -118,14 +123,15 @@ final class TieringResource {
     static void findProblems(
             ClusterImage image, NodeResults<NodeReport> reports, ProblemList problems) {
         reports.byNode()
-                .forEach((id, report) -> {
-                    if (report.store() != null) {
-                        checkStore(id, report.store(), problems);
-                    } else if (image.node(id).isBroker()
-                            && !image.tieredLogs().topics().isEmpty()) {
-                        problems.addBrokerWithoutStore(id);
-                    }
-                });
+                .forEach(
+                        (id, report) -> {
+                            if (report.store() != null) {
+                                checkStore(id, report.store(), problems);
+                            } else if (image.node(id).isBroker()
+                                    && !image.tieredLogs().topics().isEmpty()) {
+                                problems.addBrokerWithoutStore(id);
+                            }
+                        });
         for (var tiered : image.tieredLogs().topics().values()) {
             var topic = image.topic(tiered.id());
             for (int i = 0; topic != null && i < topic.partitions().size(); i++) {

@@ -20,9 +20,8 @@ final class IndexCache {
     }
 
     synchronized void put(String key, SegmentIndex index) {
-        if (indexes.put(key, index) == null) {
-            usedBytes += heapBytes(index);
-        }
+        var replaced = indexes.put(key, index);
+        usedBytes += heapBytes(index) - (replaced == null ? 0 : heapBytes(replaced));
         while (usedBytes > bytesMax && indexes.size() > 1) {
             usedBytes -= heapBytes(indexes.pollFirstEntry().getValue());
         }

@@ -23,13 +23,17 @@ public final class LogDiscovery {
         var listing = new LogDiscovery();
         reader.list(known, (key, object) -> listing.add(known, key, object));
         var log = known.toBuilder().clearAdopting();
-        if (listing.newest == null) {
-            return log.setStartOffset(known.getEndOffset())
-                    .clearOldest()
-                    .clearNewest()
-                    .clearStartEpoch()
-                    .clearMaxTimestampMs()
-                    .build();
+        if (!listing.hasLaterSegment(known)) {
+            if (!known.hasNewest() || listing.firstOffset >= known.getEndOffset()) {
+                return log.setStartOffset(known.getEndOffset())
+                        .clearOldest()
+                        .clearNewest()
+                        .clearStartEpoch()
+                        .clearMaxTimestampMs()
+                        .build();
+            }
+            // Retention deletes the oldest objects first, so a newest one that is missing was lost.
+            return startingAt(Math.max(known.getStartOffset(), listing.firstOffset), log, reader);
         }
         var newest = reader.describe(listing.newestObject);
         var index = reader.index(known, newest);
@@ -42,15 +46,27 @@ public final class LogDiscovery {
                 Math.max(
                         known.getStartOffset(),
                         Math.max(index.getLogStartOffset(), listing.firstOffset));
-        log.clearOldest()
-                .setNewest(newest)
-                .setStartOffset(start)
-                .setStartEpoch(SegmentHistory.epochAt(index, start))
+        log.setNewest(newest)
                 .setEndOffset(newest.getEndOffset())
                 .setNextNumber(newest.getNumber() + 1)
                 .setEndPosition(newest.getEndPosition())
                 .setMaxTimestampMs(maxTimestampMs);
-        return log.setOldest(reader.segmentAt(log.build(), start)).build();
+        return startingAt(start, log, reader);
+    }
+
+    private static TieredLog startingAt(long start, TieredLog.Builder log, SegmentReader reader)
+            throws IOException {
+        if (start >= log.getOldest().getEndOffset()) {
+            log.clearOldest();
+        }
+        var moved = log.setStartOffset(start).build();
+        return log.setStartEpoch(SegmentHistory.epochAt(reader.epochs(moved), start))
+                .setOldest(reader.segmentAt(moved, start))
+                .build();
+    }
+
+    private boolean hasLaterSegment(TieredLog known) {
+        return newest != null && newest.startOffset() >= known.getEndOffset();
     }
 
     private boolean add(TieredLog known, SegmentKey key, StoredObject object) {

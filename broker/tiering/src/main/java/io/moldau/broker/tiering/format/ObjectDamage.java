@@ -24,6 +24,22 @@ public final class ObjectDamage {
                         && store.kind() == StoreException.Kind.NOT_FOUND);
     }
 
+    public interface Read<T> {
+        T run() throws IOException;
+    }
+
+    /// Returns the result of `read`, or null if an object that it needs is corrupt or missing.
+    public static <T> @Nullable T nullIfDamaged(Read<T> read) throws IOException {
+        try {
+            return read.run();
+        } catch (IOException e) {
+            if (isCauseOf(e)) {
+                return null;
+            }
+            throw e;
+        }
+    }
+
     CorruptObjectException corrupt(String key, String reason) {
         return new CorruptObjectException(
                 "The object %s is corrupt: %s. %s".formatted(key, reason, remedy(key, "Restore")));
@@ -35,6 +51,16 @@ public final class ObjectDamage {
                 "The object %s does not exist. %s"
                         .formatted(key, remedy(key, "If remote.storage.url is correct, restore")),
                 cause);
+    }
+
+    /// @param key that of a [gap][SegmentHistory#isGap]
+    StoreException gap(String key) {
+        return new StoreException(
+                StoreException.Kind.NOT_FOUND,
+                "An object under %s is missing or corrupt, and so is the index that names it. %s"
+                        .formatted(
+                                key.substring(0, key.lastIndexOf('/') + 1),
+                                remedy(key, "If remote.storage.url is correct, restore")));
     }
 
     /// @param key ends with `TOPIC_ID/GENERATION/PARTITION/NAME`

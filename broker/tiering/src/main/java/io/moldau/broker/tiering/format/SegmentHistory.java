@@ -4,6 +4,7 @@ import io.moldau.proto.tiering.EpochStart;
 import io.moldau.proto.tiering.RemoteSegment;
 import io.moldau.proto.tiering.SegmentIndex;
 import io.moldau.proto.tiering.SegmentRange;
+import io.moldau.proto.tiering.TieredLog;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -24,6 +25,32 @@ public final class SegmentHistory {
                 .setStartOffset(segment.getStartOffset())
                 .setMaxTimestampMs(segment.getMaxTimestampMs())
                 .setLast(segment)
+                .build();
+    }
+
+    /// Returns one range for all segments of a log that has any.
+    static SegmentRange rangeOf(TieredLog log) {
+        return SegmentRange.newBuilder()
+                .setStartOffset(log.getStartOffset())
+                .setMaxTimestampMs(log.getMaxTimestampMs())
+                .setLast(log.getNewest())
+                .build();
+    }
+
+    /// Returns true if `segment` is not an object, but stands for offsets whose objects are lost
+    /// together with the index that named them. Reading it fails as for a missing object.
+    public static boolean isGap(RemoteSegment segment) {
+        return segment.getIndexBytes() == 0;
+    }
+
+    /// @param maxTimestampMs no record in the gap has a larger timestamp
+    static RemoteSegment gapBefore(RemoteSegment next, long startOffset, long maxTimestampMs) {
+        return RemoteSegment.newBuilder()
+                .setNumber(next.getNumber() - 1)
+                .setStartOffset(startOffset)
+                .setEndOffset(next.getStartOffset())
+                .setEndPosition(next.getEndPosition() - next.getRecordsBytes())
+                .setMaxTimestampMs(maxTimestampMs)
                 .build();
     }
 

@@ -1,6 +1,7 @@
 package io.moldau.broker.tiering.format;
 
 import io.moldau.proto.tiering.RemoteSegment;
+import java.util.Comparator;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.regex.Pattern;
@@ -9,6 +10,12 @@ import java.util.regex.Pattern;
 public record SegmentKey(long startOffset, long endOffset, int uploadEpoch, long nonce) {
     private static final Pattern NAME =
             Pattern.compile("(0\\d{19})-(0\\d{19})-(\\d{1,10})-([0-9a-f]{16})\\.segment");
+
+    /// Of two uploads, the greater one continues at least the same committed segments.
+    public static final Comparator<SegmentKey> BY_EPOCH =
+            Comparator.comparingInt(SegmentKey::uploadEpoch)
+                    .thenComparingLong(SegmentKey::endOffset)
+                    .thenComparingLong(SegmentKey::nonce);
 
     public static SegmentKey of(RemoteSegment segment) {
         return new SegmentKey(

@@ -4,6 +4,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import io.moldau.broker.objectstore.ObjectStore;
 import io.moldau.broker.objectstore.StoreException;
 import io.moldau.broker.objectstore.StoredObject;
+import io.moldau.env.RateLimitedLogger;
 import io.moldau.metadata.tier.KeyPrefixes;
 import io.moldau.proto.tiering.Chunk;
 import io.moldau.proto.tiering.RemoteSegment;
@@ -15,10 +16,15 @@ import java.nio.ByteBuffer;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /// Finds and reads the segments of one cluster. Every byte is compared with a checksum that the
-/// metadata or an already verified index has. Blocks. Thread-safe.
+/// metadata or an already verified index has, or, where that index is lost, the object's own
+/// trailer. Blocks. Thread-safe.
 public final class SegmentReader {
+    private static final RateLimitedLogger LOST_INDEXES =
+            new RateLimitedLogger(LoggerFactory.getLogger(SegmentReader.class), Level.WARN);
 
     /// Receives segments in order, and returns true to stop.
     public interface SegmentVisitor {
@@ -83,6 +89,9 @@ public final class SegmentReader {
 
     public SegmentIndex index(TieredLog log, RemoteSegment segment) throws IOException {
         var key = keyOf(log, segment);
+        if (SegmentHistory.isGap(segment)) {
+            throw damage.gap(key);
+        }
         var index = indexes.get(key);
         if (index == null) {
             index =
@@ -93,6 +102,16 @@ public final class SegmentReader {
             indexes.put(key, index);
         }
         return index;
+    }
+
+    /// Returns null if the object is missing or its index is corrupt.
+    @Nullable SegmentIndex indexIfIntact(TieredLog log, RemoteSegment segment) throws IOException {
+        return ObjectDamage.nullIfDamaged(() -> index(log, segment));
+    }
+
+    /// Like [#describe], but returns null if the object is missing or its index is corrupt.
+    public @Nullable RemoteSegment describeIfIntact(StoredObject object) throws IOException {
+        return ObjectDamage.nullIfDamaged(() -> describe(object));
     }
 
     /// Returns the segment that a listed object contains.
@@ -175,24 +194,78 @@ public final class SegmentReader {
         }
     }
 
-    /// Returns the segment that contains `offset`, which must be within the log.
+    /// Returns the segment that contains `offset`, which must be within the log. If indexes are
+    /// lost, it is found by listing, and may be a [gap][SegmentHistory#isGap].
     public RemoteSegment segmentAt(TieredLog log, long offset) throws IOException {
-        if (offset < log.getOldest().getEndOffset()) {
-            return log.getOldest();
-        }
-        var segment = log.getNewest();
-        while (offset < segment.getStartOffset()) {
-            var key = keyOf(log, segment);
-            segment =
-                    index(log, segment).getEarlierList().stream()
-                            .map(SegmentRange::getLast)
-                            .filter(last -> last.getEndOffset() > offset)
+        var oldest = log.getOldest();
+        return offset < oldest.getEndOffset() && !SegmentHistory.isGap(oldest)
+                ? oldest
+                : find(
+                        log,
+                        offset,
+                        range -> indexOrSubstitute(log, range, gap -> contains(gap, offset)));
+    }
+
+    /// Like [#segmentAt], but proves that the segment was committed: fails if an index is lost.
+    public RemoteSegment committedAt(TieredLog log, long offset) throws IOException {
+        return find(log, offset, range -> index(log, range.getLast()));
+    }
+
+    private interface IndexSource {
+        SegmentIndex ofLast(SegmentRange range) throws IOException;
+    }
+
+    private RemoteSegment find(TieredLog log, long offset, IndexSource source) throws IOException {
+        var range = SegmentHistory.rangeOf(log);
+        while (offset < range.getLast().getStartOffset()) {
+            var key = keyOf(log, range.getLast());
+            range =
+                    source.ofLast(range).getEarlierList().stream()
+                            .filter(part -> part.getLast().getEndOffset() > offset)
                             .findFirst()
-                            .orElseThrow(() ->
-                                    damage.corrupt(
-                                            key, "its index does not lead to offset " + offset));
+                            .orElseThrow(
+                                    () ->
+                                            damage.corrupt(
+                                                    key,
+                                                    "its index does not lead to offset " + offset));
         }
-        return segment;
+        return range.getLast();
+    }
+
+    private static boolean contains(RemoteSegment segment, long offset) {
+        return offset >= segment.getStartOffset() && offset < segment.getEndOffset();
+    }
+
+    /// Returns an index with the leader epochs of a log that has segments, even if the newest one
+    /// is lost.
+    public SegmentIndex epochs(TieredLog log) throws IOException {
+        return indexOrSubstitute(log, SegmentHistory.rangeOf(log), _ -> false);
+    }
+
+    /// @param isNeeded true for a gap that must be listed again, because its objects may be back
+    private SegmentIndex indexOrSubstitute(
+            TieredLog log, SegmentRange range, Predicate<RemoteSegment> isNeeded)
+            throws IOException {
+        var index = indexIfIntact(log, range.getLast());
+        if (index != null) {
+            return index;
+        }
+        var key = keyOf(log, range.getLast());
+        var cacheKey = key + " from " + range.getStartOffset();
+        index = indexes.get(cacheKey);
+        if (index == null
+                || index.getEarlierList().stream()
+                        .map(SegmentRange::getLast)
+                        .filter(SegmentHistory::isGap)
+                        .anyMatch(isNeeded)) {
+            LOST_INDEXES
+                    .event(key)
+                    .addKeyValue("key", key)
+                    .log("an object is missing or corrupt; listing the objects before it");
+            index = SubstituteIndex.of(this, log, range);
+            indexes.put(cacheKey, index);
+        }
+        return index;
     }
 
     /// Returns the log's first segment that matches, or null; see [#visit].
@@ -209,18 +282,14 @@ public final class SegmentReader {
         return found[0];
     }
 
-    /// Visits the log's segments that match, in order.
+    /// Visits the log's segments that match, in order. A lost object is visited too, or a
+    /// [gap][SegmentHistory#isGap] in its place, so no offset is omitted.
     ///
     /// @param mayMatch must be true for a range if it is true for any single segment in it
     public void visit(TieredLog log, Predicate<SegmentRange> mayMatch, SegmentVisitor visitor)
             throws IOException {
         if (log.hasNewest()) {
-            var all =
-                    SegmentRange.newBuilder()
-                            .setStartOffset(log.getStartOffset())
-                            .setMaxTimestampMs(log.getMaxTimestampMs())
-                            .setLast(log.getNewest());
-            var _ = visit(log, all.build(), mayMatch, visitor);
+            var _ = visit(log, SegmentHistory.rangeOf(log), mayMatch, visitor);
         }
     }
 
@@ -234,10 +303,9 @@ public final class SegmentReader {
         if (last.getEndOffset() <= log.getStartOffset() || !mayMatch.test(range)) {
             return false;
         }
-        if (range.getFirstNumber() < last.getNumber()
-                && last.getStartOffset() > log.getStartOffset()) {
-            for (var part : index(log, last).getEarlierList()) {
-                if (part.getLast().getNumber() >= range.getFirstNumber()
+        if (last.getStartOffset() > Math.max(range.getStartOffset(), log.getStartOffset())) {
+            for (var part : indexOrSubstitute(log, range, _ -> true).getEarlierList()) {
+                if (part.getLast().getEndOffset() > range.getStartOffset()
                         && visit(log, part, mayMatch, visitor)) {
                     return true;
                 }

@@ -8,6 +8,7 @@ import io.moldau.proto.tiering.SegmentIndex;
 import io.moldau.proto.tiering.TieredLog;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.List;
 
 /// Uploads local records as the next segment of a remote log. Blocks. Thread-safe.
 ///
@@ -25,10 +26,7 @@ public record SegmentWriter(SegmentReader reader, ChunkBuffers buffers, int obje
                         .setTopic(topic)
                         .setLogStartOffset(log.hasNewest() ? log.getStartOffset() : startOffset);
         if (log.hasNewest()) {
-            var previous = reader.index(log, log.getNewest());
-            index.addAllEarlier(
-                            SegmentHistory.after(log.getNewest(), previous, log.getStartOffset()))
-                    .addAllEpochs(SegmentHistory.epochsFrom(previous, log.getStartOffset()));
+            addHistory(index, log);
         }
         var scan = new ChunkScanner(source, buffers, index);
         scan.run(objectBytes);
@@ -61,6 +59,21 @@ public record SegmentWriter(SegmentReader reader, ChunkBuffers buffers, int obje
                 .setSegment(put(log, complete, source))
                 .setFirstEpoch(SegmentHistory.epochAt(complete, startOffset))
                 .build();
+    }
+
+    /// If the newest object is lost, it remains the way to the earlier ones: readers list the
+    /// objects before it, or use its index if it was restored.
+    private void addHistory(SegmentIndex.Builder index, TieredLog log) throws IOException {
+        var previous = reader.indexIfIntact(log, log.getNewest());
+        index.addAllEarlier(
+                        previous == null
+                                ? List.of(SegmentHistory.rangeOf(log))
+                                : SegmentHistory.after(
+                                        log.getNewest(), previous, log.getStartOffset()))
+                .addAllEpochs(
+                        SegmentHistory.epochsFrom(
+                                previous == null ? reader.epochs(log) : previous,
+                                log.getStartOffset()));
     }
 
     private RemoteSegment put(TieredLog log, SegmentIndex index, UploadSource source)

@@ -1,19 +1,15 @@
 package io.moldau.broker.tiering.offline;
 
 import io.moldau.broker.objectstore.StoredObject;
-import io.moldau.broker.tiering.format.ObjectDamage;
 import io.moldau.broker.tiering.format.SegmentKey;
 import io.moldau.broker.tiering.format.SegmentReader;
 import io.moldau.proto.tiering.RemoteSegment;
 import io.moldau.proto.tiering.TieredLog;
 import java.io.IOException;
 import java.util.ArrayDeque;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.TreeMap;
-import org.jspecify.annotations.Nullable;
 
 /// The segments of a damaged log whose own indexes are intact.
 ///
@@ -23,11 +19,6 @@ import org.jspecify.annotations.Nullable;
 /// @param log only the identity and the offsets
 /// @param segments in order, without overlaps
 record ReadableSegments(TieredLog log, List<RemoteSegment> segments) {
-    private static final Comparator<SegmentKey> BY_EPOCH =
-            Comparator.comparingInt(SegmentKey::uploadEpoch)
-                    .thenComparingLong(SegmentKey::endOffset)
-                    .thenComparingLong(SegmentKey::nonce);
-
     static ReadableSegments find(SegmentReader reader, TieredLog id) throws IOException {
         var objects = new HashMap<SegmentKey, StoredObject>();
         var byEndOffset = new TreeMap<Long, SegmentKey>();
@@ -36,16 +27,19 @@ record ReadableSegments(TieredLog log, List<RemoteSegment> segments) {
                 (key, object) -> {
                     objects.put(key, object);
                     byEndOffset.merge(
-                            key.endOffset(), key, (a, b) -> BY_EPOCH.compare(a, b) > 0 ? a : b);
+                            key.endOffset(),
+                            key,
+                            (a, b) -> SegmentKey.BY_EPOCH.compare(a, b) > 0 ? a : b);
                     return false;
                 });
-        var key = objects.keySet().stream().max(BY_EPOCH).orElse(null);
+        var key = objects.keySet().stream().max(SegmentKey.BY_EPOCH).orElse(null);
         long endOffset = key == null ? 0 : key.endOffset();
         long startOffset =
                 objects.keySet().stream().mapToLong(SegmentKey::startOffset).min().orElse(0);
         var segments = new ArrayDeque<RemoteSegment>();
         while (key != null && key.endOffset() > startOffset) {
-            var segment = describe(reader, objects, key);
+            var segment =
+                    objects.containsKey(key) ? reader.describeIfIntact(objects.get(key)) : null;
             if (segment != null) {
                 segments.addFirst(segment);
                 var index = reader.index(id, segment);
@@ -60,18 +54,5 @@ record ReadableSegments(TieredLog log, List<RemoteSegment> segments) {
         return new ReadableSegments(
                 id.toBuilder().setStartOffset(startOffset).setEndOffset(endOffset).build(),
                 List.copyOf(segments));
-    }
-
-    private static @Nullable RemoteSegment describe(
-            SegmentReader reader, Map<SegmentKey, StoredObject> objects, SegmentKey key)
-            throws IOException {
-        try {
-            return objects.containsKey(key) ? reader.describe(objects.get(key)) : null;
-        } catch (IOException e) {
-            if (ObjectDamage.isCauseOf(e)) {
-                return null;
-            }
-            throw e;
-        }
     }
 }

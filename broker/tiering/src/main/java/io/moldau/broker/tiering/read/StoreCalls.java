@@ -45,7 +45,8 @@ public final class StoreCalls {
         this.downloadRate = downloadRate;
     }
 
-    /// The future fails with the `ApiException` that a client is to receive.
+    /// The future fails with the `ApiException` that a client is to receive. Only its cause has the
+    /// store's message, which can name the bucket and the credentials.
     public <T> CompletableFuture<T> run(Call<T> call) {
         var result = new CompletableFuture<T>();
         Runnable task =
@@ -58,8 +59,10 @@ public final class StoreCalls {
                         onFailure(e);
                         result.completeExceptionally(
                                 e instanceof CorruptObjectException
-                                        ? new CorruptRecordException(e.getMessage())
-                                        : new KafkaStorageException(e.getMessage(), e));
+                                        ? new CorruptRecordException(
+                                                "an object in the store is corrupt", e)
+                                        : new KafkaStorageException(
+                                                "failed to read from the object store", e));
                     } finally {
                         pending.decrementAndGet();
                     }

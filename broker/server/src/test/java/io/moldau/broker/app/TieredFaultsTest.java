@@ -1,0 +1,110 @@
+package io.moldau.broker.app;
+
+import static io.moldau.broker.app.TieredClients.record;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.moldau.cli.CommandResult;
+import io.moldau.env.FreePorts;
+import io.moldau.testing.Tier;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+import org.apache.kafka.clients.admin.RecordsToDelete;
+import org.apache.kafka.common.TopicPartition;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Tests that a tiered partition keeps working after damage, and with an unusual history.
+@Tag(Tier.FULL)
+class TieredFaultsTest {
+    private static final String NAME = "orders";
+
+    @TempDir Path directory;
+    private BrokerNode node;
+    private TieredClients clients;
+
+    @BeforeEach
+    void start() throws IOException {
+        var settings = new HashMap<>(TieredClients.settings(directory.resolve("store")));
+        settings.put("remote.storage.deletion.recheck.ms", "600000");
+        settings.put("log.retention.check.interval.ms", "100");
+        settings.put("log.cleaner.backoff.ms", "50");
+        settings = new HashMap<>(DataFixture.settings(settings, directory.resolve("data")));
+        settings.put("admin.listen", "127.0.0.1:" + FreePorts.next());
+        node = InProcessNodes.startNode(settings);
+        clients = TieredClients.of(node);
+    }
+
+    @AfterEach
+    void stop() {
+        clients.close();
+        node.close();
+    }
+
+    private void create(String... settings) throws Exception {
+        clients.create(NAME, List.of(node.nodeId()), settings);
+    }
+
+    private List<Path> segments() throws IOException {
+        return TieredClients.segments(directory.resolve("store"), node, NAME);
+    }
+
+    private static List<Integer> numbers(int from, int to) {
+        return IntStream.range(from, to).boxed().toList();
+    }
+
+    private String run(String line) {
+        return CommandResult.of(line + " -b " + clients.bootstrap()).text();
+    }
+
+    private void deleteRecords(long offset) throws Exception {
+        clients.admin()
+                .deleteRecords(
+                        Map.of(new TopicPartition(NAME, 0), RecordsToDelete.beforeOffset(offset)))
+                .all()
+                .get();
+    }
+
+    @Test
+    void timestampsInTheFutureStopNeitherRollsNorUploadsNorTheLocalRetention() throws Exception {
+        create("local.retention.bytes=-2", "local.retention.ms=500", "remote.copy.lag.ms=500");
+
+        try (var producer = clients.producer(Map.of("linger.ms", 0))) {
+            for (int i = 0; i < 25; i++) {
+                long aheadMs = i % 10 == 0 ? 3_000_000 : 0;
+                producer.send(record(NAME, i, System.currentTimeMillis() + aheadMs)).get();
+            }
+        }
+
+        clients.awaitLocalStart(NAME, 25);
+        assertThat(clients.readAll(NAME)).isEqualTo(numbers(0, 25));
+    }
+
+    @Test
+    void lostNewestObjectsStopNeitherUploadsNorDeleteRecords() throws Exception {
+        create();
+        clients.produce(NAME, 0, 45);
+        clients.awaitLocalStart(NAME, 40);
+        var objects = segments();
+        stop();
+        Files.delete(objects.get(2));
+        Files.delete(objects.get(3));
+        start();
+
+        clients.produce(NAME, 45, 55);
+
+        clients.awaitLocalStart(NAME, 50);
+        deleteRecords(15);
+        assertThat(run("consume orders -o beginning -c 5 -f %o,")).contains("15,16,17,18,19,");
+        deleteRecords(25);
+        deleteRecords(40);
+        assertThat(clients.readAll(NAME)).isEqualTo(numbers(40, 55));
+    }
+}
