@@ -16,6 +16,8 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /// Divides the batches of one partition into pieces, and uploads those that the store lacks.
@@ -26,6 +28,9 @@ import org.jspecify.annotations.Nullable;
 final class LogUpload {
     /// So many small pieces at the end of a log are uploaded again as one.
     private static final int SMALL_PIECES_MAX = 8;
+
+    /// How many batches without records may precede the one whose timestamp is recorded.
+    private static final int EMPTY_BATCHES_MAX = 100;
 
     /// What all partitions of an attempt share.
     ///
@@ -52,6 +57,9 @@ final class LogUpload {
 
     /// The stored pieces that may have the next batches, by start offset.
     private final Map<Long, List<Piece>> candidates = new HashMap<>();
+
+    /// The largest timestamp of each piece that has a known one, by end offset.
+    private final Map<Long, Long> maxTimestampsMs = new TreeMap<>();
 
     private @Nullable LogBackup base;
     private boolean hasStarted;
@@ -120,6 +128,12 @@ final class LogUpload {
                     || kept.isEmpty()
                     || !local(() -> reusePrefix(earlier, kept, mark))) {
                 kept.forEach(this::addCandidate);
+            }
+            for (var piece : pieces) {
+                var timeMs = base.getMaxTimestampsMsMap().get(piece.getEndOffset());
+                if (timeMs != null) {
+                    maxTimestampsMs.put(piece.getEndOffset(), timeMs);
+                }
             }
             base = null;
         }
@@ -221,6 +235,7 @@ final class LogUpload {
         var continuity =
                 new BatchContinuityCheck(
                         nextOffset(), cut.endOffset(), cut.gapless(), cut.epochs());
+        long maxTimestampMs = BatchLayout.NO_TIMESTAMP;
         int at = 0;
         while (bytes.limit() - at >= BatchLayout.HEADER_BYTES) {
             long size = BatchLayout.sizeBytes(bytes, at);
@@ -241,12 +256,14 @@ final class LogUpload {
                 throw new LocalFailure(continuity.nextOffset(), error);
             }
             lastBatchPosition = position + at;
+            maxTimestampMs = Math.max(maxTimestampMs, BatchLayout.maxTimestamp(bytes, at));
             at += (int) size;
         }
         if (at == 0 || (!pieces.isEmpty() && BatchLayout.baseOffset(bytes, 0) < nextOffset())) {
             throw new LocalFailure(nextOffset(), "invalid batch header");
         }
         bytes.limit(at);
+        maxTimestampsMs.put(continuity.nextOffset(), maxTimestampMs);
         return continuity.nextOffset();
     }
 
@@ -262,10 +279,24 @@ final class LogUpload {
         if (cut.gapless() && nextOffset() != cut.endOffset()) {
             throw new LocalFailure(nextOffset(), "they are missing");
         }
-        var result = description.toBuilder().addAllPieces(pieces);
+        var result =
+                description.toBuilder().addAllPieces(pieces).putAllMaxTimestampsMs(maxTimestampsMs);
+        local(this::firstTimestampMs).ifPresent(result::setFirstTimestampMs);
         return pieces.isEmpty()
                 ? result.build()
                 : result.setLastBatch(local(() -> reader.markOf(lastBatchPosition))).build();
+    }
+
+    private OptionalLong firstTimestampMs() throws IOException {
+        long at = 0;
+        for (int i = 0; i <= EMPTY_BATCHES_MAX && at < reader.sizeBytes(); i++) {
+            var header = reader.header(at);
+            if (!BatchLayout.isControl(header, 0) && BatchLayout.recordCount(header, 0) > 0) {
+                return OptionalLong.of(BatchLayout.maxTimestamp(header, 0));
+            }
+            at += Math.max(BatchLayout.HEADER_BYTES, BatchLayout.sizeBytes(header, 0));
+        }
+        return OptionalLong.empty();
     }
 
     private <T> T local(StoreCalls.Call<T> read) throws LocalFailure {

@@ -77,7 +77,11 @@ public record BackupContext(
 
     /// Returns the defaults of the topic settings that delete records.
     public Map<String, String> topicDefaults() {
-        var defaults = logConfigs.apply(Map.of());
+        return topicDefaults(logConfigs.apply(Map.of()));
+    }
+
+    /// @param defaults the settings of a topic without overrides
+    public static Map<String, String> topicDefaults(LogConfig defaults) {
         return Map.of(
                 TopicConfig.RETENTION_MS_CONFIG,
                 Long.toString(defaults.retentionMs()),
@@ -99,11 +103,12 @@ public record BackupContext(
     /// A rejection fails the future with an `ApiException`.
     public CompletableFuture<Outcome> submit(MetadataCommand command) {
         return metadata.submit(command)
-                .thenApply(outcome -> {
-                    if (outcome instanceof Outcome.Rejected(var error, var message)) {
-                        throw error.exception(message);
-                    }
-                    return outcome;
-                });
+                .thenApply(
+                        outcome -> {
+                            if (outcome instanceof Outcome.Rejected(var error, var message)) {
+                                throw error.exception(message);
+                            }
+                            return outcome;
+                        });
     }
 }
