@@ -4,7 +4,7 @@ import io.moldau.log.clean.RetentionPolicy;
 import io.moldau.log.segment.Segment;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
-import java.util.Comparator;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// What tiered storage needs from a local log. Must be used on the partition's shard thread.
@@ -103,31 +103,24 @@ public record LogTiering(PartitionLog log) {
         return expired == 0 ? offset : Math.max(offset, endOffset(first + expired - 1));
     }
 
-    /// Returns the state of the producers' batches below `offset`, for a replica that starts there.
-    /// No transaction is open in it, because the replica receives none of their earlier records.
-    ///
-    /// @param producersMax the most producers to include; those that wrote last are preferred
-    public ByteBuffer producerStateBelow(long offset, int producersMax, long nowMs) {
-        var entries =
-                log.producers.load(log.segments, log.logEndOffset(), nowMs).entries().stream()
-                        .filter(entry ->
-                                entry.count() == 0 || entry.lastOffset(entry.count() - 1) < offset)
-                        .sorted(
-                                Comparator.comparingLong(
-                                                (ProducerEntry entry) -> -entry.lastTimestampMs)
-                                        .thenComparingLong(entry -> entry.producerId))
-                        .limit(producersMax)
-                        .map(entry -> entry.copyBelow(offset))
-                        .toList();
-        return ProducerSnapshot.encode(entries);
+    /// Returns all that a [ProducerStateReader] reads, in one part.
+    public ByteBuffer producerStateBelow(long offset, long nowMs) {
+        return new ProducerStateReader(log, offset, nowMs).read(log, Integer.MAX_VALUE, nowMs);
     }
 
-    /// Installs the result of another replica's [#producerStateBelow], if this log is empty and
-    /// starts at `offset`.
-    public void installProducerState(long offset, ByteBuffer state, long nowMs) {
+    /// Installs what a [ProducerStateReader] has read from another replica, if this log is empty
+    /// and starts at `offset`.
+    public void installProducerState(long offset, List<ByteBuffer> parts, long nowMs) {
         if (log.sizeBytes() == 0 && !log.segments.isEmpty() && log.logEndOffset() == offset) {
-            ProducerSnapshot.decode(state.slice())
-                    .ifPresent(entries -> log.producers.install(offset, entries, nowMs));
+            var entries = new ArrayList<ProducerEntry>();
+            for (var part : parts) {
+                var decoded = ProducerSnapshot.decode(part.slice());
+                if (decoded.isEmpty()) {
+                    return;
+                }
+                entries.addAll(decoded.get());
+            }
+            log.producers.install(offset, entries, nowMs);
         }
     }
 

@@ -78,8 +78,12 @@ final class ProducerEntry {
         lastTimestampMs = timestampMs;
     }
 
-    /// Returns a copy with only the batches below `offset`, and without an open transaction.
-    ProducerEntry copyBelow(long offset) {
+    /// Returns this entry or a copy, with only the batches below `offset` and without an open
+    /// transaction.
+    ProducerEntry below(long offset) {
+        if (currentTxnFirstOffset < 0 && (count == 0 || lastOffset(0) < offset)) {
+            return this;
+        }
         var copy = new ProducerEntry(producerId, epoch);
         for (int age = count - 1; age >= 0 && lastOffset(age) < offset; age--) {
             copy.add(lastSequence(age), lastOffset(age), offsetDelta(age), timestamp(age));

@@ -53,16 +53,20 @@ public final class ProducerSnapshot {
     /// unknown version.
     public static Optional<List<ProducerView>> openTransactions(ByteBuffer content) {
         return decode(content)
-                .map(entries ->
-                        entries.stream()
-                                .filter(entry -> entry.currentTxnFirstOffset >= 0)
-                                .map(ProducerEntry::view)
-                                .toList());
+                .map(
+                        entries ->
+                                entries.stream()
+                                        .filter(entry -> entry.currentTxnFirstOffset >= 0)
+                                        .map(ProducerEntry::view)
+                                        .toList());
     }
 
     static ByteBuffer encode(Collection<ProducerEntry> entries) {
-        int perEntry = ENTRY_BYTES + 1 + (ProducerEntry.BATCHES_MAX - 1) * OLDER_BATCH_BYTES;
-        var out = ByteBuffer.allocate(ENTRIES_AT + 2 * Integer.BYTES + entries.size() * perEntry);
+        int bytes = ENTRIES_AT + 2 * Integer.BYTES;
+        for (var entry : entries) {
+            bytes += ENTRY_BYTES + 1 + Math.max(0, entry.count() - 1) * OLDER_BATCH_BYTES;
+        }
+        var out = ByteBuffer.allocate(bytes);
         out.putShort(VERSION).putInt(0).putInt(entries.size());
         for (var entry : entries) {
             boolean hasBatch = entry.count() > 0;

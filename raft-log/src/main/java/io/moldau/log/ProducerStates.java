@@ -267,6 +267,10 @@ final class ProducerStates {
         return nextMs;
     }
 
+    @Nullable ProducerEntry entry(long producerId) {
+        return entries.get(producerId);
+    }
+
     Collection<ProducerEntry> entries() {
         return entries.values();
     }

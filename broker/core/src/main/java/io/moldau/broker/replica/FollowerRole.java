@@ -17,6 +17,7 @@ import io.moldau.proto.replication.Open;
 import io.moldau.proto.replication.Update;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -43,6 +44,8 @@ final class FollowerRole implements ReplicaRole, FollowerPartition {
     private final ReplicaListener listener;
     private final int leaderId;
     private final FollowerReplica stateMachine;
+    private final List<ByteBuffer> producerStateParts =
+            new ArrayList<>(); // For the current handle.
     private @Nullable LeaderStream stream;
     private int handle = NO_HANDLE;
     private long expectedOffset;
@@ -131,6 +134,11 @@ final class FollowerRole implements ReplicaRole, FollowerPartition {
             return;
         }
         long session = from.session();
+        if (update.getIsProducerState()) {
+            producerStateParts.add(ByteBuffer.allocate(records.remaining()).put(records).flip());
+            run(new FollowerEvent.Accepting(session));
+            return;
+        }
         switch (update.getResultCase()) {
             case ACCEPTED -> {
                 expectedOffset = update.getAccepted().getFromOffset();
@@ -170,13 +178,16 @@ final class FollowerRole implements ReplicaRole, FollowerPartition {
     private void installProducerState(Accepted accepted) {
         var state = accepted.getProducerState();
         if (!state.isEmpty() && !ended) {
-            logHandle.runGuarded(() ->
-                    new LogTiering(logHandle.log())
-                            .installProducerState(
-                                    accepted.getFromOffset(),
-                                    state.asReadOnlyByteBuffer(),
-                                    context.clock().wallMs()));
+            producerStateParts.add(state.asReadOnlyByteBuffer());
+            logHandle.runGuarded(
+                    () ->
+                            new LogTiering(logHandle.log())
+                                    .installProducerState(
+                                            accepted.getFromOffset(),
+                                            producerStateParts,
+                                            context.clock().wallMs()));
         }
+        producerStateParts.clear();
     }
 
     /// Checks that the update starts where the previous one ended, and reopens the partition if it
@@ -354,7 +365,8 @@ final class FollowerRole implements ReplicaRole, FollowerPartition {
                                 .setPartition(context.name().partition())
                                 .setLeaderEpoch(open.leaderEpoch())
                                 .setFetchOffset(open.fetchOffset())
-                                .setLastFetchedEpoch(open.lastFetchedEpoch()));
+                                .setLastFetchedEpoch(open.lastFetchedEpoch())
+                                .setReadsProducerStateParts(true));
     }
 
     private void append(ByteBuffer records) {
@@ -456,6 +468,7 @@ final class FollowerRole implements ReplicaRole, FollowerPartition {
             stream.close(shard(), handle);
         }
         handle = NO_HANDLE;
+        producerStateParts.clear();
     }
 
     @Override

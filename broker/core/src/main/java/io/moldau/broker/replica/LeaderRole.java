@@ -8,7 +8,6 @@ import io.moldau.broker.replication.stream.FollowerCursor;
 import io.moldau.broker.replication.stream.FrameBuilder;
 import io.moldau.broker.replication.stream.ReadRecords;
 import io.moldau.env.RateLimitedLogger;
-import io.moldau.log.LogTiering;
 import io.moldau.log.PartitionLog;
 import io.moldau.log.SalvageReader;
 import io.moldau.metadata.MetadataCommand.AlterPartition;
@@ -36,7 +35,6 @@ final class LeaderRole implements ReplicaRole {
     private static final long REPLICA_WAIT_TIMEOUT_MS = 60_000;
     private static final long REPLICA_WAIT_RETRY_MS = 1_000;
     private static final int PREFETCHED_FRAMES = 4;
-    private static final int SENT_PRODUCERS_MAX = 2_000;
 
     private final ReplicaContext context;
     private final ReplicaLogHandle logHandle;
@@ -249,7 +247,7 @@ final class LeaderRole implements ReplicaRole {
             case LeaderEffect.Accept(var node, var session, var fromOffset) -> {
                 var follower = follower(node, session);
                 if (follower != null) {
-                    follower.accept(fromOffset, producerStateBelow(fromOffset));
+                    accept(follower, fromOffset);
                 }
             }
             case LeaderEffect.Truncate(var node, var session, var epoch, var endOffset) -> {
@@ -273,17 +271,18 @@ final class LeaderRole implements ReplicaRole {
     }
 
     /// With a short local retention, a producer may retry a batch that only the object store has.
-    private ByteString producerStateBelow(long offset) {
+    private void accept(FollowerCursor follower, long offset) {
         var log = logHandle.log();
         if (owner.view().tier() == null
                 || offset == 0
                 || offset > log.logStartOffset()
                 || logHandle.corruption() != null) {
-            return ByteString.EMPTY;
+            follower.accept(offset, ByteString.EMPTY);
+            return;
         }
-        return ByteString.copyFrom(
-                new LogTiering(log)
-                        .producerStateBelow(offset, SENT_PRODUCERS_MAX, context.clock().wallMs()));
+        var parts = new ProducerStateParts(logHandle, offset, context.clock());
+        follower.accept(offset, ByteString.copyFrom(parts.next()));
+        follower.sendFirst(parts);
     }
 
     private @Nullable FollowerCursor follower(int node, long session) {
@@ -320,9 +319,13 @@ final class LeaderRole implements ReplicaRole {
         var _ =
                 context.peers()
                         .alterPartition(command)
-                        .whenComplete((outcome, failure) ->
-                                context.shard()
-                                        .offer(() -> onProposalResult(id, outcome, failure)));
+                        .whenComplete(
+                                (outcome, failure) ->
+                                        context.shard()
+                                                .offer(
+                                                        () ->
+                                                                onProposalResult(
+                                                                        id, outcome, failure)));
     }
 
     /// Handles the result of an ISR proposal. For an accepted proposal, the updated metadata
@@ -352,6 +355,8 @@ final class LeaderRole implements ReplicaRole {
             // Retention has deleted the follower's next offset, so the follower must truncate fully
             // and restart.
             follower.reject(Errors.OFFSET_OUT_OF_RANGE, leaderEpoch());
+        } else if (follower.fillProducerState(frame)) {
+            return;
         } else if (follower.isAccepted()
                 && follower.nextOffset() < end
                 && throttles.check(follower)
@@ -517,8 +522,10 @@ final class LeaderRole implements ReplicaRole {
     @Override
     public void stop() {
         ended = true;
-        followers.forEach(follower ->
-                follower.reject(Errors.NOT_LEADER_OR_FOLLOWER, owner.view().image().leaderEpoch()));
+        followers.forEach(
+                follower ->
+                        follower.reject(
+                                Errors.NOT_LEADER_OR_FOLLOWER, owner.view().image().leaderEpoch()));
         followers.clear();
     }
 }

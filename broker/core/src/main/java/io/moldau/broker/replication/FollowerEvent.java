@@ -17,6 +17,9 @@ public sealed interface FollowerEvent {
 
     record Disconnected(long session) implements FollowerEvent {}
 
+    /// A part of a long response to the open request has arrived.
+    record Accepting(long session) implements FollowerEvent {}
+
     /// The leader accepted the open request and sends records starting at `fromOffset`.
     record Accepted(long session, long fromOffset) implements FollowerEvent {}
 

@@ -12,6 +12,7 @@ import io.moldau.broker.replication.FollowerEffect.Open;
 import io.moldau.broker.replication.FollowerEffect.TruncateFullyAndStartAt;
 import io.moldau.broker.replication.FollowerEffect.TruncateTo;
 import io.moldau.broker.replication.FollowerEvent.Accepted;
+import io.moldau.broker.replication.FollowerEvent.Accepting;
 import io.moldau.broker.replication.FollowerEvent.Appended;
 import io.moldau.broker.replication.FollowerEvent.Connected;
 import io.moldau.broker.replication.FollowerEvent.Disconnected;
@@ -90,7 +91,11 @@ public class FollowerReplica {
                     onAccepted(from, nowMs);
             case Diverged diverged when isExpectedResponse(diverged.session()) ->
                     onDiverged(diverged, nowMs);
-            case Accepted _, Diverged _ -> NO_EFFECTS;
+            case Accepting(var eventSession) when isExpectedResponse(eventSession) -> {
+                transitionTo(State.OPENING, nowMs); // Restarts the request's timeout.
+                yield NO_EFFECTS;
+            }
+            case Accepting _, Accepted _, Diverged _ -> NO_EFFECTS;
             case Fenced(var eventSession, _) -> onFenced(eventSession, nowMs);
             case Tick() -> onTick(nowMs);
         };

@@ -234,6 +234,21 @@ class FollowerReplicaTest {
     }
 
     @Test
+    void doesNotRepeatTheRequestWhilePartsOfTheResponseArrive() {
+        new FollowerTranscript(ListLog.of(""))
+                .check(
+                        """
+                        > connected 7
+                          open 7 in 5 at 0 after -1
+                        > wait 14000
+                        > accepting 7
+                        > wait 14999
+                        > wait 1
+                          open 7 in 5 at 0 after -1
+                        """);
+    }
+
+    @Test
     void restartsItsLogAtTheLeadersLogStartOffset() {
         new FollowerTranscript(ListLog.of("1 1"))
                 .check(

@@ -27,6 +27,7 @@ final class FollowerTranscript extends Transcript {
                 switch (command) {
                     case "connected" -> new FollowerEvent.Connected(arguments.nextLong());
                     case "disconnected" -> new FollowerEvent.Disconnected(arguments.nextLong());
+                    case "accepting" -> new FollowerEvent.Accepting(arguments.nextLong());
                     case "accepted" ->
                             new FollowerEvent.Accepted(arguments.nextLong(), arguments.nextLong());
                     case "diverged" ->

@@ -4,6 +4,8 @@ import io.moldau.broker.config.BrokerConfig;
 import io.moldau.broker.config.SettingSources;
 import io.moldau.env.Clock;
 import io.moldau.env.FreePorts;
+import io.moldau.metadata.FeatureLevel;
+import io.moldau.metadata.NodeImage;
 import io.moldau.metadata.UserImage;
 import java.util.HashMap;
 import java.util.List;
@@ -124,6 +126,20 @@ public final class InProcessNodes implements AutoCloseable {
     /// Returns the node of the most recent start, even if it has stopped.
     public BrokerNode node(int number) {
         return nodes.get(number);
+    }
+
+    /// Returns true once the nodes 1 to `count` know that they all may lead, and that their cluster
+    /// has the newest feature level.
+    public boolean areReady(int count) {
+        return IntStream.rangeClosed(1, count)
+                .mapToObj(number -> node(number).image())
+                .allMatch(
+                        image ->
+                                image.featureLevel() == FeatureLevel.NEWEST
+                                        && image.nodes().values().stream()
+                                                        .filter(NodeImage::eligible)
+                                                        .count()
+                                                == count);
     }
 
     /// Returns the offset that is added to the wall clock of all nodes, for a test to change.

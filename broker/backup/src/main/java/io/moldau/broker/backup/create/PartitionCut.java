@@ -22,7 +22,6 @@ import org.jspecify.annotations.Nullable;
 /// Notes the end of a partition that this node leads at the beginning of a backup, and waits until
 /// the records up to there are committed. From then on they never change, whoever leads.
 final class PartitionCut {
-    private static final int PRODUCERS_MAX = 10_000;
     private static final int VERIFY_BYTES = 8 << 20;
 
     private final Partition partition;
@@ -81,8 +80,11 @@ final class PartitionCut {
         } else {
             partition.addObserver(observer);
             var _ =
-                    committed.whenComplete((_, _) ->
-                            partition.shard().offer(() -> partition.removeObserver(observer)));
+                    committed.whenComplete(
+                            (_, _) ->
+                                    partition
+                                            .shard()
+                                            .offer(() -> partition.removeObserver(observer)));
             partition.shard().offer(this::check);
         }
     }
@@ -121,8 +123,7 @@ final class PartitionCut {
             described.setProducers(
                     ByteString.copyFrom(
                             new LogTiering(log)
-                                    .producerStateBelow(
-                                            from, PRODUCERS_MAX, context.clock().wallMs())));
+                                    .producerStateBelow(from, context.clock().wallMs())));
         }
         for (var decided : image.transactions().decided()) {
             if (decided.isCommit() && decided.pendingMarkers().contains(id)) {
@@ -165,17 +166,20 @@ final class PartitionCut {
     void onUnreadable(long offset) {
         partition
                 .shard()
-                .offer(() -> {
-                    var corruption =
-                            partition.replica().isLeader()
-                                    ? partition.<@Nullable LogCorruption>query(
-                                            log -> log.findCorruptionNear(offset, VERIFY_BYTES),
-                                            null)
-                                    : null;
-                    if (corruption != null) {
-                        partition.onCorruption(corruption);
-                    }
-                });
+                .offer(
+                        () -> {
+                            var corruption =
+                                    partition.replica().isLeader()
+                                            ? partition.<@Nullable LogCorruption>query(
+                                                    log ->
+                                                            log.findCorruptionNear(
+                                                                    offset, VERIFY_BYTES),
+                                                    null)
+                                            : null;
+                            if (corruption != null) {
+                                partition.onCorruption(corruption);
+                            }
+                        });
     }
 
     /// May block on the disk.

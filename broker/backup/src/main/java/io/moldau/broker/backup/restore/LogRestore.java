@@ -22,6 +22,7 @@ import java.util.ArrayDeque;
 import java.util.Comparator;
 import java.util.Deque;
 import java.util.Iterator;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// Downloads one replica from a backup, and ends the transactions that were open at the cut. Every
@@ -154,7 +155,7 @@ final class LogRestore {
                 new LogTiering(log)
                         .installProducerState(
                                 offset,
-                                source.getProducers().asReadOnlyByteBuffer(),
+                                List.of(source.getProducers().asReadOnlyByteBuffer()),
                                 options.markerTimeMs());
             }
         }
@@ -193,13 +194,17 @@ final class LogRestore {
         for (var producer : open) {
             var committed =
                     source.getCommittedList().stream()
-                            .filter(each ->
-                                    each.getProducerId() == producer.producerId()
-                                            && each.getProducerEpoch() == producer.producerEpoch())
-                            .filter(_ ->
-                                    !hasReachedTime
-                                            && (options.untilMs() <= 0
-                                                    || options.untilMs() >= options.markerTimeMs()))
+                            .filter(
+                                    each ->
+                                            each.getProducerId() == producer.producerId()
+                                                    && each.getProducerEpoch()
+                                                            == producer.producerEpoch())
+                            .filter(
+                                    _ ->
+                                            !hasReachedTime
+                                                    && (options.untilMs() <= 0
+                                                            || options.untilMs()
+                                                                    >= options.markerTimeMs()))
                             .findFirst();
             short epoch =
                     committed

@@ -159,7 +159,7 @@ class LogRestoreTest {
         append(source, batchOf(1));
         append(source, batchOf(2));
         var producers =
-                new LogTiering(source).producerStateBelow(startOffset, 10, Clock.system().wallMs());
+                new LogTiering(source).producerStateBelow(startOffset, Clock.system().wallMs());
         source.advanceLogStart(startOffset);
         var backup =
                 fixture.upload(source, null).toBuilder()

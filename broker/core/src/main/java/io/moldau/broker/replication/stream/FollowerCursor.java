@@ -3,8 +3,11 @@ package io.moldau.broker.replication.stream;
 import com.google.protobuf.ByteString;
 import io.moldau.proto.replication.Accepted;
 import io.moldau.proto.replication.Diverged;
+import io.moldau.proto.replication.Open;
 import io.moldau.proto.replication.Rejected;
 import io.moldau.proto.replication.Update;
+import java.nio.ByteBuffer;
+import java.util.Iterator;
 import java.util.function.Consumer;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
@@ -18,7 +21,9 @@ public final class FollowerCursor {
     private final ShardSender sender;
     private final LeaderPartition partition;
     private final int handle;
+    private final boolean readsProducerStateParts;
     private final long session;
+    private @Nullable Iterator<ByteBuffer> producerStateParts;
     private @Nullable Consumer<Update.Builder> pendingResponse;
     private long nextOffset = NONE;
     private long highWatermarkSent = NONE;
@@ -33,12 +38,13 @@ public final class FollowerCursor {
             FollowerStream stream,
             ShardSender sender,
             LeaderPartition partition,
-            int handle,
+            Open request,
             long session) {
         this.stream = stream;
         this.sender = sender;
         this.partition = partition;
-        this.handle = handle;
+        this.handle = request.getHandle();
+        this.readsProducerStateParts = request.getReadsProducerStateParts();
         this.session = session;
     }
 
@@ -74,6 +80,27 @@ public final class FollowerCursor {
                                         .setProducerState(producerState)
                                         .build());
         scheduleSend();
+    }
+
+    /// Sends further parts of the producer state before the response of [#accept], because the
+    /// follower may join the ISR as soon as it has that response.
+    public void sendFirst(Iterator<ByteBuffer> parts) {
+        producerStateParts = readsProducerStateParts && parts.hasNext() ? parts : null;
+    }
+
+    /// Adds the next part of the producer state to the frame. Returns false if none is due.
+    public boolean fillProducerState(FrameBuilder frame) {
+        var parts = producerStateParts;
+        if (parts == null) {
+            return false;
+        }
+        if (!isAccepted() || !parts.hasNext()) {
+            producerStateParts = null;
+            return false;
+        }
+        frame.add(Update.newBuilder().setHandle(handle).setIsProducerState(true), parts.next());
+        scheduleSend();
+        return true;
     }
 
     /// Tells the follower to truncate its log and open again.
