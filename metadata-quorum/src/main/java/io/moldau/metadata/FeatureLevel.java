@@ -86,7 +86,7 @@ public enum FeatureLevel {
     /// segments that are still being copied.
     BACKUP_CHECKS(12),
 
-    /// Restores of a whole cluster that keep its producers; see [ForeignEpochs].
+    /// [ForeignEpochs] for the restore of a whole cluster, and for a linked topic in the trash.
     FOREIGN_EPOCHS(12),
 
     /// Parallel uploads of a partition, commits of several segments at once, and remote logs that

@@ -27,6 +27,13 @@ public final class ForeignEpochs {
         return Math.max(0, leaderEpoch / RANGE - partitionEpoch / RANGE) * RANGE;
     }
 
+    /// Returns the partition in a new leader epoch, in which all batches so far are foreign.
+    public static PartitionImage withAllForeign(PartitionImage partition) {
+        int partitionEpoch = partition.partitionEpoch() + 1;
+        int range = partition.leaderEpoch() / RANGE + 1 + partitionEpoch / RANGE;
+        return partition.withEpochs(Math.multiplyExact(range, RANGE), partitionEpoch);
+    }
+
     /// Returns the partition epoch with which a partition in `leaderEpoch` continues `previous`, so
     /// that the same batches are foreign.
     public static int partitionEpochContinuing(PartitionImage previous, int leaderEpoch) {

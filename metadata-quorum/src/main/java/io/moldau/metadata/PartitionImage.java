@@ -55,6 +55,19 @@ public record PartitionImage(
         return new PartitionImage(leader, 0, 0, replicas, isr, List.of(), List.of());
     }
 
+    public PartitionImage withEpochs(int newLeaderEpoch, int newPartitionEpoch) {
+        return new PartitionImage(
+                leader,
+                newLeaderEpoch,
+                newPartitionEpoch,
+                replicas,
+                isr,
+                elr,
+                lastKnownElr,
+                addingReplicas,
+                removingReplicas);
+    }
+
     /// Returns true from the start of a reassignment until it completes or is cancelled.
     public boolean reassigning() {
         return !addingReplicas.isEmpty() || !removingReplicas.isEmpty();

@@ -8,6 +8,8 @@ import static io.moldau.metadata.decision.TopicDecisions.configResource;
 
 import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.DecidedTransaction;
+import io.moldau.metadata.FeatureLevel;
+import io.moldau.metadata.ForeignEpochs;
 import io.moldau.metadata.ImageEdit;
 import io.moldau.metadata.MetadataCommand.PurgeTopic;
 import io.moldau.metadata.MetadataCommand.RestoreTopic;
@@ -70,7 +72,7 @@ public final class TrashDecisions {
         }
         var trashed =
                 new TrashedTopic(
-                        topic,
+                        withoutLink(topic, image),
                         Map.copyOf(image.configs(configResource(topic))),
                         command.deletedAtMs(),
                         command.expiresAtMs(),
@@ -80,15 +82,30 @@ public final class TrashDecisions {
         return done(edit.remove(topic).put(trashed).build());
     }
 
+    /// The deletion removes the link's entry for the topic, by which a leader keeps producers with
+    /// an early ID apart from those of the source. The epochs then have to do that.
+    private static TopicImage withoutLink(TopicImage topic, ClusterImage image) {
+        var linked = image.links().topic(topic.name());
+        if (!image.supports(FeatureLevel.FOREIGN_EPOCHS)
+                || image.links().earlyProducerIdEnd() == 0
+                || linked == null
+                || !linked.getTopicId().equals(topic.id().toString())) {
+            return topic;
+        }
+        var partitions = topic.partitions().stream().map(ForeignEpochs::withAllForeign).toList();
+        return new TopicImage(topic.id(), topic.name(), partitions);
+    }
+
     private static List<ShareGroupImage> sharePartitions(Uuid topicId, ClusterImage image) {
         return image.shareGroups().groups().values().stream()
                 .filter(group -> group.topics().containsKey(topicId))
-                .map(group ->
-                        new ShareGroupImage(
-                                group.groupId(),
-                                0,
-                                HashTreePMap.empty(),
-                                HashTreePMap.singleton(topicId, group.partitions(topicId))))
+                .map(
+                        group ->
+                                new ShareGroupImage(
+                                        group.groupId(),
+                                        0,
+                                        HashTreePMap.empty(),
+                                        HashTreePMap.singleton(topicId, group.partitions(topicId))))
                 .sorted(Comparator.comparing(ShareGroupImage::groupId))
                 .toList();
     }
@@ -202,16 +219,18 @@ public final class TrashDecisions {
             TrashedTopic trashed, ClusterImage image, ImageEdit edit) {
         trashed.decidedTransactions().forEach(edit::put);
         trashed.openTransactions()
-                .forEach((producer, partitions) -> {
-                    var current = image.transactions().byProducerId(producer.producerId());
-                    if (current != null
-                            && current.open() != null
-                            && current.producer().equals(producer)) {
-                        edit.put(
-                                current.with(
-                                        current.open().with(partitions), current.changedAtMs()));
-                    }
-                });
+                .forEach(
+                        (producer, partitions) -> {
+                            var current = image.transactions().byProducerId(producer.producerId());
+                            if (current != null
+                                    && current.open() != null
+                                    && current.producer().equals(producer)) {
+                                edit.put(
+                                        current.with(
+                                                current.open().with(partitions),
+                                                current.changedAtMs()));
+                            }
+                        });
     }
 
     /// Removes a node that may have lost records from the ISR and ELR of the topics in the trash.

@@ -5,15 +5,22 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.cli.CommandResult;
 import io.moldau.env.FreePorts;
+import io.moldau.metadata.FeatureLevel;
 import io.moldau.testing.Tier;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.NewPartitionReassignment;
 import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.admin.OffsetSpec;
+import org.apache.kafka.clients.admin.ProducerState;
+import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
@@ -21,6 +28,9 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// A running producer writes to a log that has copied batches with its producer ID.
 @Tag(Tier.FULL)
@@ -36,22 +46,29 @@ class RestoredProducersTest {
     private Map<String, String> settings(int number) {
         var settings = new HashMap<String, String>();
         settings.put("log.dir", directory.resolve("data" + number).toString());
+        settings.put("topic.trash.retention.ms", "600000");
         settings.put("admin.listen", "127.0.0.1:" + FreePorts.next());
         return settings;
     }
 
-    private void startClusterWithStore() throws Exception {
-        var store = Files.createDirectory(directory.resolve("store"));
+    private Map<String, String> storeSettings() throws IOException {
+        var settings = new HashMap<>(TieredClients.settings(directory.resolve("store")));
         var key = Files.writeString(directory.resolve("key"), "a".repeat(32));
+        settings.put("backup.key.file", key.toString());
+        return settings;
+    }
+
+    private void startClusterWithStore() throws IOException {
+        var store = storeSettings();
         nodes.startAll(
                 2,
                 number -> {
                     var settings = settings(number);
                     settings.putAll(nodes.joinSettings(number, 2));
-                    settings.put("remote.storage.url", store.toUri().toString());
-                    settings.put("backup.key.file", key.toString());
+                    settings.putAll(store);
                     return settings;
                 });
+        until(() -> nodes.areReady(2));
     }
 
     private void run(String line) {
@@ -115,20 +132,122 @@ class RestoredProducersTest {
         }
     }
 
-    /// Both clusters allocate the producer ID 0 first.
     @Test
-    void aPromotedTopicStoresTheRecordsOfAProducerThatStartedBeforeTheLink() throws Exception {
+    void aTieredTopicThatIsRestoredTwiceHasNoneOfItsFormerProducers() throws Exception {
+        startClusterWithStore();
+        try (var clients = TieredClients.of(nodes.node(1), nodes.node(2));
+                var producer = clients.producer(Map.of("linger.ms", 0))) {
+            clients.create(
+                    "orders", List.of(Collections.min(nodes.node(1).image().nodes().keySet())));
+            for (int i = 0; i < 12; i++) {
+                producer.send(TieredClients.record("orders", i, System.currentTimeMillis())).get();
+            }
+            clients.awaitLocalStart("orders", 1);
+            run("backup create");
+            run("backup restore --topic orders --as copy");
+            moveToOtherNode(clients, "copy");
+            send(producer, "copy", 12, 13, 14);
+            until(() -> nodes.node(1).image().backups().state().getInheritancesCount() == 0);
+            run("backup create");
+            run("backup restore --topic copy --as second");
+
+            moveToOtherNode(clients, "second");
+            send(producer, "second", 15, 16, 17);
+
+            assertThat(clients.readAll("second"))
+                    .isEqualTo(IntStream.range(0, 18).boxed().toList());
+        }
+    }
+
+    @Test
+    void aNewReplicaOfARestoredTopicKeepsItsStartInsideABatch() throws Exception {
+        startClusterWithStore();
+        try (var clients = TieredClients.of(nodes.node(1), nodes.node(2));
+                var producer = clients.producer(Map.of("linger.ms", 60_000))) {
+            create(clients, "orders");
+            for (int i = 0; i < 4; i++) {
+                var _ = producer.send(new ProducerRecord<>("orders", 0, i, new byte[1]));
+            }
+            producer.flush();
+            var deletion = Map.of(new TopicPartition("orders", 0), RecordsToDelete.beforeOffset(2));
+            clients.admin().deleteRecords(deletion).all().get();
+            run("backup create");
+            run("backup restore --topic orders --as copy");
+
+            moveToOtherNode(clients, "copy");
+
+            assertThat(clients.readAll("copy")).containsExactly(2, 3);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"undelete", "recover"})
+    void onlyTheOriginalKnowsItsProducerWhenTheStateIsRebuiltAfter(String operation)
+            throws Exception {
+        var settings = settings(1);
+        settings.putAll(storeSettings());
+        nodes.start(1, settings);
+        until(() -> nodes.areReady(1));
+        try (var clients = TieredClients.of(nodes.node(1))) {
+            create(clients, "orders");
+            clients.produce("orders", 0, 3);
+        }
+        run("backup create");
+        run("backup restore --topic orders --as copy");
+        if (operation.equals("undelete")) {
+            for (var topic : List.of("orders", "copy")) {
+                run("topics delete " + topic);
+                run("topics undelete " + topic);
+            }
+        }
+        nodes.stop(1);
+        var data = Path.of(settings.get("log.dir"));
+        if (operation.equals("recover")) {
+            CommandResult.of("recover --yes --data " + data).assertSuccess();
+        }
+        for (var file : TieredClients.objects(data)) {
+            if (file.getFileName().toString().matches("[0-9]{20}[.]snapshot")) {
+                Files.delete(file);
+            }
+        }
+
+        nodes.start(1, settings);
+
+        try (var clients = TieredClients.of(nodes.node(1))) {
+            assertThat(producersOf(clients, "orders")).hasSize(1);
+            assertThat(producersOf(clients, "copy")).isEmpty();
+        }
+    }
+
+    private static List<ProducerState> producersOf(TieredClients clients, String topic)
+            throws Exception {
+        var partition = new TopicPartition(topic, 0);
+        var result = clients.admin().describeProducers(List.of(partition));
+        return result.partitionResult(partition).get().activeProducers();
+    }
+
+    /// Both clusters allocate the producer ID 0 first.
+    @ParameterizedTest(name = "promoted: {0}, deleted and undeleted: {1}")
+    @CsvSource({"true, false", "true, true", "false, true"})
+    void aLinkedTopicStoresTheRecordsOfAProducerThatStartedBeforeTheLink(
+            boolean isPromoted, boolean isUndeleted) throws Exception {
         nodes.startAll(2, this::settings);
         try (var local = TieredClients.of(nodes.node(1));
                 var source = TieredClients.of(nodes.node(2));
                 var early = local.producer(Map.of())) {
+            until(() -> nodes.node(1).image().supports(FeatureLevel.FOREIGN_EPOCHS));
             create(local, "other");
             send(early, "other", 0);
             create(source, "orders");
             source.produce("orders", 0, 3);
             run("link create old --from " + source.bootstrap());
             until(() -> nodes.node(1).image().topic("orders") != null);
-            run("link promote old");
+            until(() -> local.offset("orders", OffsetSpec.latest()) == 3);
+            run(isPromoted ? "link promote old" : "link pause old");
+            if (isUndeleted) {
+                run("topics delete orders");
+                run("topics undelete orders");
+            }
 
             send(early, "orders", 3, 4);
 

@@ -11,17 +11,23 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.NewPartitionReassignment;
+import org.apache.kafka.clients.admin.OffsetSpec;
+import org.apache.kafka.clients.admin.ProducerState;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.metadata.PartitionChangeRecord;
 import org.apache.kafka.common.metadata.RegisterBrokerRecord;
 import org.apache.kafka.common.record.internal.ControlRecordType;
+import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.apache.kafka.coordinator.transaction.generated.TransactionLogValue;
@@ -80,12 +86,17 @@ class ImportedClusterTest {
             await().atMost(Duration.ofSeconds(60))
                     .pollInSameThread()
                     .pollInterval(Duration.ofMillis(1))
-                    .until(() -> {
-                        consumer.poll(Duration.ofMillis(20))
-                                .forEach(record ->
-                                        values.add(record.offset() + "=" + record.value()));
-                        return consumer.position(partition) >= endOffset;
-                    });
+                    .until(
+                            () -> {
+                                consumer.poll(Duration.ofMillis(20))
+                                        .forEach(
+                                                record ->
+                                                        values.add(
+                                                                record.offset()
+                                                                        + "="
+                                                                        + record.value()));
+                                return consumer.position(partition) >= endOffset;
+                            });
         }
         return values;
     }
@@ -205,6 +216,45 @@ class ImportedClusterTest {
     }
 
     @Test
+    void aNewReplicaHasTheImportedProducersAndLogStartOffset() throws Exception {
+        for (int id = 1; id <= 2; id++) {
+            var kafka = kafka(id);
+            kafka.voters(1);
+            kafka.topic("orders", 1);
+            if (id == 1) {
+                kafka.produce("orders-0", "deleted");
+                kafka.append(
+                        "orders-0",
+                        MemoryRecords.withIdempotentRecords(
+                                Compression.NONE, 7, (short) 0, 0, kafka.record("a")));
+                kafka.write("log-start-offset-checkpoint", "0\n1\norders 0 1\n");
+            }
+            kafka.shutDown();
+            importNode(kafka, id);
+        }
+        nodes.configure(1, "broker,controller", nodes.voters(1));
+        nodes.configure(
+                2, "broker", nodes.voters(1), "cluster.listen=" + nodes.controllerAddress(2));
+        nodes.start(1, 2);
+
+        try (var admin = Admin.create(Map.of("bootstrap.servers", nodes.clientAddress(2)))) {
+            await().atMost(Duration.ofSeconds(60))
+                    .until(() -> admin.describeCluster().nodes().get().size() == 2);
+            var move = Optional.of(new NewPartitionReassignment(List.of(2)));
+            admin.alterPartitionReassignments(Map.of(ORDERS, move)).all().get();
+            await().atMost(Duration.ofSeconds(60))
+                    .until(() -> nodes.node(2).image().partition("orders", 0).leader() == 2);
+
+            var producers = admin.describeProducers(List.of(ORDERS)).partitionResult(ORDERS).get();
+            var start = admin.listOffsets(Map.of(ORDERS, OffsetSpec.earliest()));
+            assertThat(producers.activeProducers())
+                    .extracting(ProducerState::producerId)
+                    .containsExactly(7L);
+            assertThat(start.partitionResult(ORDERS).get().offset()).isEqualTo(1);
+        }
+    }
+
+    @Test
     void theClusterWaitsUntilANodeWithAStaleImportIsImportedAgain() {
         var stale = kafka(1);
         var current = kafka(2);
@@ -261,10 +311,11 @@ class ImportedClusterTest {
         Writer state(int status, int epoch, String... topics) {
             var partitions =
                     Stream.of(topics)
-                            .map(topic ->
-                                    new TransactionLogValue.PartitionsSchema()
-                                            .setTopic(topic)
-                                            .setPartitionIds(List.of(0)));
+                            .map(
+                                    topic ->
+                                            new TransactionLogValue.PartitionsSchema()
+                                                    .setTopic(topic)
+                                                    .setPartitionIds(List.of(0)));
             kafka.transactionState(
                     name,
                     new TransactionLogValue()

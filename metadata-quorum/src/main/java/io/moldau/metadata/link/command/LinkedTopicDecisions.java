@@ -186,16 +186,7 @@ final class LinkedTopicDecisions {
     }
 
     private static PartitionImage inEpoch(PartitionImage partition, int leaderEpoch) {
-        return new PartitionImage(
-                partition.leader(),
-                leaderEpoch,
-                partition.partitionEpoch() + 1,
-                partition.replicas(),
-                partition.isr(),
-                partition.elr(),
-                partition.lastKnownElr(),
-                partition.addingReplicas(),
-                partition.removingReplicas());
+        return partition.withEpochs(leaderEpoch, partition.partitionEpoch() + 1);
     }
 
     private static boolean isCurrent(
