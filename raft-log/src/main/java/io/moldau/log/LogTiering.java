@@ -9,6 +9,9 @@ import org.jspecify.annotations.Nullable;
 
 /// What tiered storage needs from a local log. Must be used on the partition's shard thread.
 public record LogTiering(PartitionLog log) {
+    /// As the current time, makes segments due whatever the topic's copy lag is.
+    public static final long WITHOUT_LAG = Long.MAX_VALUE;
+
     /// The closed segments that are not in the object store yet.
     ///
     /// @param oldestTimestampMs the largest timestamp of the first one; -1 if there is none
@@ -31,7 +34,7 @@ public record LogTiering(PartitionLog log) {
         var segment = log.segments.get(index);
         long end = endOffset(index);
         int position = positionIn(segment, from);
-        var aborted = log.reader.aborted(from, end);
+        var aborted = log.reader.aborted(Math.max(from, segment.baseOffset()), end);
         var epochs = log.epochs.rebuildIfCorrupt(log.segments).snapshot();
         long timestampMs = segment.largestTimestampMs();
         return new UploadSource(
@@ -44,11 +47,48 @@ public record LogTiering(PartitionLog log) {
                 timestampMs);
     }
 
+    /// Returns true if more is due than one upload of `bytes` from one segment, given that any is.
+    public boolean isMoreDueThan(long bytes, long offset, long stableOffset, long nowMs) {
+        int index = dueSegment(offset, stableOffset, nowMs);
+        return bytesFrom(index, offset) > bytes
+                || isUploadDue(endOffset(index), stableOffset, nowMs);
+    }
+
+    /// Returns true if the segment of `offset` is closed, flushed and below the last stable offset.
+    /// Reads nothing from it.
+    public boolean isFinal(long offset, long stableOffset) {
+        int index = firstIndex(offset);
+        return index < log.segments.count() - 1
+                && endOffset(index) <= Math.min(stableOffset, log.recoveryPoint());
+    }
+
+    public boolean areInOneSegment(long offset, long other) {
+        int index = log.segments.floor(other);
+        return index >= 0 && index == firstIndex(offset);
+    }
+
+    /// Returns the upload of intact batches that a [SalvageReader] has read from `offset` on.
+    public UploadSource uploadOf(WholeBatches batches, long offset, long nowMs) {
+        try {
+            return new UploadSource(
+                    batches.slice(),
+                    offset,
+                    batches.nextOffset(),
+                    !log.cleaning().mayHaveGaps(),
+                    log.epochs.rebuildIfCorrupt(log.segments).snapshot(),
+                    log.reader.aborted(offset, batches.nextOffset()),
+                    nowMs);
+        } catch (RuntimeException e) {
+            batches.slice().release();
+            throw e;
+        }
+    }
+
     private int dueSegment(long from, long stableOffset, long nowMs) {
         long limit = Math.min(stableOffset, log.recoveryPoint());
         for (int i = firstIndex(from); i < log.segments.count() - 1 && endOffset(i) <= limit; i++) {
             if (bytesFrom(i, from) > 0) {
-                return isDue(i, nowMs) ? i : -1;
+                return nowMs == WITHOUT_LAG || isDue(i, nowMs) ? i : -1;
             }
         }
         return -1;

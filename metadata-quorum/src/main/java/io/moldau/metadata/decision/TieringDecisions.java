@@ -96,36 +96,24 @@ public final class TieringDecisions {
         if (log.hasNewest() && log.getNewest().equals(segment)) {
             return done(image);
         }
+        var first = command.hasFirst() ? command.getFirst() : segment;
         boolean continues =
                 log.hasNewest()
-                        ? segment.getStartOffset() == log.getEndOffset()
-                        : segment.getStartOffset() >= log.getEndOffset();
+                        ? first.getStartOffset() == log.getEndOffset()
+                        : first.getStartOffset() >= log.getEndOffset();
         if (!continues
-                || segment.getNumber() != log.getNextNumber()
+                || first.getNumber() != log.getNextNumber()
                 || segment.getEndOffset() <= segment.getStartOffset()) {
             return invalid(
                     "Segment %s from offset %s does not continue the remote log, which ends before segment %s at offset %s."
                             .formatted(
-                                    segment.getNumber(),
-                                    segment.getStartOffset(),
+                                    first.getNumber(),
+                                    first.getStartOffset(),
                                     log.getNextNumber(),
                                     log.getEndOffset()),
                     image);
         }
-        var changed =
-                log.toBuilder()
-                        .setNewest(segment)
-                        .setEndOffset(segment.getEndOffset())
-                        .setNextNumber(segment.getNumber() + 1)
-                        .setEndPosition(segment.getEndPosition())
-                        .setMaxTimestampMs(
-                                Math.max(log.getMaxTimestampMs(), segment.getMaxTimestampMs()));
-        if (!log.hasOldest()) {
-            changed.setOldest(segment)
-                    .setStartOffset(segment.getStartOffset())
-                    .setStartEpoch(command.getFirstEpoch());
-        }
-        return done(with(changed, image));
+        return done(with(TieredLogs.append(log, command).toBuilder(), image));
     }
 
     private static Decision moveStart(MoveStart command, TieredLog log, ClusterImage image) {
@@ -134,6 +122,9 @@ public final class TieringDecisions {
             return done(image);
         }
         var changed = log.toBuilder().setStartOffset(offset);
+        if (offset >= log.getSkipped().getEndOffset()) {
+            changed.clearSkipped();
+        }
         if (offset >= log.getEndOffset()) {
             return done(
                     with(

@@ -1,5 +1,6 @@
 package io.moldau.metadata.tier;
 
+import io.moldau.proto.tiering.CommitSegment;
 import io.moldau.proto.tiering.TieredLog;
 import io.moldau.proto.tiering.TieringState;
 import org.apache.kafka.common.Uuid;
@@ -76,5 +77,45 @@ public record TieredLogs(PMap<Uuid, TieredTopic> topics, TieringState state) {
             changed.addDroppedPrefixes(state.getMarkerPrefix()).clearMarkerPrefix().clearMarker();
         }
         return with(changed.build());
+    }
+
+    /// Returns true if objects that a topic had before its tiered storage was disabled may remain.
+    public boolean hasDroppedObjects(String topicId, String clusterId) {
+        var prefix = KeyPrefixes.ofTopics(clusterId) + topicId + "/";
+        return state.getDroppedPrefixesList().stream().anyMatch(each -> each.startsWith(prefix));
+    }
+
+    /// Returns the log with the segments of a commit that continues it.
+    public static TieredLog append(TieredLog log, CommitSegment commit) {
+        var segment = commit.getSegment();
+        var changed =
+                log.toBuilder()
+                        .setNewest(segment)
+                        .setEndOffset(segment.getEndOffset())
+                        .setNextNumber(segment.getNumber() + 1)
+                        .setEndPosition(segment.getEndPosition())
+                        .setMaxTimestampMs(
+                                Math.max(
+                                        Math.max(
+                                                log.getMaxTimestampMs(),
+                                                commit.getMaxTimestampMs()),
+                                        segment.getMaxTimestampMs()));
+        if (!log.hasOldest()) {
+            var first = commit.hasFirst() ? commit.getFirst() : segment;
+            changed.setOldest(first)
+                    .setStartOffset(first.getStartOffset())
+                    .setStartEpoch(commit.getFirstEpoch());
+        }
+        var skipped = commit.getSkipped();
+        if (skipped.getEndOffset() > changed.getStartOffset()) {
+            changed.setSkipped(
+                    log.hasSkipped()
+                            ? log.getSkipped().toBuilder()
+                                    .setEndOffset(skipped.getEndOffset())
+                                    .setCount(log.getSkipped().getCount() + skipped.getCount())
+                                    .build()
+                            : skipped);
+        }
+        return changed.build();
     }
 }

@@ -1,10 +1,14 @@
 package io.moldau.broker.app;
 
 import static io.moldau.broker.app.TieredClients.record;
+import static io.moldau.broker.app.TieredClients.until;
+import static org.apache.kafka.common.config.ConfigResource.Type.BROKER;
+import static org.apache.kafka.common.config.ConfigResource.Type.TOPIC;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.cli.CommandResult;
 import io.moldau.env.FreePorts;
+import io.moldau.proto.tiering.TieredLog;
 import io.moldau.testing.Tier;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -13,6 +17,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
+import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.AfterEach;
@@ -106,5 +111,83 @@ class TieredFaultsTest {
         deleteRecords(25);
         deleteRecords(40);
         assertThat(clients.readAll(NAME)).isEqualTo(numbers(40, 55));
+    }
+
+    @Test
+    void corruptBatchesOfTheOnlyReplicaAreSkippedAndReported() throws Exception {
+        create("remote.storage.enable=false");
+        clients.produce(NAME, 0, 45);
+        stop();
+        // The records 13 and 29, of which the second is the last of its segment.
+        for (var place : Map.of(10, 350_000, 20, 950_000).entrySet()) {
+            var file =
+                    directory.resolve(
+                            "data/orders-0/000000000000000000%s.log".formatted(place.getKey()));
+            byte[] bytes = Files.readAllBytes(file);
+            bytes[place.getValue()] ^= 1;
+            Files.write(file, bytes);
+        }
+        start();
+
+        clients.alter(TOPIC, NAME, "remote.storage.enable=true");
+
+        clients.awaitLocalStart(NAME, 40);
+        assertThat(clients.readAll(NAME))
+                .isEqualTo(numbers(0, 45).stream().filter(i -> i != 13 && i != 29).toList());
+        until(() -> run("topics describe orders").contains("2 offsets from 13 to 29"));
+    }
+
+    @Test
+    void formerlyCompactedRecordsAreCommittedTogether() throws Exception {
+        create("remote.storage.enable=false", "cleanup.policy=compact");
+        clients.produce(NAME, 0, 35);
+        until(() -> run("topics explain orders").contains("already compacted"));
+        clients.alter(BROKER, "", "remote.log.manager.copy.max.bytes.per.second=1");
+
+        clients.alter(TOPIC, NAME, "cleanup.policy=delete", "remote.storage.enable=true");
+
+        assertCommittedTogetherUpTo(35);
+        assertThat(clients.readAll(NAME)).isEqualTo(numbers(0, 35));
+    }
+
+    /// The rate limit must stop the uploads after the first object.
+    private void assertCommittedTogetherUpTo(long endOffset) throws Exception {
+        until(() -> {
+            var generation = "/%s/0/".formatted(remoteLog().getGeneration());
+            return segments().stream().anyMatch(file -> file.toString().contains(generation));
+        });
+        run("topics describe orders");
+        clients.alter(TOPIC, NAME, "flush.ms=123456789");
+        assertThat(remoteLog().hasNewest()).as("a part is committed").isFalse();
+        clients.alter(BROKER, "", "remote.log.manager.copy.max.bytes.per.second=1000000000");
+        until(() -> remoteLog().hasNewest());
+        assertThat(remoteLog().getEndOffset()).isEqualTo(endOffset);
+    }
+
+    @Test
+    void enablingAgainCommitsTheStartAtOnceAndTheLocalRecordsTogether() throws Exception {
+        create();
+        clients.produce(NAME, 0, 25);
+        clients.awaitLocalStart(NAME, 20);
+        clients.alter(
+                TOPIC, NAME, "remote.storage.enable=false", "remote.log.delete.on.disable=true");
+        clients.produce(NAME, 25, 55);
+        clients.alter(BROKER, "", "remote.log.manager.copy.max.bytes.per.second=1");
+
+        clients.alter(
+                TOPIC,
+                NAME,
+                "remote.storage.enable=true",
+                "local.retention.bytes=-2",
+                "remote.log.copy.disable=true");
+
+        until(() -> remoteLog().getStartOffset() == 20);
+        clients.alter(TOPIC, NAME, "remote.log.copy.disable=false");
+        assertCommittedTogetherUpTo(55);
+        assertThat(clients.offset(NAME, OffsetSpec.earliest())).isEqualTo(20);
+    }
+
+    private TieredLog remoteLog() {
+        return node.image().tieredLogs().log(node.image().topic(NAME).id(), 0);
     }
 }

@@ -79,6 +79,15 @@ final class RemoteRetention {
         }
     }
 
+    /// Commits the start offset that clients see before the first upload. Other replicas can still
+    /// have earlier records, as after tiered storage was disabled, and must not upload them.
+    void commitLocalStart(Leadership leadership, PartitionLog local) {
+        var log = leadership.log();
+        if (log.getNextNumber() == 0 && local.logStartOffset() > log.getStartOffset()) {
+            dropUpTo(leadership, local.logStartOffset());
+        }
+    }
+
     private void dropUpTo(Leadership leadership, long offset) {
         drop.start(
                 () ->

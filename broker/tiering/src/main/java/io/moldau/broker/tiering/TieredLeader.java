@@ -67,7 +67,8 @@ final class TieredLeader {
                     measured =
                             lag.measure(
                                     partition, leadership.log(), local, context.clock().wallMs());
-                    if (nowMs() >= retentionDueMs) {
+                    retention.commitLocalStart(leadership, local);
+                    if (nowMs() >= retentionDueMs && !uploader.delaysRetention()) {
                         retentionDueMs =
                                 nowMs() + RETENTION_INTERVALS * context.options().taskIntervalMs();
                         retention.step(leadership, local);

@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Stream;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 
 /// Tiered storage on one node. Thread-safe.
@@ -61,6 +62,8 @@ public final class TieredStorage implements AutoCloseable {
                         new StoreMarker(store, commands, workers),
                         new UploadSlots(
                                 options.concurrentUploads(),
+                                replicas.logManager().directories().size(),
+                                this::directoryOf,
                                 new ReplicationThrottle(
                                         options.uploadRate(), clock.monotonicNanos()),
                                 clock),
@@ -82,6 +85,12 @@ public final class TieredStorage implements AutoCloseable {
     private static String topicName(MetadataStore metadata, String topicId) {
         var topic = metadata.image().topic(Uuid.fromString(topicId));
         return topic == null ? topicId : topic.name();
+    }
+
+    private int directoryOf(TopicPartition partition) {
+        var logs = replicas.logManager();
+        var directory = logs.directoryOf(partition);
+        return directory == null ? 0 : logs.directories().indexOf(directory);
     }
 
     public void start() {

@@ -3,37 +3,95 @@ package io.moldau.broker.tiering;
 import io.moldau.broker.replica.ReplicationThrottle;
 import io.moldau.env.Clock;
 import java.util.ArrayDeque;
+import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.ToIntFunction;
+import java.util.stream.Stream;
+import org.apache.kafka.common.TopicPartition;
+import org.jspecify.annotations.Nullable;
 
 /// Limits a node's concurrent uploads and their rate. Partitions get their turns in order, and hold
 /// no file while they wait. Thread-safe.
+///
+/// An upload from a disk that hangs keeps its slot, so some slots are reserved for each data
+/// directory.
 public final class UploadSlots {
+    /// The permission for one upload, which must be released.
+    public interface Slot {
+        void release();
+    }
+
+    private record Request(long number, CompletableFuture<Slot> slot) {}
+
+    private static final class Directory {
+        final Queue<Request> waiting = new ArrayDeque<>();
+        int used;
+    }
+
+    private final int count;
+    private final int reserved;
+    private final List<Directory> directories;
+    private final ToIntFunction<TopicPartition> directoryOf;
     private final ReplicationThrottle rate;
     private final Clock clock;
-    private final Queue<CompletableFuture<Void>> waiting = new ArrayDeque<>();
     private int free;
+    private long requests;
 
-    public UploadSlots(int count, ReplicationThrottle rate, Clock clock) {
+    /// @param directoryOf returns the index of a partition's data directory
+    public UploadSlots(
+            int count,
+            int directoryCount,
+            ToIntFunction<TopicPartition> directoryOf,
+            ReplicationThrottle rate,
+            Clock clock) {
+        this.count = count;
         this.free = count;
+        this.reserved = Math.max(1, count / (directoryCount + 1));
+        this.directories = Stream.generate(Directory::new).limit(directoryCount).toList();
+        this.directoryOf = directoryOf;
         this.rate = rate;
         this.clock = clock;
     }
 
-    /// Completes when the caller has a slot, which it must release.
-    public CompletableFuture<Void> acquire() {
-        var slot = new CompletableFuture<Void>();
+    /// Creates slots without reserves, for work that cannot end while any disk hangs.
+    public UploadSlots(int count, ReplicationThrottle rate, Clock clock) {
+        this(count, 1, _ -> 0, rate, clock);
+    }
+
+    /// Completes when the caller has a slot without a reserve, which it must [#release(long)].
+    public CompletableFuture<Slot> acquire() {
+        return acquire(directories.getFirst());
+    }
+
+    /// Completes when it is the partition's turn.
+    CompletableFuture<Slot> acquire(TopicPartition partition) {
+        return acquire(directories.get(directoryOf.applyAsInt(partition)));
+    }
+
+    private CompletableFuture<Slot> acquire(Directory directory) {
+        var slot = new CompletableFuture<Slot>();
         synchronized (this) {
-            waiting.add(slot);
+            directory.waiting.add(new Request(requests++, slot));
         }
         grant();
         return slot;
     }
 
+    /// Counts an upload that is about to begin against the rate limit.
+    synchronized void onUpload(long bytes) {
+        rate.consume(bytes, clock.monotonicNanos());
+    }
+
     public void release(long uploadedBytes) {
+        onUpload(uploadedBytes);
+        release(directories.getFirst());
+    }
+
+    private void release(Directory directory) {
         synchronized (this) {
             free++;
-            rate.consume(uploadedBytes, clock.monotonicNanos());
+            directory.used--;
         }
         grant();
     }
@@ -41,15 +99,34 @@ public final class UploadSlots {
     /// Must also be called periodically, for the rate limit.
     public void grant() {
         while (true) {
-            CompletableFuture<Void> slot;
+            Directory directory;
+            Request request;
             synchronized (this) {
-                if (free == 0 || waiting.isEmpty() || rate.delayMs(clock.monotonicNanos()) > 0) {
+                directory = free == 0 ? null : nextInTurn();
+                if (directory == null || rate.delayMs(clock.monotonicNanos()) > 0) {
                     return;
                 }
                 free--;
-                slot = waiting.remove();
+                directory.used++;
+                request = directory.waiting.remove();
             }
-            slot.complete(null);
+            request.slot().complete(() -> release(directory));
         }
+    }
+
+    private @Nullable Directory nextInTurn() {
+        int unusedReserve =
+                directories.stream().mapToInt(each -> Math.max(0, reserved - each.used)).sum();
+        boolean hasSpare = free > Math.min(unusedReserve, count / 2);
+        Directory next = null;
+        for (var each : directories) {
+            if (!each.waiting.isEmpty()
+                    && (hasSpare || each.used < reserved)
+                    && (next == null
+                            || each.waiting.peek().number() < next.waiting.peek().number())) {
+                next = each;
+            }
+        }
+        return next;
     }
 }

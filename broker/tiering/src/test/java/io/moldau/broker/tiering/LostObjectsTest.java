@@ -157,4 +157,35 @@ class LostObjectsTest {
 
         assertThat(LogDiscovery.discover(fixture.reader(), fixture.log())).isEqualTo(fixture.log());
     }
+
+    /// Leaves an object whose predecessor's upload has failed.
+    private void abandonParallelUploads() throws IOException {
+        var records = List.of(1L, 1L, 1L, 1L);
+        var first = fixture.upload(List.of(), records, 0, _ -> {});
+        fixture.upload(List.of(first), records, 0, _ -> {});
+        fixture.store.objects.remove(keyOf(first.segment()));
+    }
+
+    @Test
+    void recoveryIgnoresAnObjectThatWasWrittenBeforeItsPredecessor() throws IOException {
+        append(1);
+        var old = fixture.log();
+        append(2);
+        abandonParallelUploads();
+
+        assertThat(LogDiscovery.discover(fixture.reader(), old)).isEqualTo(fixture.log());
+    }
+
+    @Test
+    void abandonedParallelUploadHidesNoSegmentBeforeALostOne() throws IOException {
+        append(13);
+        abandonParallelUploads();
+        append(5);
+        lose(14);
+        lose(15);
+
+        assertThat(visitAll(fixture.reader()))
+                .hasSize(18)
+                .containsAll(fixture.committed.subList(0, 14));
+    }
 }

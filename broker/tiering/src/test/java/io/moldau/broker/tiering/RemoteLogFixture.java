@@ -2,6 +2,7 @@ package io.moldau.broker.tiering;
 
 import io.moldau.broker.group.InMemoryMetadataStore;
 import io.moldau.broker.tiering.format.ChunkBuffers;
+import io.moldau.broker.tiering.format.PreparedSegment;
 import io.moldau.broker.tiering.format.SegmentReader;
 import io.moldau.broker.tiering.format.SegmentWriter;
 import io.moldau.env.sim.SimDisk;
@@ -13,6 +14,7 @@ import io.moldau.metadata.FeatureLevel;
 import io.moldau.metadata.MetadataCommand.AlterConfigs;
 import io.moldau.metadata.MetadataCommand.ConfigChange;
 import io.moldau.metadata.MetadataCommand.RaiseFeatureLevel;
+import io.moldau.metadata.tier.TieredLogs;
 import io.moldau.proto.tiering.CommitSegment;
 import io.moldau.proto.tiering.LogChange;
 import io.moldau.proto.tiering.RemoteSegment;
@@ -76,7 +78,18 @@ final class RemoteLogFixture {
 
     CommitSegment upload(List<Long> recordTimestamps, int leaderEpoch, Consumer<ByteBuffer> edit)
             throws IOException {
-        long start = timestamps.size();
+        return upload(List.of(), recordTimestamps, leaderEpoch, edit).commit();
+    }
+
+    /// Uploads the segment after the `pending` ones, which are not committed.
+    PreparedSegment upload(
+            List<PreparedSegment> pending,
+            List<Long> recordTimestamps,
+            int leaderEpoch,
+            Consumer<ByteBuffer> edit)
+            throws IOException {
+        long start =
+                pending.isEmpty() ? timestamps.size() : pending.getLast().segment().getEndOffset();
         var bytes = ByteBuffer.allocate(recordTimestamps.size() * 100);
         for (int i = 0; i < recordTimestamps.size(); i += 2) {
             bytes.put(
@@ -100,8 +113,20 @@ final class RemoteLogFixture {
                             RemoteLogFixture::epochOf,
                             List.of(),
                             1_000_000);
-            return new SegmentWriter(reader(), buffers, 1 << 20)
-                    .upload(log(), "orders", leaderEpoch, nonce++, source);
+            var writer = new SegmentWriter(reader(), buffers, 1 << 20);
+            var log = log();
+            for (var segment : pending) {
+                log = TieredLogs.append(log, segment.commit());
+            }
+            var header = new PreparedSegment.Header("orders", leaderEpoch, nonce++, pending.size());
+            var prepared =
+                    writer.prepare(
+                            log,
+                            pending.isEmpty() ? null : pending.getLast().index(),
+                            header,
+                            source);
+            writer.put(log, prepared, source);
+            return prepared;
         } finally {
             slice.release();
             file.delete();

@@ -2,6 +2,7 @@ package io.moldau.chaos.sim.tier;
 
 import static io.moldau.chaos.sim.world.InvariantViolation.require;
 
+import com.google.protobuf.InvalidProtocolBufferException;
 import io.moldau.broker.tiering.format.SegmentKey;
 import io.moldau.chaos.sim.invariant.ReplicationChecker;
 import io.moldau.chaos.sim.world.Scenario;
@@ -10,6 +11,8 @@ import io.moldau.chaos.sim.world.SimFault;
 import io.moldau.chaos.sim.world.TieringScenario;
 import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.tier.KeyPrefixes;
+import io.moldau.proto.tiering.RemoteSegment;
+import io.moldau.proto.tiering.SegmentIndex;
 import io.moldau.proto.tiering.TieredLog;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
@@ -93,19 +96,22 @@ public final class ObjectChecker {
         for (int partition = 0; partition < context.scenario().partitions(); partition++) {
             var log = logOf(partition);
             if (log != null && log.hasNewest()) {
-                checkNewest(log);
+                checkCommitted(log, log.getNewest());
             }
         }
     }
 
-    private void checkNewest(TieredLog log) {
-        var segment = log.getNewest();
+    private void checkCommitted(TieredLog log, RemoteSegment segment) {
         var prefix = prefixOf(log);
         var key = prefix + SegmentKey.of(segment).name();
         if (committed.put(key, new Committed(log.getPartition(), prefix, segment.getEndOffset()))
                 == null) {
             var object = store.objects().get(key);
             require(object != null, "the committed object %s does not exist", key);
+            if (segment.getStartOffset() > log.getStartOffset()) {
+                checkCommitted(
+                        log, predecessorOf(segment, object)); // One command can commit several.
+            }
             // The alignment of a new leader's log and its sweep both rely on this.
             int leaderEpoch =
                     image.topic(Scenario.TOPIC).partitions().get(log.getPartition()).leaderEpoch();
@@ -119,6 +125,19 @@ public final class ObjectChecker {
                     segment.getStartOffset(),
                     segment.getEndOffset(),
                     ByteBuffer.wrap(object, 0, segment.getRecordsBytes()));
+        }
+    }
+
+    private static RemoteSegment predecessorOf(RemoteSegment segment, byte[] object) {
+        try {
+            return SegmentIndex.parseFrom(
+                            ByteBuffer.wrap(
+                                    object, segment.getRecordsBytes(), segment.getIndexBytes()))
+                    .getEarlierList()
+                    .getLast()
+                    .getLast();
+        } catch (InvalidProtocolBufferException e) {
+            throw new AssertionError("a committed object has an invalid index", e);
         }
     }
 

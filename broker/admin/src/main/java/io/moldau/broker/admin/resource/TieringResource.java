@@ -100,17 +100,28 @@ final class TieringResource {
                 segments,
                 local.lagSegments(),
                 local.lagBytes(),
-                local.problem() == null ? null : names.visibleReason(local.problem()));
+                local.problem() == null ? skipped(log) : names.visibleReason(local.problem()));
+    }
+
+    private static @Nullable String skipped(TieredLog log) {
+        var skipped = log.getSkipped();
+        return log.hasSkipped()
+                ? "%s from %s to %s %s lost: the only replica was corrupt when it was uploaded"
+                        .formatted(
+                                skipped.getCount() == 1
+                                        ? "1 offset"
+                                        : skipped.getCount() + " offsets",
+                                skipped.getStartOffset(),
+                                skipped.getEndOffset() - 1,
+                                skipped.getCount() == 1 ? "is" : "are")
+                : null;
     }
 
     private static Page<StoreRequests> requests(ApiCall call, PageQuery page) {
         var reports = call.queryAll(NodeQueries.NODE);
         var items =
-                reports.concat(
-                        node ->
-                                node.store() == null
-                                        ? List.<StoreRequests>of()
-                                        : node.store().requests());
+                reports.concat(node ->
+                        node.store() == null ? List.<StoreRequests>of() : node.store().requests());
         return Pages.of(
                 StoreRequests.class,
                 items,
@@ -123,15 +134,14 @@ final class TieringResource {
     static void findProblems(
             ClusterImage image, NodeResults<NodeReport> reports, ProblemList problems) {
         reports.byNode()
-                .forEach(
-                        (id, report) -> {
-                            if (report.store() != null) {
-                                checkStore(id, report.store(), problems);
-                            } else if (image.node(id).isBroker()
-                                    && !image.tieredLogs().topics().isEmpty()) {
-                                problems.addBrokerWithoutStore(id);
-                            }
-                        });
+                .forEach((id, report) -> {
+                    if (report.store() != null) {
+                        checkStore(id, report.store(), problems);
+                    } else if (image.node(id).isBroker()
+                            && !image.tieredLogs().topics().isEmpty()) {
+                        problems.addBrokerWithoutStore(id);
+                    }
+                });
         for (var tiered : image.tieredLogs().topics().values()) {
             var topic = image.topic(tiered.id());
             for (int i = 0; topic != null && i < topic.partitions().size(); i++) {

@@ -1,17 +1,20 @@
 package io.moldau.broker.tiering.format;
 
 import io.moldau.broker.objectstore.StoredObject;
+import io.moldau.proto.tiering.RemoteSegment;
 import io.moldau.proto.tiering.TieredLog;
 import java.io.IOException;
+import java.util.NavigableMap;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /// Derives the state of a remote log from its objects, when the metadata is lost or out of date.
 ///
 /// The segment of the latest leader epoch with the highest end offset continues all committed ones,
-/// and its index leads to them. It may not have been committed itself, but its records were.
+/// and its index leads to them. It may not have been committed itself, but its records were. An
+/// object that was written before its predecessors counts only if they exist.
 public final class LogDiscovery {
-    private @Nullable SegmentKey newest;
-    private @Nullable StoredObject newestObject;
+    private final NavigableMap<SegmentKey, StoredObject> later = new TreeMap<>(SegmentKey.BY_EPOCH);
     private long firstOffset = Long.MAX_VALUE;
 
     private LogDiscovery() {}
@@ -23,11 +26,13 @@ public final class LogDiscovery {
         var listing = new LogDiscovery();
         reader.list(known, (key, object) -> listing.add(known, key, object));
         var log = known.toBuilder().clearAdopting();
-        if (!listing.hasLaterSegment(known)) {
+        var newest = listing.newest(reader, known);
+        if (newest == null) {
             if (!known.hasNewest() || listing.firstOffset >= known.getEndOffset()) {
                 return log.setStartOffset(known.getEndOffset())
                         .clearOldest()
                         .clearNewest()
+                        .clearSkipped()
                         .clearStartEpoch()
                         .clearMaxTimestampMs()
                         .build();
@@ -35,7 +40,7 @@ public final class LogDiscovery {
             // Retention deletes the oldest objects first, so a newest one that is missing was lost.
             return startingAt(Math.max(known.getStartOffset(), listing.firstOffset), log, reader);
         }
-        var newest = reader.describe(listing.newestObject);
+
         var index = reader.index(known, newest);
         long maxTimestampMs = newest.getMaxTimestampMs();
         for (var range : index.getEarlierList()) {
@@ -65,24 +70,33 @@ public final class LogDiscovery {
                 .build();
     }
 
-    private boolean hasLaterSegment(TieredLog known) {
-        return newest != null && newest.startOffset() >= known.getEndOffset();
+    /// Returns null if no segment follows the known ones.
+    private @Nullable RemoteSegment newest(SegmentReader reader, TieredLog known)
+            throws IOException {
+        for (var candidate : later.descendingMap().entrySet()) {
+            if (known.hasNewest()
+                    && SegmentKey.BY_EPOCH.compare(
+                                    candidate.getKey(), SegmentKey.of(known.getNewest()))
+                            < 0) {
+                break;
+            }
+            var segment = reader.describe(candidate.getValue());
+            if (reader.hasPredecessors(
+                    known,
+                    segment,
+                    key -> later.containsKey(key) || key.endOffset() <= known.getEndOffset())) {
+                return segment;
+            }
+        }
+        return null;
     }
 
     private boolean add(TieredLog known, SegmentKey key, StoredObject object) {
-        if (key.endOffset() <= known.getStartOffset()) {
-            return false;
-        }
-        firstOffset = Math.min(firstOffset, key.startOffset());
-        boolean isKnownNewest = known.hasNewest() && key.equals(SegmentKey.of(known.getNewest()));
-        boolean isCandidate = isKnownNewest || key.startOffset() >= known.getEndOffset();
-        if (isCandidate
-                && (newest == null
-                        || key.uploadEpoch() > newest.uploadEpoch()
-                        || (key.uploadEpoch() == newest.uploadEpoch()
-                                && key.endOffset() > newest.endOffset()))) {
-            newest = key;
-            newestObject = object;
+        if (key.endOffset() > known.getStartOffset()) {
+            firstOffset = Math.min(firstOffset, key.startOffset());
+            if (key.startOffset() >= known.getEndOffset()) {
+                later.put(key, object);
+            }
         }
         return false;
     }

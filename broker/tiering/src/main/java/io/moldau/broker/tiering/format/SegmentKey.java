@@ -15,7 +15,8 @@ public record SegmentKey(long startOffset, long endOffset, int uploadEpoch, long
     public static final Comparator<SegmentKey> BY_EPOCH =
             Comparator.comparingInt(SegmentKey::uploadEpoch)
                     .thenComparingLong(SegmentKey::endOffset)
-                    .thenComparingLong(SegmentKey::nonce);
+                    .thenComparingLong(SegmentKey::nonce)
+                    .thenComparingLong(SegmentKey::startOffset);
 
     public static SegmentKey of(RemoteSegment segment) {
         return new SegmentKey(

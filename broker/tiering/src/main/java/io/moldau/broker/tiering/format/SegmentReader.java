@@ -114,6 +114,23 @@ public final class SegmentReader {
         return ObjectDamage.nullIfDamaged(() -> describe(object));
     }
 
+    /// Returns false if `segment` was written in parallel with a predecessor that does not exist.
+    /// It may then be an abandoned upload, whose index does not lead to the committed segments.
+    public boolean hasPredecessors(
+            TieredLog log, RemoteSegment segment, Predicate<SegmentKey> exists) throws IOException {
+        var index = index(log, segment);
+        for (int left = index.getPendingPredecessors();
+                left > 0 && index != null && index.getEarlierCount() > 0;
+                left--) {
+            var previous = index.getEarlierList().getLast().getLast();
+            if (!exists.test(SegmentKey.of(previous))) {
+                return false;
+            }
+            index = left > 1 ? indexIfIntact(log, previous) : null;
+        }
+        return true;
+    }
+
     /// Returns the segment that a listed object contains.
     public RemoteSegment describe(StoredObject object) throws IOException {
         if (object.sizeBytes() < Trailer.BYTES) {
@@ -223,11 +240,9 @@ public final class SegmentReader {
                     source.ofLast(range).getEarlierList().stream()
                             .filter(part -> part.getLast().getEndOffset() > offset)
                             .findFirst()
-                            .orElseThrow(
-                                    () ->
-                                            damage.corrupt(
-                                                    key,
-                                                    "its index does not lead to offset " + offset));
+                            .orElseThrow(() ->
+                                    damage.corrupt(
+                                            key, "its index does not lead to offset " + offset));
         }
         return range.getLast();
     }

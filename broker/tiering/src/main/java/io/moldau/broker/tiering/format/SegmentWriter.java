@@ -2,31 +2,44 @@ package io.moldau.broker.tiering.format;
 
 import io.moldau.log.UploadSource;
 import io.moldau.proto.tiering.AbortedRange;
-import io.moldau.proto.tiering.CommitSegment;
 import io.moldau.proto.tiering.RemoteSegment;
 import io.moldau.proto.tiering.SegmentIndex;
 import io.moldau.proto.tiering.TieredLog;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// Uploads local records as the next segment of a remote log. Blocks. Thread-safe.
 ///
 /// @param objectBytes the most record bytes in an object, unless its only chunk is larger
 public record SegmentWriter(SegmentReader reader, ChunkBuffers buffers, int objectBytes) {
-    /// Uploads as much of `source` as fits into an object, and returns the command that commits it.
+    /// Returns the size of the largest source that becomes one object.
+    public long sourceBytesMax() {
+        return (long) objectBytes + buffers.chunkBytes();
+    }
+
+    /// Verifies as much of `source` as fits into an object, and creates its index.
     ///
+    /// @param previous the index of the log's newest segment, or null if the store has it
     /// @throws InvalidRecordsException if the local records are corrupt
-    public CommitSegment upload(
-            TieredLog log, String topic, int leaderEpoch, long nonce, UploadSource source)
+    public PreparedSegment prepare(
+            TieredLog log,
+            @Nullable SegmentIndex previous,
+            PreparedSegment.Header header,
+            UploadSource source)
             throws IOException {
         long startOffset = log.hasNewest() ? log.getEndOffset() : source.startOffset();
         var index =
                 SegmentIndex.newBuilder()
-                        .setTopic(topic)
+                        .setTopic(header.topic())
+                        .setPendingPredecessors(header.pendingPredecessors())
                         .setLogStartOffset(log.hasNewest() ? log.getStartOffset() : startOffset);
         if (log.hasNewest()) {
-            addHistory(index, log);
+            addHistory(
+                    index,
+                    log,
+                    previous != null ? previous : reader.indexIfIntact(log, log.getNewest()));
         }
         var scan = new ChunkScanner(source, buffers, index);
         scan.run(objectBytes);
@@ -35,8 +48,8 @@ public record SegmentWriter(SegmentReader reader, ChunkBuffers buffers, int obje
                         .setNumber(log.getNextNumber())
                         .setStartOffset(startOffset)
                         .setEndOffset(scan.endOffset())
-                        .setUploadEpoch(leaderEpoch)
-                        .setNonce(nonce)
+                        .setUploadEpoch(header.leaderEpoch())
+                        .setNonce(header.nonce())
                         .setRecordsBytes(scan.sizeBytes())
                         .setEndPosition(log.getEndPosition() + scan.sizeBytes())
                         .setMaxTimestampMs(
@@ -55,16 +68,17 @@ public record SegmentWriter(SegmentReader reader, ChunkBuffers buffers, int obje
             }
         }
         var complete = index.build();
-        return CommitSegment.newBuilder()
-                .setSegment(put(log, complete, source))
-                .setFirstEpoch(SegmentHistory.epochAt(complete, startOffset))
-                .build();
+        byte[] indexBytes = complete.toByteArray();
+        var trailer =
+                new Trailer(indexBytes.length, ChunkBuffers.crcOf(ByteBuffer.wrap(indexBytes)));
+        return new PreparedSegment(trailer.addTo(complete.getSegment()), complete);
     }
 
     /// If the newest object is lost, it remains the way to the earlier ones: readers list the
     /// objects before it, or use its index if it was restored.
-    private void addHistory(SegmentIndex.Builder index, TieredLog log) throws IOException {
-        var previous = reader.indexIfIntact(log, log.getNewest());
+    private void addHistory(
+            SegmentIndex.Builder index, TieredLog log, @Nullable SegmentIndex previous)
+            throws IOException {
         index.addAllEarlier(
                         previous == null
                                 ? List.of(SegmentHistory.rangeOf(log))
@@ -76,19 +90,20 @@ public record SegmentWriter(SegmentReader reader, ChunkBuffers buffers, int obje
                                 log.getStartOffset()));
     }
 
-    private RemoteSegment put(TieredLog log, SegmentIndex index, UploadSource source)
+    /// Writes the object.
+    ///
+    /// @throws InvalidRecordsException if the local records have changed since [#prepare]
+    public void put(TieredLog log, PreparedSegment prepared, UploadSource source)
             throws IOException {
-        byte[] indexBytes = index.toByteArray();
-        var trailer =
-                new Trailer(indexBytes.length, ChunkBuffers.crcOf(ByteBuffer.wrap(indexBytes)));
-        var segment = trailer.addTo(index.getSegment());
-        var tail = ByteBuffer.allocate(indexBytes.length + Trailer.BYTES).put(indexBytes);
-        trailer.writeTo(tail);
+        var segment = prepared.segment();
+        var tail =
+                ByteBuffer.allocate(segment.getIndexBytes() + Trailer.BYTES)
+                        .put(prepared.index().toByteArray());
+        new Trailer(segment.getIndexBytes(), segment.getIndexCrc()).writeTo(tail);
         var key = reader.keyOf(log, segment);
-        try (var content = new UploadContent(source, index, tail.flip(), buffers)) {
+        try (var content = new UploadContent(source, prepared.index(), tail.flip(), buffers)) {
             reader.store().put(key, content);
         }
-        reader.remember(key, index);
-        return segment;
+        reader.remember(key, prepared.index());
     }
 }

@@ -7,7 +7,6 @@ import io.moldau.proto.tiering.SegmentIndex;
 import io.moldau.proto.tiering.SegmentRange;
 import io.moldau.proto.tiering.TieredLog;
 import java.io.IOException;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -16,9 +15,8 @@ import org.jspecify.annotations.Nullable;
 /// Finds the earlier segments and the leader epochs that a missing or corrupt index had, by listing
 /// the log's objects. Blocks.
 ///
-/// The object that ends where the lost one starts has an index of all earlier ones. If it is lost
-/// too, the upload of the latest leader epoch is used, and a [gap][SegmentHistory#isGap] stands for
-/// the offsets in between.
+/// Of the objects before the lost one, the last upload of the latest leader epoch has an index of
+/// all earlier ones. A [gap][SegmentHistory#isGap] stands for any offsets in between.
 final class SubstituteIndex {
     private final SegmentReader reader;
     private final TieredLog log;
@@ -71,8 +69,13 @@ final class SubstituteIndex {
             if (index.getEpochsCount() == 0) {
                 index.addAllEpochs(found.getEpochsList());
             }
-            found.getEarlierList().reversed().forEach(earlier -> index.addEarlier(0, earlier));
-            return true;
+            if (reader.hasPredecessors(
+                    log,
+                    segment,
+                    key -> candidates.containsKey(key) || key.endOffset() <= startOffset)) {
+                found.getEarlierList().reversed().forEach(earlier -> index.addEarlier(0, earlier));
+                return true;
+            }
         }
         return false;
     }
@@ -80,11 +83,7 @@ final class SubstituteIndex {
     /// Returns the objects within the range that end before the lost one, the preferred one first.
     private Map<SegmentKey, StoredObject> candidates() throws IOException {
         long end = next.getStartOffset();
-        var objects =
-                new TreeMap<SegmentKey, StoredObject>(
-                        Comparator.comparing((SegmentKey key) -> key.endOffset() == end)
-                                .thenComparing(SegmentKey.BY_EPOCH)
-                                .reversed());
+        var objects = new TreeMap<SegmentKey, StoredObject>(SegmentKey.BY_EPOCH.reversed());
         long firstStart = startOffset > log.getStartOffset() ? startOffset : 0;
         if (end > startOffset) {
             reader.list(

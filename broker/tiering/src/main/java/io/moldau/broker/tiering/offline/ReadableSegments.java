@@ -44,8 +44,11 @@ record ReadableSegments(TieredLog log, List<RemoteSegment> segments) {
                 segments.addFirst(segment);
                 var index = reader.index(id, segment);
                 startOffset = Math.max(startOffset, index.getLogStartOffset());
-                for (var range : index.getEarlierList()) {
-                    byEndOffset.put(range.getLast().getEndOffset(), SegmentKey.of(range.getLast()));
+                if (reader.hasPredecessors(id, segment, objects::containsKey)) {
+                    for (var range : index.getEarlierList()) {
+                        byEndOffset.put(
+                                range.getLast().getEndOffset(), SegmentKey.of(range.getLast()));
+                    }
                 }
             }
             var previous = byEndOffset.floorEntry(Math.min(key.startOffset(), key.endOffset() - 1));
