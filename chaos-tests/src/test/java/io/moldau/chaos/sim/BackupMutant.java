@@ -64,6 +64,23 @@ public enum BackupMutant implements MutationHooks {
         }
     },
 
+    /// Only the downloaded replicas forget the producers of the restored batches.
+    REBUILDS_FOREIGN_PRODUCERS("knows a producer of its source") {
+        @Override
+        public MetadataCommand backupCommand(MetadataCommand command) {
+            if (!(command instanceof MetadataCommand.ChangeBackups(var change))
+                    || !change.hasBeginRestore()) {
+                return command;
+            }
+            var changed = change.toBuilder();
+            for (var topic : changed.getBeginRestoreBuilder().getTopicsBuilderList()) {
+                topic.getPartitionsBuilderList()
+                        .forEach(each -> each.setPartitionEpoch(topic.getLeaderEpoch()));
+            }
+            return new MetadataCommand.ChangeBackups(changed.build());
+        }
+    },
+
     /// A node confirms its replicas while it still downloads them.
     CONFIRMS_REPLICAS_EARLY("is incomplete") {
         @Override

@@ -53,6 +53,22 @@ class BackupSimulationTest {
         assertThat(counts.storeFailures()).containsOnlyKeys(requests);
     }
 
+    @Test
+    @Tag(Tier.FULL)
+    void findsANewReplicaThatKnowsTheProducersOfRestoredBatches() {
+        var mutant = BackupMutant.REBUILDS_FOREIGN_PRODUCERS;
+
+        var failure =
+                scenarios()
+                        .limit(COVERAGE_SEEDS_MAX)
+                        .map(scenario -> Simulation.run(scenario, mutant, false))
+                        .filter(SeedResult::failed)
+                        .map(SeedResult::failure)
+                        .findFirst();
+
+        assertThat(failure).get().asString().contains(mutant.violation());
+    }
+
     private static Stream<Scenario> scenarios() {
         return LongStream.iterate(1, seed -> seed + 1)
                 .mapToObj(seed -> Scenario.of(seed, Set.of()))

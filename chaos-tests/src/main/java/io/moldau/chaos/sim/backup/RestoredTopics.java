@@ -36,7 +36,8 @@ final class RestoredTopics {
     private final List<Tracked> topics = new ArrayList<>();
     private long damagesAtBegin;
     private boolean healed;
-    private int checkedTopics;
+    private boolean keepsNext;
+    private @Nullable String kept;
 
     RestoredTopics(SimCluster cluster, BackupModel model, ListedBackups backups) {
         this.cluster = cluster;
@@ -55,8 +56,14 @@ final class RestoredTopics {
         return topics.isEmpty();
     }
 
-    int checkedTopics() {
-        return checkedTopics;
+    /// Makes the next topic that passes the checks stay.
+    void keepNext() {
+        keepsNext = true;
+    }
+
+    /// Returns the name of that topic, or null if there is none yet.
+    @Nullable String kept() {
+        return kept;
     }
 
     private long damages() {
@@ -85,7 +92,9 @@ final class RestoredTopics {
         for (var topic : List.copyOf(topics)) {
             if (topic.check()) {
                 topics.remove(topic);
-                cluster.metadata().commit(new MetadataCommand.DeleteTopic(topic.id));
+                if (!topic.planned.getName().equals(kept)) {
+                    cluster.metadata().commit(new MetadataCommand.DeleteTopic(topic.id));
+                }
             }
         }
         cluster.schedule(POLL_MS, this::poll);
@@ -137,7 +146,7 @@ final class RestoredTopics {
                 }
             }
             if (isDone) {
-                checkedTopics++;
+                kept = keepsNext && kept == null ? planned.getName() : kept;
                 cluster.context().backupCounts().onRestore();
             }
             return isDone;

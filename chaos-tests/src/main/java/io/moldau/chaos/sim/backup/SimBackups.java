@@ -5,8 +5,10 @@ import io.moldau.chaos.sim.cluster.SimCluster;
 import io.moldau.chaos.sim.invariant.CompactionChecker;
 import io.moldau.chaos.sim.world.SimFault;
 import io.moldau.chaos.sim.world.SimRandom;
+import io.moldau.metadata.MetadataCommand.DeleteTopic;
 import io.moldau.proto.backup.Backup;
 import io.moldau.proto.backup.BackupState;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// The workload of a scenario with backups, and the checks after the faults.
@@ -61,8 +63,8 @@ public final class SimBackups {
                 .orElse(null);
     }
 
-    /// Takes a last backup and restores one of its topics, restores every listed backup into a new
-    /// cluster, and deletes them all. Faults hit the steps of each. The cluster must have
+    /// Takes a last backup, restores a topic and writes to it, restores every listed backup into a
+    /// new cluster, and deletes them all. Faults hit the steps of each. The cluster must have
     /// recovered.
     public void restoreAndDeleteAll() {
         cluster.store().endCorruption();
@@ -77,11 +79,11 @@ public final class SimBackups {
                                 : state(),
                 operator::create);
         waiter.await("the last backup did not end", this::unmetCondition);
-        int checked = restored.checkedTopics();
+        restored.keepNext();
         planFaults();
         waiter.await(
                 "no topic is restored",
-                () -> restored.checkedTopics() > checked ? null : state(),
+                () -> restored.kept() != null ? null : state(),
                 () -> {
                     if (!state().hasRestore() && restored.isEmpty()) {
                         operator.restoreTopic();
@@ -89,6 +91,7 @@ public final class SimBackups {
                 });
         waiter.await("the last restore did not end", this::unmetCondition);
         cluster.stepFaults().end();
+        writeAndDelete(Objects.requireNonNull(restored.kept()));
         var random = new SimRandom(cluster.scenario().seed(), 6059);
         listed.all().forEach(backup -> new RestoreCluster(cluster, random).restore(backup, model));
         model.checkCompactedLogs();
@@ -97,6 +100,11 @@ public final class SimBackups {
             abandonBackup();
             deleteAll();
         }
+    }
+
+    private void writeAndDelete(String topic) {
+        new RestoredWrites(cluster, topic).run();
+        cluster.metadata().commit(new DeleteTopic(cluster.latestImage().topic(topic).id()));
     }
 
     /// Leaves the objects of an attempt that no backup follows.
