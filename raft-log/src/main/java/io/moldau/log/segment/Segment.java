@@ -298,9 +298,16 @@ public final class Segment {
     }
 
     /// Returns the time from which the local retention of a tiered log counts: as in Kafka, the
-    /// file's modification time while [#largestTimestampMs] is in the future.
+    /// file's modification time while [#largestTimestampMs] is in the future. Likewise if
+    /// corruption hides it.
     public long localTimestampMs(long nowMs) {
-        long largest = largestTimestampMs();
+        long largest;
+        try {
+            largest = largestTimestampMs();
+        } catch (CorruptLogException _) {
+            largest =
+                    Long.MAX_VALUE; // Its intact batches are uploaded, and then it must be deleted.
+        }
         return largest <= nowMs || !log.exists() ? largest : log.disk().lastModifiedMs(log.path());
     }
 

@@ -8,11 +8,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.cli.CommandResult;
 import io.moldau.env.FreePorts;
+import io.moldau.proto.tiering.SegmentIndex;
 import io.moldau.proto.tiering.TieredLog;
 import io.moldau.testing.Tier;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -127,14 +130,22 @@ class TieredFaultsTest {
             bytes[place.getValue()] ^= 1;
             Files.write(file, bytes);
         }
+        // The length of record 35's batch, which also hides where the next one starts.
+        var last = directory.resolve("data/orders-0/00000000000000000030.log");
+        byte[] bytes = Files.readAllBytes(last);
+        bytes[bytes.length / 2 + 8] ^= 0x40;
+        Files.write(last, bytes);
         start();
 
         clients.alter(TOPIC, NAME, "remote.storage.enable=true");
 
         clients.awaitLocalStart(NAME, 40);
         assertThat(clients.readAll(NAME))
-                .isEqualTo(numbers(0, 45).stream().filter(i -> i != 13 && i != 29).toList());
-        until(() -> run("topics describe orders").contains("2 offsets from 13 to 29"));
+                .isEqualTo(
+                        numbers(0, 45).stream()
+                                .filter(i -> i != 13 && i != 29 && i != 35)
+                                .toList());
+        until(() -> run("topics describe orders").contains("3 offsets from 13 to 35"));
     }
 
     @Test
@@ -189,5 +200,27 @@ class TieredFaultsTest {
 
     private TieredLog remoteLog() {
         return node.image().tieredLogs().log(node.image().topic(NAME).id(), 0);
+    }
+
+    @Test
+    void backlogIsUploadedInParallelExceptForItsLastObject() throws Exception {
+        create("local.retention.bytes=-2", "remote.log.copy.disable=true", "flush.messages=1");
+        clients.produce(NAME, 0, 85);
+
+        clients.alter(TOPIC, NAME, "remote.log.copy.disable=false", "local.retention.bytes=1");
+
+        clients.awaitLocalStart(NAME, 80);
+        var pending = new ArrayList<Integer>();
+        for (var object : segments()) {
+            byte[] bytes = Files.readAllBytes(object);
+            int trailerAt = bytes.length - 16;
+            int indexBytes = ByteBuffer.wrap(bytes).getInt(trailerAt);
+            pending.add(
+                    SegmentIndex.parseFrom(
+                                    ByteBuffer.wrap(bytes, trailerAt - indexBytes, indexBytes))
+                            .getPendingPredecessors());
+        }
+        assertThat(pending).hasSize(8).startsWith(0, 1).endsWith(0).allMatch(count -> count < 4);
+        assertThat(clients.readAll(NAME)).isEqualTo(numbers(0, 85));
     }
 }

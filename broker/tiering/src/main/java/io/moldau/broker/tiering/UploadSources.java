@@ -5,6 +5,7 @@ import io.moldau.log.LogTiering;
 import io.moldau.log.PartitionLog;
 import io.moldau.log.SalvageReader;
 import io.moldau.log.UploadSource;
+import io.moldau.log.segment.CorruptLogException;
 import io.moldau.log.segment.LogCorruption;
 import io.moldau.log.segment.SegmentNames;
 import io.moldau.proto.tiering.SkippedOffsets;
@@ -79,9 +80,14 @@ final class UploadSources {
             return tiering.isFinal(from, local.lastStableOffset(highWatermark));
         }
         long nowMs = timeFor(from, urgentEnd);
-        // The last stable offset needs the producer state, which an idle log has not loaded.
-        return tiering.isUploadDue(from, highWatermark, nowMs)
-                && tiering.isUploadDue(from, local.lastStableOffset(highWatermark), nowMs);
+        try {
+            // The last stable offset needs the producer state, which an idle log has not loaded.
+            return tiering.isUploadDue(from, highWatermark, nowMs)
+                    && tiering.isUploadDue(from, local.lastStableOffset(highWatermark), nowMs);
+        } catch (CorruptLogException e) {
+            onInvalidRecords(e.corruption().fromOffset());
+            throw e;
+        }
     }
 
     /// Returns true if more than one object is due after `log`, given that one is.

@@ -188,4 +188,20 @@ class LostObjectsTest {
                 .hasSize(18)
                 .containsAll(fixture.committed.subList(0, 14));
     }
+
+    @Test
+    void sweepDeletesExpiredObjectsWithOneRequest() throws IOException {
+        append(30);
+        fixture.moveStart(100);
+
+        new ObjectSweep(
+                        fixture.reader(),
+                        new Leadership(fixture.log(), 0),
+                        Backups.EMPTY,
+                        new LongAdder())
+                .run(false);
+
+        assertThat(fixture.store.objects).hasSize(5);
+        assertThat(fixture.store.deletions).isOne();
+    }
 }

@@ -7,6 +7,7 @@ import io.moldau.broker.objectstore.StoreException;
 import io.moldau.broker.objectstore.StoredObject;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.TreeMap;
 
 /// A store in memory that counts its reads, and returns short pages.
@@ -15,6 +16,7 @@ final class MemoryStore implements ObjectStore {
 
     final TreeMap<String, byte[]> objects = new TreeMap<>();
     int reads;
+    int deletions;
     boolean isDown;
 
     @Override
@@ -36,7 +38,13 @@ final class MemoryStore implements ObjectStore {
 
     @Override
     public void delete(String key) {
-        objects.remove(key);
+        deleteAll(List.of(key));
+    }
+
+    @Override
+    public void deleteAll(List<String> keys) {
+        deletions++;
+        keys.forEach(objects::remove);
     }
 
     @Override

@@ -80,7 +80,7 @@ public final class LogDiscovery {
                             < 0) {
                 break;
             }
-            var segment = reader.describe(candidate.getValue());
+            var segment = describe(reader, known, candidate.getValue());
             if (reader.hasPredecessors(
                     known,
                     segment,
@@ -89,6 +89,21 @@ public final class LogDiscovery {
             }
         }
         return null;
+    }
+
+    /// Only the operator can give up the newest records, whose offsets would then be used again.
+    private static RemoteSegment describe(
+            SegmentReader reader, TieredLog known, StoredObject object) throws IOException {
+        try {
+            return reader.describe(object);
+        } catch (CorruptObjectException e) {
+            if (!known.getAdopting()) {
+                throw e;
+            }
+            throw new CorruptObjectException(
+                    "The newest object %s is corrupt. Restore it from a copy of the bucket, or delete it to continue without its records"
+                            .formatted(object.key()));
+        }
     }
 
     private boolean add(TieredLog known, SegmentKey key, StoredObject object) {
