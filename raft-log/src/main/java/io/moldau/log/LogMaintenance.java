@@ -17,6 +17,7 @@ final class LogMaintenance {
     private LogConfig config;
     private boolean epochPruningPending;
     private long lastDeletableEnd;
+    private long expiredEnd;
     private long dueMs; // The next time that work is due; 0 if it must be recomputed.
 
     LogMaintenance(LogBounds bounds, LoadedLog loaded, LogAppender appender) {
@@ -109,20 +110,25 @@ final class LogMaintenance {
     private int countExpired(long nowMs, long highWatermark) {
         var candidates =
                 segments.all().stream()
-                        .map(
-                                segment ->
-                                        new RetentionPolicy.Candidate(
-                                                segment.sizeBytes(),
-                                                retainedFromMs(segment, nowMs)))
+                        .map(segment ->
+                                new RetentionPolicy.Candidate(
+                                        segment.sizeBytes(), retainedFromMs(segment, nowMs)))
                         .toList();
         int expired = retention().countExpired(candidates, nowMs);
         if (expired == segments.count() && segments.last().sizeBytes() == 0) {
             expired--;
         }
+        expiredEnd = expired == 0 ? 0 : segments.endOffset(expired - 1, bounds.endOffset());
         while (expired > 0 && segments.endOffset(expired - 1, bounds.endOffset()) > highWatermark) {
             expired--;
         }
         return expired;
+    }
+
+    /// Returns the end of the segments that had expired in the last run, whether or not they could
+    /// be deleted; 0 if none had.
+    long expiredEnd() {
+        return expiredEnd;
     }
 
     /// See [PartitionLog#summary].

@@ -103,6 +103,12 @@ public record LogTiering(PartitionLog log) {
         return log.config().tiered().isUploadDue(ageMs, laterBytes, log.config().localRetention());
     }
 
+    /// Returns the offset up to which the local retention would have deleted segments in the last
+    /// maintenance.
+    public long localExpiredEnd() {
+        return log.maintenance.expiredEnd();
+    }
+
     /// Returns the size of the batches from the one that contains `offset` on.
     public long bytesFrom(long offset) {
         long bytes = 0;

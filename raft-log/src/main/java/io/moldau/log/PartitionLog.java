@@ -34,7 +34,7 @@ public final class PartitionLog {
     private final LogCleaning cleaning;
     private final LogBounds bounds;
     final LogAppender appender;
-    private final LogMaintenance maintenance;
+    final LogMaintenance maintenance;
     private final LogScrubber scrubber;
     private final LogPrefetcher prefetcher;
     private final LogTruncation truncation;

@@ -166,6 +166,7 @@ final class SimTiering {
                         cluster.latestImage().tieredLogs().state().getDroppedPrefixesList().stream()
                                 .findFirst()
                                 .orElse(null));
+        await("a claim was not deleted", objects::remainingClaim);
         var remaining = objects.remainingObject();
         require(remaining == null, "%s remains after all tiered topics were deleted", remaining);
     }

@@ -175,7 +175,7 @@ public final class SnapshotCodec {
     }
 
     private void writeTieredLogs(TieredLogs logs) throws IOException {
-        if (logs.state().getLastGeneration() > 0) {
+        if (logs.state().getLastGeneration() > 0 || logs.state().hasStore()) {
             write(SnapshotRecord.newBuilder().setTieringState(logs.state()));
         }
         for (var topic : new TreeMap<>(logs.topics()).values()) {

@@ -141,7 +141,7 @@ public final class ClusterRecovery {
     }
 
     /// The lost quorum may have committed later segments, which each leader must adopt. It may also
-    /// have used later generations.
+    /// have used later generations and written later claims.
     private TieredLogs recoverTieredLogs() {
         var logs = before.tieredLogs();
         for (var tiered : logs.topics().values()) {
@@ -154,7 +154,11 @@ public final class ClusterRecovery {
             logs = logs.with(adopting);
         }
         long generation = logs.state().getLastGeneration() + EPOCH_INCREMENT;
-        return logs.with(logs.state().toBuilder().setLastGeneration(generation).build());
+        var state = logs.state().toBuilder().setLastGeneration(generation);
+        if (before.supports(FeatureLevel.STORE_CLAIMS)) {
+            state.getStoreBuilder().setRecovered(true).clearMove();
+        }
+        return logs.with(state.build());
     }
 
     /// The lost quorum may have completed and deleted backups, and used later numbers.

@@ -102,6 +102,11 @@ public final class FeatureDecisions {
                         || TieredTopicTracker.enables(command))) {
             return levelTooLow("Tiered storage requires");
         }
+        if (command instanceof MetadataCommand.ChangeTiering(var change)
+                && change.hasStore()
+                && !image.supports(FeatureLevel.STORE_CLAIMS)) {
+            return levelTooLow("Claims in the object store require");
+        }
         if ((command instanceof MetadataCommand.ChangeBackups
                         || command instanceof MetadataCommand.LoadRestoredMetadata)
                 && !image.supports(FeatureLevel.BACKUPS)) {

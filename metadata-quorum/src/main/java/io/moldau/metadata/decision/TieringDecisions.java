@@ -26,6 +26,7 @@ public final class TieringDecisions {
             case SET_MARKER -> setMarker(change.getSetMarker(), image);
             case FORGET_PREFIX ->
                     done(with(image.tieredLogs().withoutPrefix(change.getForgetPrefix()), image));
+            case STORE -> StoreDecisions.decide(change.getStore(), image);
             case KIND_NOT_SET -> invalid("The command has no change.", image);
         };
     }

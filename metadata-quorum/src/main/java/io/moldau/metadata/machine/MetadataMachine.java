@@ -50,8 +50,8 @@ import io.moldau.metadata.decision.LeaderDecisions;
 import io.moldau.metadata.decision.NodeDecisions;
 import io.moldau.metadata.decision.ReassignmentDecisions;
 import io.moldau.metadata.decision.SecurityDecisions;
+import io.moldau.metadata.decision.StoreDecisions;
 import io.moldau.metadata.decision.TieredTopicTracker;
-import io.moldau.metadata.decision.TieringDecisions;
 import io.moldau.metadata.decision.TopicDecisions;
 import io.moldau.metadata.decision.TransactionDecisions;
 import io.moldau.metadata.decision.TrashDecisions;
@@ -117,9 +117,10 @@ public final class MetadataMachine {
                     TransactionDecisions.expireTransactionalIds(expire, image);
             case MetadataCommand.ImportFromKafka(var step) -> ImportDecisions.decide(step, image);
             case MetadataCommand.ShareCommand share -> ShareGroupDecisions.decide(share, image);
-            case MetadataCommand.ChangeTiering(var change) ->
-                    TieringDecisions.decide(change, image);
-            case MetadataCommand.ChangeBackups(var change) -> BackupDecisions.decide(change, image);
+            case MetadataCommand.ChangeTiering(var change) -> StoreDecisions.decide(change, image);
+            case MetadataCommand.ChangeBackups(var change) ->
+                    StoreDecisions.decide(
+                            change, image, () -> BackupDecisions.decide(change, image));
             case MetadataCommand.LoadRestoredMetadata load -> RestoreDecisions.load(load, image);
             case ChangeLink change -> LinkDecisions.decide(change, image);
             case MetadataCommand.ChangeBalancer change -> BalancerDecisions.decide(change, image);

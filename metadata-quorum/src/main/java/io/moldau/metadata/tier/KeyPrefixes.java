@@ -9,12 +9,16 @@ import java.util.regex.Pattern;
 ///
 /// ```
 /// <cluster id>/topics/<topic id>/<generation>/<partition>/    the segments of a partition
-/// <cluster id>/markers/<topic id>/<generation>/               the markers of the store
+/// <cluster id>/claims/                                        the proof of ownership
+/// <cluster id>/markers/<topic id>/<generation>/               the same, below feature level 12
 /// <cluster id>/backups/                                       the objects of backups
 /// ```
 public final class KeyPrefixes {
     private static final Pattern CLUSTER = Pattern.compile("[\\w=-]+");
     private static final Pattern ESCAPED = Pattern.compile("=([0-9a-f]{1,4})=");
+
+    /// Follows the prefix of a cluster.
+    public static final String MANIFESTS = "backups/manifests/";
 
     private KeyPrefixes() {}
 
@@ -38,6 +42,13 @@ public final class KeyPrefixes {
     /// @param prefix that of a topic or of markers
     public static long generationOf(String prefix) {
         return Long.parseLong(prefix.split("/", -1)[3]);
+    }
+
+    /// Returns true for a result of [#ofTopic].
+    public static boolean isOfTopicGeneration(String prefix, String clusterId) {
+        var topics = ofTopics(clusterId);
+        return prefix.startsWith(topics)
+                && prefix.substring(topics.length()).matches("[\\w-]+/[1-9]\\d{0,17}/");
     }
 
     public static boolean isOfMarkers(String prefix) {

@@ -3,6 +3,8 @@ package io.moldau.metadata.tier;
 import io.moldau.proto.tiering.CommitSegment;
 import io.moldau.proto.tiering.TieredLog;
 import io.moldau.proto.tiering.TieringState;
+import java.util.HashSet;
+import java.util.Set;
 import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
 import org.pcollections.HashTreePMap;
@@ -38,6 +40,14 @@ public record TieredLogs(PMap<Uuid, TieredTopic> topics, TieringState state) {
 
     public static long segmentCount(TieredLog log) {
         return log.hasOldest() ? log.getNextNumber() - log.getOldest().getNumber() : 0;
+    }
+
+    /// Returns the key prefixes of the tiered topics, and those that are being deleted.
+    public Set<String> prefixes(String clusterId) {
+        var prefixes = new HashSet<>(state.getDroppedPrefixesList());
+        topics.forEach((id, topic) ->
+                prefixes.add(KeyPrefixes.ofTopic(clusterId, id.toString(), topic.generation())));
+        return prefixes;
     }
 
     public TieredLogs with(TieredTopic topic) {

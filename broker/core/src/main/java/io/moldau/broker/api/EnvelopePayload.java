@@ -41,7 +41,11 @@ public record EnvelopePayload(@Nullable MessageLite request, @Nullable AclOperat
         var backup = parse(BackupCall.parser(), bytes);
         if (backup != null && backup.getKindCase() != BackupCall.KindCase.KIND_NOT_SET) {
             boolean isRead =
-                    backup.hasListAfter() || backup.hasDescribe() || backup.hasFindManifest();
+                    backup.hasListAfter()
+                            || backup.hasDescribe()
+                            || backup.hasFindManifest()
+                            || backup.getStore().hasDescribe()
+                            || backup.getStore().hasListStrays();
             return new EnvelopePayload(backup, isRead ? DESCRIBE : ALTER);
         }
         var balancer = parse(BalancerRequest.parser(), bytes);

@@ -23,6 +23,14 @@ public record RemoteStats(
     /// The [Failure#activity] of the reads for clients.
     public static final String READING = "read remote records";
 
+    /// The activities that fail in the wrong store, and while another cluster uses the same
+    /// objects.
+    public static final String FINDING = "find the cluster's object store";
+
+    public static final String OWNING = "prove that the cluster owns its objects";
+
+    public static final String CONFIRMING = "find an uploaded segment";
+
     /// @param lagBytes the closed segments that are not uploaded, like `lagSegments`
     /// @param behindMs for how long uploads have been due without reducing the lag below its lowest
     ///   value

@@ -12,6 +12,7 @@ import io.moldau.broker.storage.MovableLog;
 import io.moldau.broker.traffic.TopicTraffic;
 import io.moldau.log.AppendResult;
 import io.moldau.log.LogConfig;
+import io.moldau.log.LogTiering;
 import io.moldau.log.PartitionLog;
 import io.moldau.log.segment.CorruptLogException;
 import io.moldau.log.segment.LogCorruption;
@@ -50,6 +51,7 @@ public final class Partition implements MovableLog {
     private final LinkWriteCheck linkCheck;
     private final LeaderAppender appender;
     private final PartitionTier tier;
+    private final DeletionLimit deletionLimit;
     private final RecordDeleter recordDeleter;
     private final AppendsAwaitingLeadership awaitingLeadership;
     private List<Runnable> observers = List.of();
@@ -72,6 +74,7 @@ public final class Partition implements MovableLog {
         this.linkCheck = new LinkWriteCheck(context.name().topic(), replica, image);
         this.appender = new LeaderAppender(context, replica, transactionAppender, linkCheck);
         this.tier = new PartitionTier(replica, remoteLogs);
+        this.deletionLimit = new DeletionLimit(context, remoteLogs, this::onTierChanged);
         this.recordDeleter = new RecordDeleter(context, replica, linkCheck, tier, pendingCut);
         this.awaitingLeadership = new AppendsAwaitingLeadership(context, replica, this::notLeader);
     }
@@ -395,12 +398,17 @@ public final class Partition implements MovableLog {
                     long deletableEnd =
                             linkCheck.isCopy() && tier.state() == null
                                     ? 0
-                                    : tier.deletableEnd(open, highWatermark());
+                                    : Math.min(
+                                            highWatermark(),
+                                            deletionLimit.offset(tier.state(), open));
                     recordDeleter.followTieredStart();
+                    replica.followLeaderStart();
                     boolean deletedSegments =
                             mayRoll
                                     ? open.maintain(nowMs, deletableEnd)
                                     : open.applyRetention(nowMs, deletableEnd);
+                    deletionLimit.raiseTo(
+                            new LogTiering(open).localExpiredEnd(), tier.state(), open);
                     if (deletedSegments) {
                         replica.onLogStartAdvanced();
                     }
@@ -524,6 +532,13 @@ public final class Partition implements MovableLog {
         @Override
         public void onBytesSent(int bytes) {
             traffic.sentToFollower(bytes);
+        }
+
+        @Override
+        public long onLeaderStartAdvanced(long offset) {
+            var log = replica.logHandle().log();
+            deletionLimit.raiseTo(offset, tier.state(), log);
+            return Math.min(offset, deletionLimit.offset(tier.state(), log));
         }
 
         @Override

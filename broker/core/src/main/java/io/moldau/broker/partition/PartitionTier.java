@@ -70,15 +70,6 @@ public final class PartitionTier {
                 : log.epochOf(startOffset(log)).orElse(orElse);
     }
 
-    /// Returns the offset below which local segments may be deleted.
-    long deletableEnd(PartitionLog log, long highWatermark) {
-        var state = state();
-        // The settings may have arrived before the state.
-        return state == null
-                ? (log.config().tiered().enabled() ? 0 : highWatermark)
-                : Math.min(highWatermark, state.getEndOffset());
-    }
-
     /// Returns the state if the record at `offset` must be read from the store, otherwise null. The
     /// offset must not be below [#startOffset].
     public @Nullable TieredLog remoteAt(PartitionLog log, long offset) {

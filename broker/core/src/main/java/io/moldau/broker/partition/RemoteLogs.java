@@ -5,6 +5,7 @@ import io.moldau.log.TimestampOffset;
 import io.moldau.proto.tiering.TieredLog;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.common.TopicPartition;
 
 /// Access to the records that are in the object store. No method blocks. A future fails with the
 /// `ApiException` that a client is to receive. Thread-safe.
@@ -33,6 +34,10 @@ public interface RemoteLogs {
 
     /// Deletes the records below `offset`. Completes when the quorum has committed that.
     CompletableFuture<?> moveStart(TieredLog log, int leaderEpoch, long offset);
+
+    /// Looks for the objects with the records from `from` up to `to` in this node's store, and
+    /// returns the offset up to which it has found them. After a failure, the next call waits.
+    CompletableFuture<Long> confirm(TopicPartition name, TieredLog log, long from, long to);
 
     /// Counts a fetch that returned remote records.
     void onFetched(String topic, int bytes);

@@ -50,6 +50,7 @@ final class FollowerRole implements ReplicaRole, FollowerPartition {
     private int handle = NO_HANDLE;
     private long expectedOffset;
     private long leaderHighWatermark;
+    private long leaderStartOffset; // Committed, and 0 unless it is above this log's start.
     private long acknowledgedOffset = -1; // For the current handle.
     private boolean throttled;
     private boolean ended;
@@ -179,13 +180,12 @@ final class FollowerRole implements ReplicaRole, FollowerPartition {
         var state = accepted.getProducerState();
         if (!state.isEmpty() && !ended) {
             producerStateParts.add(state.asReadOnlyByteBuffer());
-            logHandle.runGuarded(
-                    () ->
-                            new LogTiering(logHandle.log())
-                                    .installProducerState(
-                                            accepted.getFromOffset(),
-                                            producerStateParts,
-                                            context.clock().wallMs()));
+            logHandle.runGuarded(() ->
+                    new LogTiering(logHandle.log())
+                            .installProducerState(
+                                    accepted.getFromOffset(),
+                                    producerStateParts,
+                                    context.clock().wallMs()));
         }
         producerStateParts.clear();
     }
@@ -279,7 +279,10 @@ final class FollowerRole implements ReplicaRole, FollowerPartition {
 
     private void perform(FollowerEffect effect) {
         switch (effect) {
-            case FollowerEffect.Open open -> open(open);
+            case FollowerEffect.Open open -> {
+                leaderStartOffset = 0;
+                open(open);
+            }
             case FollowerEffect.Append(var records) -> append(records);
             case FollowerEffect.TruncateTo(var offset)
                     when offset <= logHandle.log().logStartOffset() && hasCommittedFrom(offset) ->
@@ -307,7 +310,22 @@ final class FollowerRole implements ReplicaRole, FollowerPartition {
                 }
             }
             case FollowerEffect.HighWatermark(var offset) -> highWatermark.updateAsFollower(offset);
-            case FollowerEffect.LogStart(var offset) -> logHandle.log().advanceLogStart(offset);
+            case FollowerEffect.LogStart(var offset) -> advanceLogStart(offset);
+        }
+    }
+
+    private void advanceLogStart(long offset) {
+        long allowed = listener.onLeaderStartAdvanced(offset);
+        leaderStartOffset = allowed < offset ? offset : 0;
+        if (allowed > logHandle.log().logStartOffset()) {
+            logHandle.log().advanceLogStart(allowed);
+        }
+    }
+
+    void followLeaderStart() {
+        if (leaderStartOffset > 0 && !ended) {
+            advanceLogStart(Math.min(leaderStartOffset, logHandle.log().logEndOffset()));
+            logHandle.storeLogStart();
         }
     }
 
@@ -336,11 +354,15 @@ final class FollowerRole implements ReplicaRole, FollowerPartition {
     /// Sends the acknowledgement. A follower outside the ISR withholds it until its log start
     /// offset is durable. Otherwise it could join the ISR, become the leader and bring back deleted
     /// records.
+    ///
+    /// The quorum has the start offset of a tiered partition. So a follower that keeps records
+    /// which it has not found in its store reports the leader's offset, and can still join the ISR.
     private void acknowledge() {
         long start = logHandle.durableStartOffset();
         boolean inIsr = owner.view().image().isr().contains(context.nodeId());
         if (inIsr || start >= logHandle.logStartOffset()) {
-            stream.acknowledge(shard(), handle, acknowledgedOffset, start);
+            stream.acknowledge(
+                    shard(), handle, acknowledgedOffset, Math.max(start, leaderStartOffset));
         }
     }
 

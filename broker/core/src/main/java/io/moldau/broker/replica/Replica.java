@@ -62,6 +62,13 @@ public final class Replica {
         return roleManager.currentRole() instanceof FollowerRole;
     }
 
+    /// See [ReplicaListener#onLeaderStartAdvanced].
+    public void followLeaderStart() {
+        if (roleManager.currentRole() instanceof FollowerRole follower) {
+            follower.followLeaderStart();
+        }
+    }
+
     /// Returns the committed offsets that a follower lacks, as of the leader's last update;
     /// otherwise 0. The log must be open.
     public long followerLag() {

@@ -23,6 +23,10 @@ public interface ReplicaListener {
     /// Called when records were sent to a follower.
     void onBytesSent(int bytes);
 
+    /// Called when the leader's log starts after this follower's. Returns the offset up to which
+    /// this replica may delete its records now; [Replica#followLeaderStart()] asks again.
+    long onLeaderStartAdvanced(long offset);
+
     /// Called when the ISR is smaller than `min.insync.replicas`.
     void onUnderMinIsr();
 

@@ -4,6 +4,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import io.moldau.broker.api.EnvelopePayload;
 import io.moldau.broker.api.RequestContext;
 import io.moldau.broker.api.RequestFailure;
+import io.moldau.broker.audit.RequestDescriber.Pending;
 import io.moldau.metadata.ClusterImage;
 import io.moldau.proto.admin.PageRequest;
 import io.moldau.proto.backup.BackupCall;
@@ -15,6 +16,7 @@ import io.moldau.proto.balancer.BalancerResponse;
 import io.moldau.proto.link.LinkRequest;
 import io.moldau.proto.link.LinkResponse;
 import io.moldau.proto.link.LinkSettings;
+import io.moldau.proto.tiering.StoreCall;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -184,6 +186,7 @@ record EnvelopeEvents(Supplier<ClusterImage> image)
                     backup("DeleteBackup", event -> event.resource("BACKUP", call.getDelete()));
             case RESTORE ->
                     backup("RestoreTopicFromBackup", event -> restore(event, call.getRestore()));
+            case STORE -> describe(call.getStore());
             case LIST_AFTER, DESCRIBE, FIND_MANIFEST, KIND_NOT_SET -> null;
         };
     }
@@ -199,6 +202,29 @@ record EnvelopeEvents(Supplier<ClusterImage> image)
                 .with("source", showsUrl ? restore.getUrl() : null)
                 .with("untilMs", restore.getUntilMs() > 0 ? restore.getUntilMs() : null)
                 .validateOnly(restore.getDryRun());
+    }
+
+    private static @Nullable Pending<EnvelopeResponseData> describe(StoreCall call) {
+        return switch (call.getKindCase()) {
+            case TAKE_OVER ->
+                    backup(
+                            "TakeOverStore",
+                            event ->
+                                    event.resource("STORE", null)
+                                            .with("acceptLoss", call.getTakeOver().getAcceptLoss())
+                                            .validateOnly(call.getTakeOver().getDryRun()));
+            case MOVE ->
+                    backup(
+                            call.getMove() ? "MoveStore" : "CancelStoreMove",
+                            event -> event.resource("STORE", null));
+            case DELETE_STRAYS ->
+                    backup(
+                            "DeleteStrayObjects",
+                            event ->
+                                    event.resource("STORE", null)
+                                            .with("topicId", call.getDeleteStrays()));
+            case DESCRIBE, LIST_STRAYS, KIND_NOT_SET -> null;
+        };
     }
 
     private static Pending<EnvelopeResponseData> backup(

@@ -16,8 +16,8 @@ import io.moldau.broker.backup.work.BackupOptions;
 import io.moldau.broker.config.definition.BackupSettings;
 import io.moldau.broker.config.definition.TieringSettings;
 import io.moldau.broker.metrics.MetricSource;
-import io.moldau.broker.objectstore.ObjectStore;
 import io.moldau.broker.partition.ReplicaManager;
+import io.moldau.broker.tiering.owner.StoreOwner;
 import io.moldau.proto.backup.BackupCall;
 import java.security.SecureRandom;
 import java.util.List;
@@ -28,7 +28,11 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param isStartDeferred whether [ClusterRestore] starts the service
 record BackupSubsystem(
-        NodeContext node, BackupService service, BackupContext context, boolean isStartDeferred)
+        NodeContext node,
+        BackupService service,
+        BackupContext context,
+        @Nullable StoreOwner owner,
+        boolean isStartDeferred)
         implements Subsystem {
     private static final long TICK_MS = 50;
     private static final long COMMIT_TIMEOUT_MS = 30_000;
@@ -36,11 +40,11 @@ record BackupSubsystem(
     private static final int DOWNLOADS = 4;
     private static final int CONTROL_THREADS = 6;
 
-    /// @param store null if the node can only restore
+    /// @param owner null if the node can only restore
     static BackupSubsystem open(
             NodeContext node,
             ReplicaManager replicas,
-            @Nullable ObjectStore store,
+            @Nullable StoreOwner owner,
             OtherStores others) {
         var config = node.config();
         var settings = node.settings();
@@ -59,7 +63,8 @@ record BackupSubsystem(
                 new BackupContext(
                         replicas,
                         node.quorum(),
-                        store,
+                        owner == null ? null : owner.store(),
+                        owner,
                         others::at,
                         () -> KeyRing.read(BackupSetup.keyFile(config)),
                         overrides -> settings.current().topic(overrides),
@@ -70,7 +75,7 @@ record BackupSubsystem(
                         new SecureRandom()::nextLong);
         var service = node.components().add(new BackupService(context));
         node.quorum().onCut(service);
-        return new BackupSubsystem(node, service, context, node.expectsRestore());
+        return new BackupSubsystem(node, service, context, owner, node.expectsRestore());
     }
 
     @Override
@@ -86,6 +91,7 @@ record BackupSubsystem(
                 new BackupCalls(
                         service,
                         context,
+                        owner == null ? null : owner.operations(),
                         new TopicCreator(shared.metadata(), shared.settings(), shared.policies()),
                         node::isRestoring);
         return List.of(

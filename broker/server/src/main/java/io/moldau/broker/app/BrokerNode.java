@@ -220,7 +220,7 @@ public final class BrokerNode implements AutoCloseable {
                         BackupSubsystem.open(
                                 node,
                                 storage.replicaManager(),
-                                tiering == null ? null : tiering.store(),
+                                tiering == null ? null : tiering.owner(),
                                 others));
         return tiering == null ? null : tiering.status()::snapshot;
     }

@@ -2,6 +2,7 @@ package io.moldau.broker.app;
 
 import io.moldau.broker.app.backup.OtherStores;
 import io.moldau.broker.app.remote.CacheDirectory;
+import io.moldau.broker.app.remote.ObjectStoreSetup;
 import io.moldau.broker.app.remote.StartupProbe;
 import io.moldau.broker.app.remote.TieringMetrics;
 import io.moldau.broker.app.remote.TieringStatus;
@@ -10,13 +11,15 @@ import io.moldau.broker.config.definition.TieringSettings;
 import io.moldau.broker.disk.DataDir;
 import io.moldau.broker.disk.DiskSpaceLevel;
 import io.moldau.broker.metrics.MetricSource;
-import io.moldau.broker.objectstore.ObjectStore;
 import io.moldau.broker.objectstore.ObjectStores;
 import io.moldau.broker.objectstore.StoreConfig;
 import io.moldau.broker.objectstore.StoreStats;
 import io.moldau.broker.tiering.TieredStorage;
 import io.moldau.broker.tiering.TieringOptions;
 import io.moldau.broker.tiering.TieringWorkers;
+import io.moldau.broker.tiering.owner.NamedStore;
+import io.moldau.broker.tiering.owner.OwnerContext;
+import io.moldau.broker.tiering.owner.StoreOwner;
 import io.moldau.env.Disk;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -25,7 +28,7 @@ import java.util.function.LongSupplier;
 
 /// Tiered storage, on a broker that has `remote.storage.url`.
 record TieringSubsystem(
-        NodeContext node, TieredStorage tiering, ObjectStore store, TieringStatus status)
+        NodeContext node, TieredStorage tiering, StoreOwner owner, TieringStatus status)
         implements Subsystem {
     private static final long INDEX_CACHE_BYTES = 32L << 20;
     private static final long LOW_DISK_CACHE_BYTES = 32L << 20;
@@ -37,7 +40,8 @@ record TieringSubsystem(
             OtherStores others) {
         var config = node.config();
         var requests = new StoreStats();
-        var store = node.components().add(ObjectStores.open(storeConfig, requests));
+        var first = open(node, storeConfig, requests);
+        var next = ObjectStoreSetup.nextStoreConfig(config).map(each -> open(node, each, requests));
         var workers =
                 new TieringWorkers(
                         node.storePool(
@@ -68,6 +72,16 @@ record TieringSubsystem(
                         config.getInt(TieringSettings.COPIER_THREADS),
                         () -> node.settings().current().getLong(TieringSettings.COPY_RATE),
                         () -> node.settings().current().getLong(TieringSettings.FETCH_RATE));
+        var owner =
+                new StoreOwner(
+                        new OwnerContext(
+                                node.nodeId(),
+                                node.quorum(),
+                                first,
+                                next.orElse(null),
+                                options,
+                                workers));
+        var store = owner.store();
         var tiering =
                 node.components()
                         .add(
@@ -76,6 +90,7 @@ record TieringSubsystem(
                                         node.quorum(),
                                         new InheritingStore(
                                                 store, node.quorum()::image, others::at),
+                                        owner,
                                         options,
                                         workers));
         var probe =
@@ -89,7 +104,14 @@ record TieringSubsystem(
                                         node.nodeId(),
                                         node.clock()));
         return new TieringSubsystem(
-                node, tiering, store, new TieringStatus(tiering, requests, probe, node.clock()));
+                node, tiering, owner, new TieringStatus(tiering, requests, probe, node.clock()));
+    }
+
+    private static NamedStore open(NodeContext node, StoreConfig config, StoreStats requests) {
+        return new NamedStore(
+                config.toString(),
+                config.location(),
+                node.components().add(ObjectStores.open(config, requests)));
     }
 
     /// The cache leaves the space of a data directory that is nearly full to the producers. It is

@@ -25,7 +25,7 @@ final class CancelCommand extends ClusterBackupCommand {
     private @Nullable Work work;
 
     @Override
-    void run(BackupClient client) throws InterruptedException {
+    protected void run(BackupClient client) throws InterruptedException {
         var kind =
                 switch (work) {
                     case null -> Cancellation.CANCEL_ANY;

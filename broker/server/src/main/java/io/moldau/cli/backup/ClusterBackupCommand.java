@@ -8,17 +8,18 @@ import io.moldau.cli.common.ProgressLine;
 import java.time.Duration;
 import picocli.CommandLine.Mixin;
 
-/// A command that changes the backups of a running cluster, and may wait for the result.
-abstract class ClusterBackupCommand extends FormattedCommand {
-    static final Duration POLL_INTERVAL = Duration.ofMillis(100);
+/// A command that changes the backups or the store of a running cluster, and may wait for the
+/// result.
+public abstract class ClusterBackupCommand extends FormattedCommand {
+    protected static final Duration POLL_INTERVAL = Duration.ofMillis(100);
 
     @Mixin private ClientOptions connection;
 
-    interface Wait<T> {
+    protected interface Wait<T> {
         T run(ProgressLine progress) throws InterruptedException;
     }
 
-    abstract void run(BackupClient client) throws InterruptedException;
+    protected abstract void run(BackupClient client) throws InterruptedException;
 
     @Override
     protected final int run() throws InterruptedException {
@@ -29,7 +30,7 @@ abstract class ClusterBackupCommand extends FormattedCommand {
     }
 
     /// @param onSignal is printed if Ctrl-C ends the wait
-    final <T> T await(String onSignal, Wait<T> wait) throws InterruptedException {
+    protected final <T> T await(String onSignal, Wait<T> wait) throws InterruptedException {
         var progress = new ProgressLine(asJson() ? session().withoutTerminal() : session());
         var hook =
                 new Thread(

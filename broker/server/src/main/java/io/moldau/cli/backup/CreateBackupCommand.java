@@ -36,7 +36,7 @@ final class CreateBackupCommand extends ClusterBackupCommand {
     private boolean noWait;
 
     @Override
-    void run(BackupClient client) throws InterruptedException {
+    protected void run(BackupClient client) throws InterruptedException {
         long requestId = request(client);
         if (noWait) {
             if (asJson()) {

@@ -22,7 +22,7 @@ final class DeleteBackupCommand extends ClusterBackupCommand {
     private String id;
 
     @Override
-    void run(BackupClient client) throws InterruptedException {
+    protected void run(BackupClient client) throws InterruptedException {
         long delayMs = client.send(BackupCall.newBuilder().setDelete(id)).getReclaimDelayMs();
         if (!await("The deletion continues.", progress -> awaitUnlisted(client, progress))) {
             throw CliException.failure(

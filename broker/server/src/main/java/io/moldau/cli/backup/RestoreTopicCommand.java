@@ -53,7 +53,7 @@ final class RestoreTopicCommand extends ClusterBackupCommand {
     @Mixin private SourceSelection source;
 
     @Override
-    void run(BackupClient client) throws InterruptedException {
+    protected void run(BackupClient client) throws InterruptedException {
         var request =
                 TopicRestore.newBuilder()
                         .setTopic(topic)

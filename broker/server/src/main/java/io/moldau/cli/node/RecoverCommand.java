@@ -6,14 +6,12 @@ import io.moldau.broker.app.remote.ObjectStoreSetup;
 import io.moldau.broker.config.BrokerConfig;
 import io.moldau.broker.config.InvalidSettingException;
 import io.moldau.cli.common.CliException;
+import io.moldau.cli.common.Confirmation;
 import io.moldau.cli.common.ExitStatus;
 import io.moldau.cli.common.FormattedCommand;
 import io.moldau.metadata.decision.FeatureLevelException;
-import java.io.BufferedReader;
 import java.io.IOException;
-import java.io.InputStreamReader;
 import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Set;
@@ -128,7 +126,7 @@ public final class RecoverCommand extends FormattedCommand {
     /// Shows the consequences, and returns false in a dry run.
     ///
     /// @throws CliException if the operator does not confirm
-    private boolean isConfirmed(String consequences) throws IOException {
+    private boolean isConfirmed(String consequences) {
         boolean asks = !dryRun && !yes;
         if (!asJson()) {
             session().out().print(consequences + "\n");
@@ -137,16 +135,7 @@ public final class RecoverCommand extends FormattedCommand {
             session().err().print(consequences + "\n");
         }
         if (asks) {
-            session().err().print("Type %s to continue: ".formatted(CONFIRMATION));
-            session().err().flush();
-            var answer =
-                    new BufferedReader(
-                                    new InputStreamReader(session().in(), StandardCharsets.UTF_8))
-                            .readLine();
-            if (answer == null || !answer.strip().equals(CONFIRMATION)) {
-                throw CliException.failure(
-                        "Not confirmed, so nothing was changed. In a script, use --yes.");
-            }
+            Confirmation.require(session(), CONFIRMATION);
         }
         return !dryRun;
     }

@@ -6,8 +6,15 @@ import picocli.CommandLine.Command;
 @Command(
         name = "remote",
         description = {
-            "List and download the partitions in the object store of tiered storage.",
-            "No cluster needs to run, and the store is not changed."
+            "Inspect, move and take over the object store of tiered storage and backups.",
+            "For list and download, no cluster needs to run, and the store is not changed."
         },
-        subcommands = {ListRemoteCommand.class, DownloadCommand.class})
+        subcommands = {
+            ListRemoteCommand.class,
+            DownloadCommand.class,
+            StoreStatusCommand.class,
+            MoveStoreCommand.class,
+            TakeOverCommand.class,
+            StraysCommand.class
+        })
 public final class RemoteCommand extends CommandGroup {}

@@ -117,7 +117,8 @@ class TieredOperationsTest {
                         "remote +0-30 .*3 segments in the object store; the oldest: deleted in .*retention.ms is");
         assertThat(get("/api/v1/topics/orders")).containsPattern("\"remoteBytes\":300\\d{4}");
         assertThat(get("/api/v1/store/requests"))
-                .containsPattern("\"put\",\"requests\":5,\"errors\":0");
+                .as("the probe, three segments and at least one claim")
+                .containsPattern("\"put\",\"requests\":([5-9]|\\d\\d),\"errors\":0");
         assertThat(get("/metrics"))
                 .containsPattern("remotelogmetadatacount\\{topic=\"orders\"} 3")
                 .containsPattern("remotefetchbytes_total\\{topic=\"orders\"} 300\\d{4}");

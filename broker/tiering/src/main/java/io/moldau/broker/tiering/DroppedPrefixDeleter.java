@@ -37,7 +37,7 @@ final class DroppedPrefixDeleter {
             deletion.clearFailure();
             return;
         }
-        if (!deletion.isReady() || (!state.getMarker().isEmpty() && !context.marker().isFound())) {
+        if (!deletion.isReady() || !context.access().mayDelete()) {
             return;
         }
         emptiedAtMs.keySet().retainAll(Set.copyOf(state.getDroppedPrefixesList()));
@@ -62,16 +62,13 @@ final class DroppedPrefixDeleter {
 
     private CompletableFuture<?> delete(String prefix, boolean isLastPass) {
         return Activity.call(context.workers().maintenance(), () -> deleteAll(prefix))
-                .thenCompose(
-                        count -> {
-                            emptiedAtMs.put(prefix, context.clock().monotonicMs());
-                            return isLastPass && count == 0
-                                    ? context.commands()
-                                            .submit(
-                                                    TieringChange.newBuilder()
-                                                            .setForgetPrefix(prefix))
-                                    : CompletableFuture.completedFuture(null);
-                        });
+                .thenCompose(count -> {
+                    emptiedAtMs.put(prefix, context.clock().monotonicMs());
+                    return isLastPass && count == 0
+                            ? context.commands()
+                                    .submit(TieringChange.newBuilder().setForgetPrefix(prefix))
+                            : CompletableFuture.completedFuture(null);
+                });
     }
 
     private long deleteAll(String prefix) throws IOException {

@@ -14,7 +14,7 @@ import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 
 /// Submits the commands of tiered storage. A rejection fails the future with an `ApiException`.
-record LogCommands(MetadataStore metadata, SegmentReader reader) {
+public record LogCommands(MetadataStore metadata, SegmentReader reader) {
     CompletableFuture<Outcome> submit(TieredLog log, int leaderEpoch, LogChange.Builder change) {
         return submit(
                 TieringChange.newBuilder()
@@ -26,14 +26,18 @@ record LogCommands(MetadataStore metadata, SegmentReader reader) {
     }
 
     CompletableFuture<Outcome> submit(TieringChange.Builder change) {
+        return submit(metadata, change);
+    }
+
+    public static CompletableFuture<Outcome> submit(
+            MetadataStore metadata, TieringChange.Builder change) {
         return metadata.submit(new ChangeTiering(change.build()))
-                .thenApply(
-                        outcome -> {
-                            if (outcome instanceof Outcome.Rejected(var error, var message)) {
-                                throw error.exception(message);
-                            }
-                            return outcome;
-                        });
+                .thenApply(outcome -> {
+                    if (outcome instanceof Outcome.Rejected(var error, var message)) {
+                        throw error.exception(message);
+                    }
+                    return outcome;
+                });
     }
 
     /// Returns the change that moves the start offset. Blocks unless `offset` is at least the log's

@@ -4,6 +4,8 @@ import io.moldau.broker.objectstore.StoredObject;
 import io.moldau.broker.tiering.format.ObjectDamage;
 import io.moldau.broker.tiering.format.SegmentKey;
 import io.moldau.broker.tiering.format.SegmentReader;
+import io.moldau.metadata.ClusterImage;
+import io.moldau.metadata.StoreClaims;
 import io.moldau.metadata.backup.Backups;
 import java.io.IOException;
 import java.util.concurrent.atomic.LongAdder;
@@ -18,15 +20,18 @@ final class ObjectSweep {
     private final SegmentReader reader;
     private final Leadership leadership;
     private final Backups backups;
+    private final Backups foreign;
     private final LongAdder deletions;
     private final BatchedDeletion batch;
 
     /// The last object that was kept.
     private @Nullable Listed previous;
 
-    /// @param backups at least as new as `leadership`
-    ObjectSweep(SegmentReader reader, Leadership leadership, Backups backups, LongAdder deletions) {
-        this.backups = backups;
+    /// @param image at least as new as `leadership`
+    ObjectSweep(
+            SegmentReader reader, Leadership leadership, ClusterImage image, LongAdder deletions) {
+        this.backups = image.backups();
+        this.foreign = new StoreClaims(image).foreignBackups();
         this.reader = reader;
         this.leadership = leadership;
         this.deletions = deletions;
@@ -43,7 +48,9 @@ final class ObjectSweep {
                         if (!backups.pins(leadership.log(), key.startOffset(), key.endOffset())) {
                             delete(object);
                         }
-                    } else if (whole) {
+                    } else if (whole
+                            && !foreign.pins(
+                                    leadership.log(), key.startOffset(), key.endOffset())) {
                         check(new Listed(key, object));
                     }
                     return !whole && key.startOffset() >= startOffset;

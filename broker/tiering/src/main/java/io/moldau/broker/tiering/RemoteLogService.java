@@ -12,10 +12,12 @@ import io.moldau.log.EpochEnd;
 import io.moldau.log.TimestampOffset;
 import io.moldau.metadata.Outcome;
 import io.moldau.proto.tiering.TieredLog;
+import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.errors.InvalidUpdateVersionException;
@@ -30,12 +32,14 @@ final class RemoteLogService implements RemoteLogs {
     private final TieringContext context;
     private final ChunkReader chunks;
     private final StoreCalls calls;
+    private final SegmentConfirmations confirmations;
     private final Queue<Deadline> deadlines = new ConcurrentLinkedQueue<>();
 
     RemoteLogService(TieringContext context, ChunkReader chunks, StoreCalls calls) {
         this.context = context;
         this.chunks = chunks;
         this.calls = calls;
+        this.confirmations = new SegmentConfirmations(context);
     }
 
     @Override
@@ -53,6 +57,15 @@ final class RemoteLogService implements RemoteLogs {
     public CompletableFuture<Optional<TimestampOffset>> maxTimestamp(
             TieredLog log, long timestampMsMin, long endOffset) {
         return lookUp(() -> search(log, endOffset).largest(timestampMsMin));
+    }
+
+    @Override
+    public CompletableFuture<Long> confirm(TopicPartition name, TieredLog log, long from, long to) {
+        return confirmations.confirm(name, log, from, to);
+    }
+
+    List<TieringFailure> failures() {
+        return confirmations.failures();
     }
 
     @Override
@@ -75,29 +88,24 @@ final class RemoteLogService implements RemoteLogs {
 
     @Override
     public CompletableFuture<Long> timestampNear(TieredLog log, long offset) {
-        return calls.run(
-                () ->
-                        ChunkLocation.find(context.reader(), log, offset)
-                                .chunk()
-                                .getFirstTimestampMs());
+        return calls.run(() ->
+                ChunkLocation.find(context.reader(), log, offset).chunk().getFirstTimestampMs());
     }
 
     @Override
     public CompletableFuture<EpochEnd> endOffsetFor(TieredLog log, int epoch) {
-        return lookUp(
-                () -> {
-                    int found = epoch;
-                    for (var next :
-                            SegmentHistory.epochsFrom(
-                                    context.reader().epochs(log), log.getStartOffset())) {
-                        if (next.getEpoch() > epoch) {
-                            return new EpochEnd(
-                                    found, Math.max(log.getStartOffset(), next.getStartOffset()));
-                        }
-                        found = next.getEpoch();
-                    }
-                    return new EpochEnd(found, log.getEndOffset());
-                });
+        return lookUp(() -> {
+            int found = epoch;
+            for (var next :
+                    SegmentHistory.epochsFrom(context.reader().epochs(log), log.getStartOffset())) {
+                if (next.getEpoch() > epoch) {
+                    return new EpochEnd(
+                            found, Math.max(log.getStartOffset(), next.getStartOffset()));
+                }
+                found = next.getEpoch();
+            }
+            return new EpochEnd(found, log.getEndOffset());
+        });
     }
 
     @Override
@@ -108,33 +116,29 @@ final class RemoteLogService implements RemoteLogs {
                         ? CompletableFuture.completedFuture(LogCommands.dropUpTo(offset))
                         : lookUp(() -> commands.moveStart(log, offset));
         return change.thenCompose(move -> commands.submit(log, leaderEpoch, move))
-                .exceptionallyCompose(
-                        failure -> {
-                            var cause = FailureCauses.unwrap(failure);
-                            var current =
-                                    commands.metadata()
-                                            .image()
-                                            .tieredLogs()
-                                            .log(
-                                                    Uuid.fromString(log.getTopicId()),
-                                                    log.getPartition());
-                            boolean hasAdvanced =
-                                    current != null
-                                            && current.getGeneration() == log.getGeneration()
-                                            && current.getEndOffset() > log.getEndOffset();
-                            if (cause instanceof InvalidUpdateVersionException && hasAdvanced) {
-                                return moveStart(current, leaderEpoch, offset);
-                            }
-                            // Clients retry after these errors.
-                            return CompletableFuture.failedFuture(
-                                    cause instanceof KafkaStorageException
-                                                    || cause instanceof TimeoutException
-                                            ? cause
-                                            : cause instanceof ApiException
-                                                    ? new NotLeaderOrFollowerException(
-                                                            cause.getMessage())
-                                                    : new TimeoutException(cause.getMessage()));
-                        });
+                .exceptionallyCompose(failure -> {
+                    var cause = FailureCauses.unwrap(failure);
+                    var current =
+                            commands.metadata()
+                                    .image()
+                                    .tieredLogs()
+                                    .log(Uuid.fromString(log.getTopicId()), log.getPartition());
+                    boolean hasAdvanced =
+                            current != null
+                                    && current.getGeneration() == log.getGeneration()
+                                    && current.getEndOffset() > log.getEndOffset();
+                    if (cause instanceof InvalidUpdateVersionException && hasAdvanced) {
+                        return moveStart(current, leaderEpoch, offset);
+                    }
+                    // Clients retry after these errors.
+                    return CompletableFuture.failedFuture(
+                            cause instanceof KafkaStorageException
+                                            || cause instanceof TimeoutException
+                                    ? cause
+                                    : cause instanceof ApiException
+                                            ? new NotLeaderOrFollowerException(cause.getMessage())
+                                            : new TimeoutException(cause.getMessage()));
+                });
     }
 
     private <T> CompletableFuture<T> lookUp(StoreCalls.Call<T> call) {
@@ -157,5 +161,6 @@ final class RemoteLogService implements RemoteLogs {
         }
         deadlines.removeIf(deadline -> deadline.lookup().isDone());
         chunks.tick();
+        confirmations.tick();
     }
 }

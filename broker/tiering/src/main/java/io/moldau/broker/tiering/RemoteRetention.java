@@ -30,6 +30,10 @@ final class RemoteRetention {
     void step(Leadership leadership, PartitionLog local) {
         var log = leadership.log();
         var policy = local.config().retention();
+        if (!log.hasOldest() && local.logStartOffset() > log.getStartOffset()) {
+            // Records were deleted before the topic was tiered. Followers now wait for the quorum.
+            dropUpTo(leadership, local.logStartOffset());
+        }
         if (partition.isLinkCopy() || policy.equals(RetentionPolicy.NONE)) {
             search.clearFailure();
             return;

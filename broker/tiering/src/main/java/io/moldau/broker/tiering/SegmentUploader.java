@@ -3,7 +3,10 @@ package io.moldau.broker.tiering;
 import io.moldau.broker.partition.Partition;
 import io.moldau.broker.tiering.format.InvalidRecordsException;
 import io.moldau.log.PartitionLog;
+import io.moldau.metadata.tier.KeyPrefixes;
+import io.moldau.proto.tiering.StoreChange;
 import io.moldau.proto.tiering.TieredLog;
+import io.moldau.proto.tiering.TieringChange;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -93,18 +96,36 @@ final class SegmentUploader implements UploadPipeline.Listener {
             var reader = context.reader();
             var _ =
                     Activity.call(
-                            context.workers().maintenance(),
-                            () -> {
-                                reader.list(
-                                        log,
-                                        (key, object) -> {
-                                            if (key.nonce() == nonce) {
-                                                reader.store().delete(object.key());
-                                            }
-                                            return false;
-                                        });
-                                return true;
-                            });
+                                    context.workers().maintenance(),
+                                    () -> {
+                                        reader.list(
+                                                log,
+                                                (key, object) -> {
+                                                    if (key.nonce() == nonce) {
+                                                        reader.store().delete(object.key());
+                                                    }
+                                                    return false;
+                                                });
+                                        return true;
+                                    })
+                            // The cluster may have released the store. It claims it again for a
+                            // dropped prefix.
+                            .exceptionallyCompose(_ ->
+                                    context.commands()
+                                            .submit(
+                                                    TieringChange.newBuilder()
+                                                            .setStore(
+                                                                    StoreChange.newBuilder()
+                                                                            .setDropPrefix(
+                                                                                    KeyPrefixes
+                                                                                            .ofTopic(
+                                                                                                    image
+                                                                                                            .clusterId(),
+                                                                                                    log
+                                                                                                            .getTopicId(),
+                                                                                                    log
+                                                                                                            .getGeneration()))))
+                                            .thenApply(_ -> true));
         }
     }
 

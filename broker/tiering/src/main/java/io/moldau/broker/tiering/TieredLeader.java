@@ -89,7 +89,7 @@ final class TieredLeader {
     }
 
     private void adopt(Leadership leadership) {
-        if (context.marker().isFound()) {
+        if (context.access().isFound()) {
             adoption.start(
                     () ->
                             Activity.call(
@@ -110,11 +110,11 @@ final class TieredLeader {
         boolean hasDeleted =
                 log.getDeletedOffset() < log.getStartOffset() && log.getNextNumber() > 0;
         boolean sweeps = nowMs() >= sweepDueMs;
-        var backups = context.commands().metadata().image().backups();
+        var image = context.commands().metadata().image();
         if ((!hasDeleted && !sweeps)
-                || backups.suspendsDeletion()
+                || image.backups().suspendsDeletion()
                 || !deletion.isReady()
-                || !context.marker().isFound()) {
+                || !context.access().mayDelete()) {
             return;
         }
         long intervalMs = context.options().sweepIntervalMs();
@@ -128,7 +128,7 @@ final class TieredLeader {
                                             new ObjectSweep(
                                                             context.reader(),
                                                             leadership,
-                                                            backups,
+                                                            image,
                                                             stats.deletions())
                                                     .run(sweeps);
                                             return LogChange.newBuilder()

@@ -18,7 +18,6 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
@@ -41,6 +40,7 @@ public final class TieredStorage implements AutoCloseable {
             ReplicaManager replicas,
             MetadataStore metadata,
             ObjectStore store,
+            StoreAccess access,
             TieringOptions options,
             TieringWorkers workers) {
         var clock = workers.clock();
@@ -59,7 +59,7 @@ public final class TieredStorage implements AutoCloseable {
                         workers,
                         new SegmentWriter(reader, buffers, options.objectBytes()),
                         commands,
-                        new StoreMarker(store, commands, workers),
+                        access,
                         new UploadSlots(
                                 options.concurrentUploads(),
                                 replicas.logManager().directories().size(),
@@ -114,7 +114,7 @@ public final class TieredStorage implements AutoCloseable {
         }
         var image = replicas.image();
         context.stats().topics().keySet().removeIf(topic -> image.topic(topic) == null);
-        context.marker().tick();
+        context.access().tick();
         context.slots().grant();
         service.tick();
         deleter.tick();
@@ -151,10 +151,12 @@ public final class TieredStorage implements AutoCloseable {
                 leaders.stream()
                         .flatMap(each -> each.byPartition.values().stream())
                         .flatMap(TieredLeader::failures);
-        return Stream.concat(
-                        Stream.of(context.marker().failure(), deleter.failure())
-                                .filter(Objects::nonNull),
-                        ofPartitions)
+        return Stream.of(
+                        context.access().failures(),
+                        Stream.ofNullable(deleter.failure()),
+                        ofPartitions,
+                        service.failures().stream())
+                .flatMap(each -> each)
                 .toList();
     }
 

@@ -10,7 +10,7 @@ record TieringContext(
         TieringWorkers workers,
         SegmentWriter writer,
         LogCommands commands,
-        StoreMarker marker,
+        StoreAccess access,
         UploadSlots slots,
         TieringStats stats) {
     Clock clock() {

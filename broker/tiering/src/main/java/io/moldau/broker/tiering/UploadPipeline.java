@@ -87,7 +87,7 @@ final class UploadPipeline {
     }
 
     private boolean isDueAfter(TieredLog log, PartitionLog local) {
-        return context.marker().isFound() && sources.isDue(log, local, firstCommit.endOffset());
+        return context.access().mayWrite() && sources.isDue(log, local, firstCommit.endOffset());
     }
 
     /// Uploads until nothing is due or an upload fails, and completes when none is in flight.
@@ -159,7 +159,7 @@ final class UploadPipeline {
 
     private void onSlot(UploadSlots.Slot slot) {
         Optional<UploadSources.Next> next = Optional.empty();
-        if (failure == null && followsMetadata() && context.marker().isFound()) {
+        if (failure == null && followsMetadata() && context.access().mayWrite()) {
             next =
                     partition.query(
                             local ->

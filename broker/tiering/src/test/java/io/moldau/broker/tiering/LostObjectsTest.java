@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.moldau.broker.tiering.format.LogDiscovery;
 import io.moldau.broker.tiering.format.SegmentHistory;
 import io.moldau.broker.tiering.format.SegmentReader;
-import io.moldau.metadata.backup.Backups;
+import io.moldau.metadata.machine.MetadataState;
 import io.moldau.proto.tiering.RemoteSegment;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -141,7 +141,7 @@ class LostObjectsTest {
         new ObjectSweep(
                         fixture.reader(),
                         new Leadership(fixture.log(), 1),
-                        Backups.EMPTY,
+                        new MetadataState().image(),
                         new LongAdder())
                 .run(true);
 
@@ -197,7 +197,7 @@ class LostObjectsTest {
         new ObjectSweep(
                         fixture.reader(),
                         new Leadership(fixture.log(), 0),
-                        Backups.EMPTY,
+                        new MetadataState().image(),
                         new LongAdder())
                 .run(false);
 

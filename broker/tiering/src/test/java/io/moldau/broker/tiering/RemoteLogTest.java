@@ -12,7 +12,7 @@ import io.moldau.broker.tiering.offline.LogDownload;
 import io.moldau.broker.tiering.offline.OffsetRange;
 import io.moldau.broker.tiering.offline.StoredLog;
 import io.moldau.log.TimestampOffset;
-import io.moldau.metadata.backup.Backups;
+import io.moldau.metadata.machine.MetadataState;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -110,7 +110,12 @@ class RemoteLogTest {
         var log = fixture.log();
         var reader = fixture.reader();
 
-        new ObjectSweep(reader, new Leadership(log, 1), Backups.EMPTY, new LongAdder()).run(true);
+        new ObjectSweep(
+                        reader,
+                        new Leadership(log, 1),
+                        new MetadataState().image(),
+                        new LongAdder())
+                .run(true);
 
         assertThat(fixture.store.objects.keySet())
                 .containsExactlyElementsOf(
@@ -131,7 +136,11 @@ class RemoteLogTest {
         fixture.upload(List.of(5L, 6L), 0, _ -> {});
         fixture.upload(List.of(5L, 6L), 1, _ -> {});
 
-        new ObjectSweep(fixture.reader(), new Leadership(old, 0), Backups.EMPTY, new LongAdder())
+        new ObjectSweep(
+                        fixture.reader(),
+                        new Leadership(old, 0),
+                        new MetadataState().image(),
+                        new LongAdder())
                 .run(true);
 
         assertThat(fixture.store.objects).hasSize(4);

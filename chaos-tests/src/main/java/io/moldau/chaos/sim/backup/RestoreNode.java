@@ -13,6 +13,9 @@ import io.moldau.broker.storage.AssignedReplicas;
 import io.moldau.broker.storage.LogManager;
 import io.moldau.broker.tiering.TieredStorage;
 import io.moldau.broker.tiering.TieringWorkers;
+import io.moldau.broker.tiering.owner.NamedStore;
+import io.moldau.broker.tiering.owner.OwnerContext;
+import io.moldau.broker.tiering.owner.StoreOwner;
 import io.moldau.chaos.sim.cluster.BackupHost;
 import io.moldau.chaos.sim.cluster.ShardDriver;
 import io.moldau.chaos.sim.cluster.SimBackupService;
@@ -135,32 +138,14 @@ final class RestoreNode implements BackupHost {
                         topic -> disk.logConfig(settings.logConfig(topic)),
                         (topic, image) -> context.hooks().minIsr(topic, image, settings));
         replicas.start(image());
-        if (shared.own() != null) {
-            new TieredStorage(
-                            replicas,
-                            new SimMetadataStore(
-                                    this::image,
-                                    this::offsets,
-                                    this::catchUp,
-                                    this::submitInOrder,
-                                    this::drive),
-                            new InheritingStore(shared.own(), this::image, _ -> shared.source()),
-                            TieringScenario.options(context.scenario()),
-                            new TieringWorkers(
-                                    executor,
-                                    executor,
-                                    executor,
-                                    clock,
-                                    disk.visibleDisk(),
-                                    shared.random()::next))
-                    .start();
-        }
+        var owner = shared.own() == null ? null : startTiering(replicas, executor);
         var backups =
                 new SimBackupService(
                                 this, context, shared.faults(), shared.source(), shared.random())
                         .open(
                                 replicas,
                                 shared.own(),
+                                owner,
                                 overrides -> disk.logConfig(settings.current().topic(overrides)));
         backups.start();
         return new Broker(
@@ -168,6 +153,37 @@ final class RestoreNode implements BackupHost {
                 replicas,
                 new ShardDriver(this, context.scheduler(), shards, () -> {}),
                 backups);
+    }
+
+    private StoreOwner startTiering(ReplicaManager replicas, Executor executor) {
+        var metadata =
+                new SimMetadataStore(
+                        this::image,
+                        this::offsets,
+                        this::catchUp,
+                        this::submitInOrder,
+                        this::drive);
+        var options = TieringScenario.options(context.scenario());
+        var workers =
+                new TieringWorkers(
+                        executor,
+                        executor,
+                        executor,
+                        ShardDriver.clockOf(this),
+                        disk.visibleDisk(),
+                        shared.random()::next);
+        var owner =
+                new StoreOwner(
+                        new OwnerContext(
+                                id,
+                                metadata,
+                                new NamedStore("sim", "sim", shared.own()),
+                                null,
+                                options,
+                                workers));
+        var store = new InheritingStore(owner.store(), this::image, _ -> shared.source());
+        new TieredStorage(replicas, metadata, store, owner, options, workers).start();
+        return owner;
     }
 
     /// Returns null while the node is down.

@@ -9,6 +9,7 @@ import io.moldau.broker.objectstore.ObjectPage;
 import io.moldau.broker.objectstore.ObjectStore;
 import io.moldau.broker.objectstore.StoreException;
 import io.moldau.broker.partition.ReplicaManager;
+import io.moldau.broker.tiering.owner.StoreOwner;
 import io.moldau.broker.tiering.read.StoreCalls;
 import io.moldau.chaos.sim.tier.SimObjectStore;
 import io.moldau.chaos.sim.world.BackupScenario;
@@ -56,10 +57,12 @@ public final class SimBackupService {
     }
 
     /// @param own the cluster's own store, or null
+    /// @param owner has the same store; null if `own` is
     /// @param logConfigs returns the settings of a topic with these overrides
     public BackupService open(
             ReplicaManager replicas,
             @Nullable SimObjectStore own,
+            @Nullable StoreOwner owner,
             Function<Map<String, String>, LogConfig> logConfigs) {
         var hooks = context.hooks();
         return new BackupService(
@@ -71,8 +74,9 @@ public final class SimBackupService {
                                 node::catchUp,
                                 this::submit,
                                 node::drive),
-                        own == null ? null : hooks.backupStore(new Store(own, true)),
-                        _ -> new Store(source, false),
+                        own == null ? null : hooks.backupStore(new Store(own, owner.store())),
+                        owner,
+                        _ -> new Store(source, null),
                         BackupScenario::keys,
                         logConfigs,
                         BackupScenario.options(context),
@@ -137,12 +141,15 @@ public final class SimBackupService {
     }
 
     private final class Store implements ObjectStore {
-        private final SimObjectStore store;
+        private final SimObjectStore server;
+        private final ObjectStore store;
         private final boolean isOwn;
 
-        Store(SimObjectStore store, boolean isOwn) {
-            this.store = store;
-            this.isOwn = isOwn;
+        /// @param owned the cluster's way to the server; null for the source of a restore
+        Store(SimObjectStore server, @Nullable ObjectStore owned) {
+            this.server = server;
+            this.store = owned == null ? server : owned;
+            this.isOwn = owned != null;
         }
 
         private <T> T request(Optional<BackupStep> step, StoreCalls.Call<T> call)
@@ -151,7 +158,7 @@ public final class SimBackupService {
             isKilled =
                     fault == StepFaults.Fault.KILL_BEFORE || fault == StepFaults.Fault.KILL_AFTER;
             if (fault == StepFaults.Fault.STORE_FAILURE) {
-                store.failNextRequest();
+                server.failNextRequest();
             }
             try {
                 var result = fault == StepFaults.Fault.KILL_BEFORE ? null : call.call();

@@ -23,6 +23,7 @@ import io.moldau.broker.replication.stream.StreamListener;
 import io.moldau.broker.shard.Shards;
 import io.moldau.broker.storage.LogManager;
 import io.moldau.broker.tiering.TieredStorage;
+import io.moldau.broker.tiering.owner.StoreOwner;
 import io.moldau.broker.txn.TransactionLimits;
 import io.moldau.chaos.sim.controller.SimBalancer;
 import io.moldau.chaos.sim.world.SimContext;
@@ -110,11 +111,12 @@ public final class SimBroker implements ClusterAccess, ReplicationTransport {
         settings.onBrokerConfigChanged(_ -> replicaManager.reconfigureAll());
         replicaManager.setQuotas(SimBalancer.quotasOf(context.scenario()));
         replicaManager.start(image);
-        tiering =
-                context.scenario().hasTiering()
+        var stores =
+                context.scenario().hasTiering() || context.scenario().hasBackups()
                         ? SimTieredStorage.open(node, environment, replicaManager, this::drive)
                         : null;
-        backups = context.scenario().hasBackups() ? openBackups() : null;
+        tiering = stores == null ? null : stores.tiering();
+        backups = context.scenario().hasBackups() ? openBackups(stores.owner()) : null;
         endpoint =
                 new SimConsumerEndpoint(
                         replicaManager, clock, this::schedule, metadataStore(), context.hooks());
@@ -131,7 +133,7 @@ public final class SimBroker implements ClusterAccess, ReplicationTransport {
         drive();
     }
 
-    private BackupService openBackups() {
+    private BackupService openBackups(StoreOwner owner) {
         var ids =
                 new SimRandom(
                         context.scenario().seed(), 6_100_000 + node.id() * 10_000L + incarnation);
@@ -140,6 +142,7 @@ public final class SimBroker implements ClusterAccess, ReplicationTransport {
                 .open(
                         replicaManager,
                         environment.store(),
+                        owner,
                         overrides -> node.disk().logConfig(settings.current().topic(overrides)));
     }
 

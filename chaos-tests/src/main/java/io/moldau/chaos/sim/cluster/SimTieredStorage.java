@@ -4,6 +4,9 @@ import io.moldau.broker.backup.restore.InheritingStore;
 import io.moldau.broker.partition.ReplicaManager;
 import io.moldau.broker.tiering.TieredStorage;
 import io.moldau.broker.tiering.TieringWorkers;
+import io.moldau.broker.tiering.owner.NamedStore;
+import io.moldau.broker.tiering.owner.OwnerContext;
+import io.moldau.broker.tiering.owner.StoreOwner;
 import io.moldau.chaos.sim.world.SimRandom;
 import io.moldau.chaos.sim.world.TieringScenario;
 import io.moldau.metadata.MetadataCommand;
@@ -24,36 +27,51 @@ final class SimTieredStorage {
         this.drive = drive;
     }
 
+    /// The part of a broker that uses the store.
+    record Opened(TieredStorage tiering, StoreOwner owner) {}
+
     /// @param drive runs the due tasks of the broker's shards
-    static TieredStorage open(
+    static Opened open(
             BrokerHost node, NodeEnvironment environment, ReplicaManager replicas, Runnable drive) {
         return new SimTieredStorage(node, environment, drive).open(replicas);
     }
 
-    private TieredStorage open(ReplicaManager replicas) {
+    private Opened open(ReplicaManager replicas) {
         var hooks = environment.context().hooks();
         long seed = environment.context().scenario().seed();
         var nonces = new SimRandom(seed, 5_600_000 + node.id() * 10_000L + incarnation);
-        return new TieredStorage(
-                replicas,
+        var metadata =
                 new SimMetadataStore(
                         () -> hooks.tieringImage(node.image()),
                         node::offsets,
                         node::catchUp,
                         this::submit,
-                        drive),
-                hooks.objectStore(
-                        new InheritingStore(
-                                environment.store(), node::image, _ -> environment.store()),
-                        node::image),
-                hooks.tieringOptions(TieringScenario.options(environment.context().scenario())),
+                        drive);
+        var options =
+                hooks.tieringOptions(TieringScenario.options(environment.context().scenario()));
+        var workers =
                 new TieringWorkers(
                         this::runWithDisk,
                         this::runWithDisk,
                         this::afterStoreDelay,
                         ShardDriver.clockOf(node),
                         node.disk().visibleDisk(),
-                        nonces::next));
+                        nonces::next);
+        var owner =
+                new StoreOwner(
+                        new OwnerContext(
+                                node.id(),
+                                metadata,
+                                new NamedStore("sim", "sim", environment.store()),
+                                null,
+                                options,
+                                workers));
+        var store =
+                hooks.objectStore(
+                        new InheritingStore(owner.store(), node::image, _ -> environment.store()),
+                        node::image);
+        return new Opened(
+                new TieredStorage(replicas, metadata, store, owner, options, workers), owner);
     }
 
     /// The delay is that of the store's response to the request that precedes the command.

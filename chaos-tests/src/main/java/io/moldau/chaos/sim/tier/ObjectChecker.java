@@ -10,6 +10,7 @@ import io.moldau.chaos.sim.world.SimContext;
 import io.moldau.chaos.sim.world.SimFault;
 import io.moldau.chaos.sim.world.TieringScenario;
 import io.moldau.metadata.ClusterImage;
+import io.moldau.metadata.StoreClaims;
 import io.moldau.metadata.tier.KeyPrefixes;
 import io.moldau.proto.tiering.RemoteSegment;
 import io.moldau.proto.tiering.SegmentIndex;
@@ -17,6 +18,7 @@ import io.moldau.proto.tiering.TieredLog;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.HexFormat;
 import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -93,12 +95,28 @@ public final class ObjectChecker {
                 state.getMarker().isEmpty() || store.objects().containsKey(state.getMarker()),
                 "the committed marker %s does not exist",
                 state.getMarker());
+        require(
+                !state.getStore().hasWritten()
+                        || store.keysUnder(claimPrefix()).stream().anyMatch(this::isWrittenClaim),
+                "the committed claim %s does not exist",
+                state.getStore().getWritten().getSequence());
         for (int partition = 0; partition < context.scenario().partitions(); partition++) {
             var log = logOf(partition);
             if (log != null && log.hasNewest()) {
                 checkCommitted(log, log.getNewest());
             }
         }
+    }
+
+    private String claimPrefix() {
+        return clusterPrefix + "claims/";
+    }
+
+    private boolean isWrittenClaim(String key) {
+        var state = image.tieredLogs().state().getStore();
+        return state.hasWritten()
+                && key.startsWith(claimPrefix())
+                && key.endsWith(HexFormat.of().toHexDigits(state.getWritten().getNonce()));
     }
 
     private void checkCommitted(TieredLog log, RemoteSegment segment) {
@@ -144,6 +162,14 @@ public final class ObjectChecker {
     private void onWritten(String key) {
         require(key.startsWith(clusterPrefix), "%s of another cluster was written", key);
         require(!committed.containsKey(key), "the committed object %s was replaced", key);
+        require(
+                !key.equals(claimPrefix() + "objection"),
+                "a node took a claim of its own cluster for a foreign one");
+        if (key.startsWith(claimPrefix())
+                && !new StoreClaims(image).isStoreInUse()
+                && !image.tieredLogs().state().getStore().hasWritten()) {
+            tooLate.add(key);
+        }
         droppedAtMs.forEach((prefix, atMs) -> {
             if (key.startsWith(prefix) && context.scheduler().nowMs() >= atMs + deletionDelayMs) {
                 tooLate.add(key);
@@ -159,7 +185,7 @@ public final class ObjectChecker {
     private boolean isReferenced(String key) {
         var object = committed.get(key);
         if (object == null) {
-            return key.equals(image.tieredLogs().state().getMarker());
+            return key.equals(image.tieredLogs().state().getMarker()) || isWrittenClaim(key);
         }
         var log = logOf(object.partition());
         return log != null
@@ -186,13 +212,25 @@ public final class ObjectChecker {
         return null;
     }
 
-    /// Returns the key of an object of this cluster, or null if there is none. It excludes those
-    /// that were written more than `deletionDelayMs` after their topic was deleted.
+    /// Returns the key of an object of this cluster other than a claim, or null if there is none.
+    /// It excludes those that were written more than `deletionDelayMs` after their topic was
+    /// deleted.
     public @Nullable String remainingObject() {
         return store.keysUnder(clusterPrefix).stream()
-                .filter(key -> !tooLate.contains(key))
+                .filter(key -> !tooLate.contains(key) && !key.startsWith(claimPrefix()))
                 .findFirst()
                 .orElse(null);
+    }
+
+    /// Returns the key of a claim that was written before the cluster released the store, or null.
+    /// A cluster that has made backups keeps its claims, because it still sweeps.
+    public @Nullable String remainingClaim() {
+        return image.backups().state().getLastNumber() > 0
+                ? null
+                : store.keysUnder(claimPrefix()).stream()
+                        .filter(key -> !tooLate.contains(key))
+                        .findFirst()
+                        .orElse(null);
     }
 
     public int committedObjects() {

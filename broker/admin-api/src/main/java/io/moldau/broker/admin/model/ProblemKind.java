@@ -21,6 +21,8 @@ public enum ProblemKind {
     UNDER_REPLICATED(Severity.WARNING, Health.DEGRADED, "under-replicated-partitions"),
     RESTORE_BLOCKED(Severity.WARNING, Health.DEGRADED, "blocked-restores"),
     STORE_MISSING(Severity.WARNING, Health.DEGRADED, "object-store"),
+    STORE_MISMATCH(Severity.WARNING, Health.DEGRADED, "object-store"),
+    STORE_CONTESTED(Severity.WARNING, Health.DEGRADED, "object-store"),
     REMOTE_UNREADABLE(Severity.WARNING, Health.DEGRADED, "remote-reads"),
     STORE_FAILING(Severity.WARNING, Health.HEALTHY, "object-store"),
     UPLOADS_BEHIND(Severity.WARNING, Health.HEALTHY, "uploads"),

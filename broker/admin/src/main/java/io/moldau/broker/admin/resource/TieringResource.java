@@ -155,9 +155,12 @@ final class TieringResource {
     private static void checkStore(int node, StoreReport store, ProblemList problems) {
         for (var failure : store.failures()) {
             var kind =
-                    failure.activity().equals(RemoteStats.READING)
-                            ? ProblemKind.REMOTE_UNREADABLE
-                            : ProblemKind.STORE_FAILING;
+                    switch (failure.activity()) {
+                        case RemoteStats.READING -> ProblemKind.REMOTE_UNREADABLE;
+                        case RemoteStats.FINDING -> ProblemKind.STORE_MISMATCH;
+                        case RemoteStats.OWNING -> ProblemKind.STORE_CONTESTED;
+                        default -> ProblemKind.STORE_FAILING;
+                    };
             problems.addStoreFailure(
                     kind,
                     node,

@@ -7,6 +7,7 @@ import io.moldau.broker.backup.work.BackupContext;
 import io.moldau.broker.backup.work.Lanes;
 import io.moldau.broker.tiering.Activity;
 import io.moldau.metadata.ClusterImage;
+import io.moldau.metadata.FeatureLevel;
 import io.moldau.metadata.backup.Backups;
 import io.moldau.proto.backup.Adoption;
 import io.moldau.proto.backup.Backup;
@@ -58,18 +59,20 @@ public final class BackupKeeper {
         if (context.store() == null || image.firstLiveBroker() != context.nodeId()) {
             activities().forEach(Activity::clearFailure);
             sweepDueMs = Long.MIN_VALUE;
+        } else if (!context.access().isFound() && image.supports(FeatureLevel.STORE_CLAIMS)) {
+            // The check of the store reports why.
+            activities().forEach(Activity::clearFailure);
         } else if (backups.state().getAdopting()) {
             publication.start(
                     () ->
                             context.call(() -> adopt(backups))
-                                    .thenCompose(
-                                            changes ->
-                                                    Lanes.run(
-                                                            changes,
-                                                            1,
-                                                            change ->
-                                                                    context.submit(change)
-                                                                            .thenApply(_ -> true))),
+                                    .thenCompose(changes ->
+                                            Lanes.run(
+                                                    changes,
+                                                    1,
+                                                    change ->
+                                                            context.submit(change)
+                                                                    .thenApply(_ -> true))),
                     () -> {});
         } else if (backups.state().getLastNumber() > 0) {
             for (var each : unlisted.values()) {
@@ -78,18 +81,20 @@ public final class BackupKeeper {
                 }
             }
             publish(backups);
+            if (!context.access().mayDelete()) {
+                return;
+            }
             delete(backups);
             if (context.clock().monotonicMs() >= sweepDueMs && sweep.isReady()) {
                 sweepDueMs = context.clock().monotonicMs() + context.options().sweepIntervalMs();
                 sweep.start(
                         () ->
                                 context.call(() -> BackupSweep.run(context.ownBackups(), backups))
-                                        .whenComplete(
-                                                (_, cause) -> {
-                                                    if (cause != null) {
-                                                        sweepDueMs = Long.MIN_VALUE;
-                                                    }
-                                                }),
+                                        .whenComplete((_, cause) -> {
+                                            if (cause != null) {
+                                                sweepDueMs = Long.MIN_VALUE;
+                                            }
+                                        }),
                         () -> {});
             }
         }
@@ -202,20 +207,17 @@ public final class BackupKeeper {
             deleting.stream()
                     .filter(this::hasNoWritesInFlight)
                     .findFirst()
-                    .ifPresent(
-                            backup ->
-                                    deletion.start(
-                                            () ->
-                                                    unlist(backup)
-                                                            .thenCompose(
-                                                                    _ ->
-                                                                            context.submit(
-                                                                                    BackupChange
-                                                                                            .newBuilder()
-                                                                                            .setForget(
-                                                                                                    backup
-                                                                                                            .getNumber()))),
-                                            () -> {}));
+                    .ifPresent(backup ->
+                            deletion.start(
+                                    () ->
+                                            unlist(backup)
+                                                    .thenCompose(_ ->
+                                                            context.submit(
+                                                                    BackupChange.newBuilder()
+                                                                            .setForget(
+                                                                                    backup
+                                                                                            .getNumber()))),
+                                    () -> {}));
         }
     }
 
@@ -236,10 +238,9 @@ public final class BackupKeeper {
                         .toList();
         return scheduled.stream()
                 .limit(retentionMs < 0 ? 0 : Math.max(0, scheduled.size() - 1))
-                .filter(
-                        backup ->
-                                context.clock().wallMs() - backup.getBegunMs() > retentionMs
-                                        && !backups.isBeingRead(backup))
+                .filter(backup ->
+                        context.clock().wallMs() - backup.getBegunMs() > retentionMs
+                                && !backups.isBeingRead(backup))
                 .findFirst();
     }
 
@@ -252,13 +253,12 @@ public final class BackupKeeper {
     }
 
     private CompletableFuture<Boolean> unlist(Backup backup) {
-        return context.call(
-                () -> {
-                    var store = context.ownBackups();
-                    store.store().delete(store.keys().manifest(BackupKeys.idOf(backup)));
-                    store.store().delete(store.keys().of(backup.getMetadata().getKey()));
-                    return true;
-                });
+        return context.call(() -> {
+            var store = context.ownBackups();
+            store.store().delete(store.keys().manifest(BackupKeys.idOf(backup)));
+            store.store().delete(store.keys().of(backup.getMetadata().getKey()));
+            return true;
+        });
     }
 
     /// A sweep reads the lists of all backups, so it does not follow each expiry.

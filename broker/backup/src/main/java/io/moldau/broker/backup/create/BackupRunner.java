@@ -95,6 +95,8 @@ public final class BackupRunner {
             noteFailure(state);
             if (!state.hasRequest()) {
                 schedule(image);
+            } else if (context.access() != null && context.access().isPreparing()) {
+                context.access().tick();
             } else if (state.getRequest().getFailures() == 0
                     || context.clock().monotonicMs() >= retryAtMs) {
                 beginning.start(
@@ -154,7 +156,13 @@ public final class BackupRunner {
         try {
             var store = context.ownBackups();
             var _ = context.keys().load();
-            checkNoLaterBackup(store, state.getLastNumber());
+            var obstacle = context.access().obstacle();
+            if (obstacle == null || context.access().isFound()) {
+                checkNoLaterBackup(store, state.getLastNumber());
+            }
+            if (obstacle != null) {
+                throw new BackupException(obstacle + ".");
+            }
         } catch (IOException e) {
             return AttemptCoordinator.failure(
                     state,
@@ -187,7 +195,7 @@ public final class BackupRunner {
                 object -> {
                     if (BackupKeys.numberOf(object).orElse(0L) > lastNumber) {
                         throw new BackupException(
-                                "The store has the backup %s, which another cluster with the ID %s has made, or this one before its metadata was replaced by an older copy. A new backup would damage it. Use another remote.storage.url or cluster ID, or delete the objects under %s if they are no longer needed."
+                                "The store has the backup %s, which another cluster with the ID %s has made, or this one before its metadata was replaced by an older copy. A new backup would damage it. Use another remote.storage.url or cluster ID. If that cluster no longer runs, 'moldau remote take-over' adopts its backups under %s."
                                         .formatted(
                                                 object.key().substring(prefix.length()),
                                                 store.keys().clusterId(),

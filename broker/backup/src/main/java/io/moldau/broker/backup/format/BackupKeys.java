@@ -23,7 +23,7 @@ import java.util.stream.Stream;
 /// <cluster id>/backups/records/<topic id>/<partition>/   the pieces, which backups share
 /// ```
 public record BackupKeys(String clusterId) {
-    public static final String MANIFESTS = "backups/manifests/";
+    public static final String MANIFESTS = KeyPrefixes.MANIFESTS;
     public static final String METADATA = "backups/metadata/";
     public static final String LOGS = "backups/logs/";
     public static final String RECORDS = "backups/records/";

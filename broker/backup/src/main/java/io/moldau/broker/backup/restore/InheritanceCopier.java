@@ -54,7 +54,7 @@ public final class InheritanceCopier {
         // A topic whose copy fails must not hold up the others.
         var inheritance =
                 inheritances.get(Math.floorMod(context.random().getAsLong(), inheritances.size()));
-        if (logsOf(inheritance).isEmpty() || !image.tieredLogs().state().getMarker().isEmpty()) {
+        if (logsOf(inheritance).isEmpty() || context.access().mayWrite()) {
             copying.start(() -> copy(inheritance, store), () -> {});
         }
     }
@@ -104,11 +104,6 @@ public final class InheritanceCopier {
         var copies = new ArrayDeque<Copy>();
         if (log == null) {
             return copies;
-        }
-        var marker = context.metadata().image().tieredLogs().state().getMarker();
-        if (marker.isEmpty() || reader.store().list(marker, "", 1).objects().isEmpty()) {
-            throw new IOException(
-                    "The store lacks this cluster's marker object. Give all nodes the same remote.storage.url.");
         }
         var present = new HashSet<SegmentKey>();
         reader.list(log, (key, _) -> !present.add(key));

@@ -6,6 +6,7 @@ import io.moldau.broker.backup.format.KeyRing;
 import io.moldau.broker.objectstore.ObjectStore;
 import io.moldau.broker.partition.ReplicaManager;
 import io.moldau.broker.tiering.Activity;
+import io.moldau.broker.tiering.StoreAccess;
 import io.moldau.broker.tiering.read.StoreCalls;
 import io.moldau.env.Clock;
 import io.moldau.log.LogConfig;
@@ -25,6 +26,7 @@ import org.jspecify.annotations.Nullable;
 /// What the background work of backups and restores uses on one node.
 ///
 /// @param store the cluster's own store, or null if the node can only restore
+/// @param access null if `store` is
 /// @param otherStores returns the store with a URL. The owner closes it.
 /// @param logConfigs returns the effective settings of a topic with these overrides
 /// @param transfers runs the transfers of records. Its threads must never be interrupted, because
@@ -35,6 +37,7 @@ public record BackupContext(
         ReplicaManager replicas,
         MetadataStore metadata,
         @Nullable ObjectStore store,
+        @Nullable StoreAccess access,
         Function<String, ObjectStore> otherStores,
         KeyRing.Source keys,
         Function<Map<String, String>, LogConfig> logConfigs,
@@ -103,12 +106,11 @@ public record BackupContext(
     /// A rejection fails the future with an `ApiException`.
     public CompletableFuture<Outcome> submit(MetadataCommand command) {
         return metadata.submit(command)
-                .thenApply(
-                        outcome -> {
-                            if (outcome instanceof Outcome.Rejected(var error, var message)) {
-                                throw error.exception(message);
-                            }
-                            return outcome;
-                        });
+                .thenApply(outcome -> {
+                    if (outcome instanceof Outcome.Rejected(var error, var message)) {
+                        throw error.exception(message);
+                    }
+                    return outcome;
+                });
     }
 }

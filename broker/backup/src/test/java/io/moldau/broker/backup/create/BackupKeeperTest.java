@@ -12,7 +12,13 @@ import io.moldau.broker.partition.ReplicaManager;
 import io.moldau.broker.shard.Shards;
 import io.moldau.broker.storage.LogManager;
 import io.moldau.broker.tiering.Activity;
+import io.moldau.broker.tiering.TieringOptions;
+import io.moldau.broker.tiering.TieringWorkers;
+import io.moldau.broker.tiering.owner.NamedStore;
+import io.moldau.broker.tiering.owner.OwnerContext;
+import io.moldau.broker.tiering.owner.StoreOwner;
 import io.moldau.env.Clock;
+import io.moldau.env.Disk;
 import io.moldau.log.LogConfig;
 import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.CommittedOffsets;
@@ -40,7 +46,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Tests the adoption after `moldau recover`. The simulator covers the rest.
+/// Tests the adoption after `moldau recover`. The simulator covers the rest, and
+/// `StoreOwnershipTest` the claims that precede it from feature level 12 on.
 class BackupKeeperTest {
     @TempDir Path root;
     private final InMemoryMetadataStore metadata = new InMemoryMetadataStore();
@@ -55,7 +62,7 @@ class BackupKeeperTest {
         metadata.apply(new MetadataCommand.SetClusterId(store.keys().clusterId()));
         metadata.apply(
                 new MetadataCommand.RaiseFeatureLevel(
-                        metadata.image().clusterId(), FeatureLevel.NEWEST));
+                        metadata.image().clusterId(), FeatureLevel.DELETED_TOPICS.number()));
     }
 
     @AfterEach
@@ -100,12 +107,41 @@ class BackupKeeperTest {
                         1,
                         () -> Long.MAX_VALUE,
                         () -> new BackupOptions.Schedule(-1, -1, null));
+        var owner =
+                new StoreOwner(
+                        new OwnerContext(
+                                nodeId,
+                                recovered,
+                                new NamedStore("test", "test", store.store()),
+                                null,
+                                new TieringOptions(
+                                        Path.of("cache"),
+                                        () -> 0,
+                                        1,
+                                        1_000,
+                                        1_000,
+                                        10,
+                                        1_000,
+                                        1_000,
+                                        1_000,
+                                        1,
+                                        () -> Long.MAX_VALUE,
+                                        () -> Long.MAX_VALUE),
+                                new TieringWorkers(
+                                        Runnable::run,
+                                        Runnable::run,
+                                        Runnable::run,
+                                        clock,
+                                        Disk.system(),
+                                        () -> 1)));
+        owner.tick();
         keeper =
                 new BackupKeeper(
                         new BackupContext(
                                 replicas,
                                 recovered,
-                                store.store(),
+                                owner.store(),
+                                owner,
                                 _ -> store.store(),
                                 () -> KeyRing.read(null),
                                 _ -> LogConfig.defaults(),

@@ -87,8 +87,10 @@ public final class BackupClient implements AutoCloseable {
                 }
                 if (isSent && !isRead(call)) {
                     throw CliException.failure(
-                            "The request failed (%s); 'moldau backup list' shows whether it took effect."
-                                    .formatted(e.getMessage()));
+                            "The request failed (%s); 'moldau %s' shows whether it took effect."
+                                    .formatted(
+                                            e.getMessage(),
+                                            call.hasStore() ? "remote status" : "backup list"));
                 }
                 if (isLast || !hasResponded) {
                     throw CliException.failure("The request failed: %s.".formatted(e.getMessage()));
@@ -99,14 +101,20 @@ public final class BackupClient implements AutoCloseable {
     }
 
     private static boolean isRead(BackupCall call) {
-        return call.hasListAfter() || call.hasDescribe() || call.hasFindManifest();
+        return call.hasListAfter()
+                || call.hasDescribe()
+                || call.hasFindManifest()
+                || call.getStore().hasDescribe()
+                || call.getStore().hasListStrays();
     }
 
     private BackupReply sendTo(HostPort broker, BackupCall call) throws IOException {
         var feature = client.versionsOf(broker).supportedFeatures().find(FeatureLevel.FEATURE_NAME);
-        if (feature == null || !FeatureLevel.BACKUPS.isIn(feature.maxVersion())) {
+        var needed = call.hasStore() ? FeatureLevel.STORE_CLAIMS : FeatureLevel.BACKUPS;
+        if (feature == null || !needed.isIn(feature.maxVersion())) {
             throw CliException.failure(
-                    "%s runs Kafka, or a version of Moldau that has no backups.".formatted(broker));
+                    "%s runs Kafka, or a version of Moldau that has no %s."
+                            .formatted(broker, call.hasStore() ? "such command" : "backups"));
         }
         var envelope =
                 new EnvelopeRequestData().setRequestData(ByteBuffer.wrap(call.toByteArray()));

@@ -12,6 +12,7 @@ import io.moldau.broker.backup.restore.RestoreRequest;
 import io.moldau.broker.backup.work.BackupContext;
 import io.moldau.broker.config.BrokerConfig;
 import io.moldau.broker.config.CommonSettings;
+import io.moldau.broker.tiering.owner.StoreOperations;
 import io.moldau.env.FailureCauses;
 import io.moldau.metadata.FeatureLevel;
 import io.moldau.metadata.MetadataCommand;
@@ -25,6 +26,7 @@ import io.moldau.proto.backup.Cancellation;
 import io.moldau.proto.backup.CreateBackup;
 import io.moldau.proto.backup.Restore;
 import io.moldau.proto.backup.TopicRestore;
+import io.moldau.proto.tiering.StoreCall;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -34,12 +36,14 @@ import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.jspecify.annotations.Nullable;
 
-/// Serves the requests of `moldau backup`. It does not block.
+/// Serves the requests of `moldau backup` and `moldau remote`. It does not block.
 ///
+/// @param stores null if the node has no store
 /// @param isRestoring whether the whole cluster is being restored, or is about to be
 public record BackupCalls(
         BackupService service,
         BackupContext context,
+        @Nullable StoreOperations stores,
         TopicCreator topics,
         BooleanSupplier isRestoring) {
 
@@ -95,8 +99,20 @@ public record BackupCalls(
             case CANCEL -> cancel(call.getCancel());
             case DELETE -> delete(call.getDelete());
             case RESTORE -> restore(call.getRestore());
+            case STORE -> store(call.getStore());
             case KIND_NOT_SET -> rejected("This node does not know the request. Upgrade it.");
         };
+    }
+
+    private CompletableFuture<BackupReply.Builder> store(StoreCall call) {
+        var withoutStore = CommonSettings.brokersWithoutStore(metadata().image());
+        if (stores == null || (call.getMove() && !withoutStore.isEmpty())) {
+            return rejected(
+                    "Node %s has no object store. Set remote.storage.url on every broker."
+                            .formatted(
+                                    stores == null ? context.nodeId() : withoutStore.getFirst()));
+        }
+        return stores.handle(call).thenApply(BackupReply.newBuilder()::setStore);
     }
 
     private BackupReply.Builder describe(String id) throws IOException {

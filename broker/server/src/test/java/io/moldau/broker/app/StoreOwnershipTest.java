@@ -1,0 +1,252 @@
+package io.moldau.broker.app;
+
+import static io.moldau.broker.app.TieredClients.until;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.moldau.cli.CommandResult;
+import io.moldau.testing.Tier;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+import org.apache.kafka.clients.admin.OffsetSpec;
+import org.apache.kafka.common.config.ConfigResource;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Tests the commands of `moldau remote` on a node whose disks or store are copied, moved or lost.
+class StoreOwnershipTest {
+    @TempDir Path directory;
+    private Path store;
+    private Path data;
+    private BrokerNode node;
+    private TieredClients clients;
+
+    @BeforeEach
+    void fillTopic() throws Exception {
+        store = directory.resolve("store");
+        data = directory.resolve("data");
+        Files.writeString(directory.resolve("key"), "a".repeat(32));
+        start(store);
+        clients.create("orders", List.of(node.nodeId()));
+        clients.produce("orders", 0, 25);
+        clients.awaitLocalStart("orders", 20);
+    }
+
+    private Map<String, String> settings(Path storeRoot, Path logDir, String... overrides)
+            throws IOException {
+        var settings = new HashMap<>(TieredClients.settings(storeRoot));
+        settings.put("remote.storage.sweep.interval.ms", "100");
+        settings.put("log.retention.check.interval.ms", "100");
+        settings.put("backup.key.file", directory.resolve("key").toString());
+        for (var override : overrides) {
+            settings.put(override.split("=", 2)[0], override.split("=", 2)[1]);
+        }
+        return DataFixture.settings(settings, logDir);
+    }
+
+    private void start(Path storeRoot, String... overrides) throws IOException {
+        node = InProcessNodes.startNode(settings(storeRoot, data, overrides));
+        clients = TieredClients.of(node);
+    }
+
+    @AfterEach
+    void stop() {
+        clients.close();
+        node.close();
+    }
+
+    private CommandResult run(String command) {
+        return CommandResult.of(command + " -b " + clients.bootstrap());
+    }
+
+    private void awaitState(String state) {
+        until(() -> run("remote status --format json").text().contains('"' + state + '"'));
+    }
+
+    private void assertRecords(String topic, int count) {
+        assertThat(clients.readAll(topic)).isEqualTo(IntStream.range(0, count).boxed().toList());
+    }
+
+    private String next(Path root) throws IOException {
+        return "remote.storage.next.url=" + Files.createDirectories(root).toUri();
+    }
+
+    private Path copyOfStoppedNode() throws IOException {
+        stop();
+        DataFixture.copy(data, directory.resolve("copy"));
+        start(store);
+        return directory.resolve("copy");
+    }
+
+    private void returnTo(Path copy) throws IOException {
+        stop();
+        DataFixture.remove(data);
+        Files.move(copy, data);
+    }
+
+    private static List<Path> segments(Path root) throws IOException {
+        return TieredClients.objects(root).stream()
+                .filter(file -> file.toString().endsWith(".segment"))
+                .toList();
+    }
+
+    @Test
+    void movedClusterNeedsNothingOfTheFormerStore() throws Exception {
+        var target = directory.resolve("target");
+        run("backup create").assertSuccess();
+        assertThat(run("remote move").text()).contains("has no remote.storage.next.url");
+        stop();
+        start(store, next(target));
+
+        assertThat(run("remote move").assertSuccess()).contains("Moved to");
+
+        assertThat(run("remote move").text()).contains("nothing to move");
+        DataFixture.remove(store);
+        clients.produce("orders", 25, 45);
+        clients.awaitLocalStart("orders", 40);
+        stop();
+        start(target);
+        assertRecords("orders", 45);
+        run("backup restore --topic orders --as restored").assertSuccess();
+        assertRecords("restored", 25);
+    }
+
+    @Test
+    @Tag(Tier.FULL)
+    void moveToTheSameDirectoryUnderAnotherNameIsRefused() throws Exception {
+        stop();
+        start(
+                store,
+                "remote.storage.next.url="
+                        + Files.createSymbolicLink(directory.resolve("link"), store).toUri());
+
+        var result = run("remote move");
+
+        assertThat(result.status()).isOne();
+        assertThat(result.text()).contains("nothing to move");
+    }
+
+    @Test
+    @Tag(Tier.FULL)
+    void copyWithTheClaimsIsNotUsedBeforeAMove() throws Exception {
+        var target = directory.resolve("target");
+        stop();
+        DataFixture.copy(store, target);
+        Files.delete(segments(target).getFirst());
+        Files.move(store, directory.resolve("unmounted"));
+        start(store, next(target));
+
+        awaitState("mismatch");
+        assertThat(run("remote move").status()).isOne();
+        stop();
+        DataFixture.remove(store);
+        Files.move(directory.resolve("unmounted"), store);
+        start(store, next(target));
+        assertThat(run("remote move").assertSuccess()).contains("copied 1 object ");
+    }
+
+    @Test
+    @Tag(Tier.FULL)
+    void olderCopyOfTheDisksKeepsAndAdoptsTheLaterBackups() throws Exception {
+        var copy = copyOfStoppedNode();
+        clients.produce("orders", 25, 65);
+        clients.awaitLocalStart("orders", 60);
+        run("backup create").assertSuccess();
+        returnTo(copy);
+        var objects = segments(store);
+        start(store);
+
+        awaitState("superseded");
+        assertThat(run("backup create").text()).contains("remote take-over");
+        assertThat(run("remote take-over").text())
+                .contains("4 segments", "adopts 1 backup", "Not confirmed");
+        run("remote take-over --yes").assertSuccess();
+        clients.produce("orders", 25, 45);
+        clients.awaitLocalStart("orders", 40);
+        run("backup restore --topic orders --as later").assertSuccess();
+
+        assertRecords("later", 65);
+        assertRecords("orders", 45);
+        assertThat(segments(store)).containsAll(objects);
+    }
+
+    @Test
+    @Tag(Tier.FULL)
+    void laterBackupWithoutALaterClaimStopsDeletions() throws Exception {
+        var copy = copyOfStoppedNode();
+        run("backup create").assertSuccess();
+        var claims = store.resolve(node.image().clusterId()).resolve("claims");
+        returnTo(copy);
+        DataFixture.remove(claims);
+
+        start(store);
+
+        awaitState("superseded");
+    }
+
+    @Test
+    @Tag(Tier.FULL)
+    void lostStoreIsReplacedOnlyIfTheLossIsAccepted() throws Exception {
+        var empty = directory.resolve("empty");
+        run("backup create").assertSuccess();
+        stop();
+        start(empty);
+        awaitState("mismatch");
+
+        assertThat(run("remote take-over --yes").text())
+                .contains("orders-0", "lacks 1 backup", "--accept-loss");
+        run("remote take-over --yes --accept-loss").assertSuccess();
+        run("topics trim orders --before 20 --execute").assertSuccess();
+        clients.produce("orders", 25, 45);
+        clients.awaitLocalStart("orders", 40);
+
+        assertThat(clients.readAll("orders")).isEqualTo(IntStream.range(20, 45).boxed().toList());
+        run("backup create").assertSuccess();
+    }
+
+    @Test
+    @Tag(Tier.FULL)
+    void objectsOfATopicThatARecoveryHasLostAreStrays() throws Exception {
+        var copy = copyOfStoppedNode();
+        clients.create("later", List.of(node.nodeId()));
+        clients.produce("later", 0, 15);
+        clients.awaitLocalStart("later", 10);
+        var id = node.image().topic("later").id().toString();
+        var kept = node.image().topic("orders").id().toString();
+        returnTo(copy);
+        CommandResult.of("recover --yes --data " + data).assertSuccess();
+        start(store);
+        awaitState("owned");
+
+        assertThat(run("remote strays").assertSuccess()).contains("later", id).doesNotContain(kept);
+        assertThat(run("remote strays --delete=" + kept).status()).isOne();
+        run("remote strays --delete=" + id).assertSuccess();
+
+        until(() -> segments(store).size() == 2);
+        assertRecords("orders", 25);
+    }
+
+    @Test
+    @Tag(Tier.FULL)
+    void localSegmentStaysWhileItsObjectIsMissing() throws Exception {
+        clients.alter(ConfigResource.Type.TOPIC, "orders", "local.retention.bytes=-2");
+        clients.produce("orders", 25, 45);
+        until(() -> clients.offset("orders", OffsetSpec.latestTiered()) == 39);
+        var lost = segments(store).getLast();
+        Files.move(lost, directory.resolve("lost"));
+
+        clients.alter(ConfigResource.Type.TOPIC, "orders", "local.retention.bytes=1");
+
+        until(() -> run("cluster health").text().contains("keeps its local records"));
+        assertRecords("orders", 45);
+        Files.move(directory.resolve("lost"), lost);
+        clients.awaitLocalStart("orders", 40);
+    }
+}

@@ -1,0 +1,212 @@
+package io.moldau.broker.tiering;
+
+import io.moldau.broker.metrics.RemoteStats;
+import io.moldau.broker.objectstore.ObjectStore;
+import io.moldau.broker.tiering.format.SegmentReader;
+import io.moldau.metadata.StoreClaims;
+import io.moldau.metadata.tier.KeyPrefixes;
+import io.moldau.proto.tiering.RemoteSegment;
+import io.moldau.proto.tiering.TieredLog;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
+import org.jspecify.annotations.Nullable;
+
+/// Looks for committed segments in this node's own store, before a replica deletes its copy of
+/// their records. Thread-safe.
+///
+/// The store must also have a claim that was proposed after the commit. A copy of the cluster that
+/// lacks the commit then lacks that claim too, and does not take the object for an abandoned one.
+final class SegmentConfirmations {
+    /// The failure of a partition that no longer asks is forgotten after this time.
+    private static final long IDLE_MS = 30_000;
+
+    private static final class Entry {
+        final Activity search;
+        @Nullable Request request;
+        long askedAtMs;
+
+        Entry(Activity search) {
+            this.search = search;
+        }
+    }
+
+    private static final class Request {
+        final TieredLog log;
+        final long from;
+        final long to;
+        final CompletableFuture<Long> result = new CompletableFuture<>();
+        long claimSequence = -1;
+
+        Request(TieredLog log, long from, long to) {
+            this.log = log;
+            this.from = from;
+            this.to = to;
+        }
+    }
+
+    private final TieringContext context;
+    private final Map<TopicPartition, Entry> entries = new LinkedHashMap<>();
+
+    SegmentConfirmations(TieringContext context) {
+        this.context = context;
+    }
+
+    /// See [io.moldau.broker.partition.RemoteLogs#confirm].
+    CompletableFuture<Long> confirm(TopicPartition name, TieredLog log, long from, long to) {
+        var request = new Request(log, from, to);
+        Request replaced;
+        synchronized (this) {
+            var entry =
+                    entries.computeIfAbsent(
+                            name,
+                            _ ->
+                                    new Entry(
+                                            new Activity(
+                                                    RemoteStats.CONFIRMING,
+                                                    name,
+                                                    context.clock())));
+            replaced = entry.request;
+            entry.request = request;
+            noteClaim(request);
+        }
+        if (replaced != null) {
+            replaced.result.complete(replaced.from);
+        }
+        return request.result;
+    }
+
+    /// The partition may have seen the commit before this node's image has it.
+    private void noteClaim(Request request) {
+        var claims = new StoreClaims(context.commands().metadata().image());
+        var logs = claims.image().tieredLogs();
+        var known = logs.log(Uuid.fromString(request.log.getTopicId()), request.log.getPartition());
+        if (request.claimSequence < 0
+                && (known == null
+                        ? logs.state().getLastGeneration() >= request.log.getGeneration()
+                        : known.getGeneration() > request.log.getGeneration()
+                                || known.getEndOffset() >= request.log.getEndOffset())) {
+            request.claimSequence = claims.coveringSequence();
+        }
+    }
+
+    void tick() {
+        var due = new ArrayList<Runnable>();
+        long nowMs = context.clock().monotonicMs();
+        synchronized (this) {
+            for (var entry : entries.values()) {
+                var request = entry.request;
+                if (request == null) {
+                    continue;
+                }
+                noteClaim(request);
+                entry.askedAtMs = nowMs;
+                if (entry.search.isReady()
+                        && request.claimSequence >= 0
+                        && context.access().hasClaim(request.claimSequence)) {
+                    entry.request = null;
+                    due.add(() -> search(entry.search, request));
+                }
+            }
+            entries.values()
+                    .removeIf(entry -> entry.search.isReady() && nowMs - entry.askedAtMs > IDLE_MS);
+        }
+        due.forEach(Runnable::run);
+    }
+
+    private void search(Activity search, Request request) {
+        var end = new AtomicLong(request.from);
+        var hasStarted = new AtomicBoolean();
+        search.start(
+                () -> {
+                    hasStarted.set(true);
+                    return Activity.call(context.workers().maintenance(), () -> find(request, end))
+                            .whenComplete((_, _) -> request.result.complete(end.get()));
+                },
+                () -> {});
+        if (!hasStarted.get()) {
+            request.result.complete(request.from);
+        }
+    }
+
+    /// Raises `end` over the consecutive segments that the store lists with their sizes.
+    private long find(Request request, AtomicLong end) throws IOException {
+        var log = request.log;
+        var reader = context.reader();
+        var segments = new ArrayList<RemoteSegment>();
+        if (!isRetained(log, request.from)) {
+            return request.from;
+        }
+        reader.visit(
+                log,
+                range ->
+                        range.getLast().getEndOffset() > request.from
+                                && range.getStartOffset() < request.to,
+                segment -> !segments.add(segment));
+        var prefix = KeyPrefixes.ofLog(context.commands().metadata().image().clusterId(), log);
+        var sizes = segments.isEmpty() ? Map.<String, Long>of() : list(prefix, log, segments);
+        for (var segment : segments) {
+            var size = sizes.get(reader.keyOf(log, segment));
+            if (segment.getStartOffset() > end.get()
+                    || size == null
+                    || size != SegmentReader.objectBytes(segment)) {
+                break;
+            }
+            end.set(segment.getEndOffset());
+        }
+        if (end.get() < request.to && isRetained(log, end.get())) {
+            throw new IOException(
+                    "The store lacks the object with offset %s under %s, so this node keeps its local records from there on. Restore the object from a copy of the store, or delete the records up to its end with DeleteRecords (moldau topics trim)"
+                            .formatted(end.get(), prefix));
+        }
+        return end.get();
+    }
+
+    private boolean isRetained(TieredLog log, long offset) {
+        var current =
+                context.commands()
+                        .metadata()
+                        .image()
+                        .tieredLogs()
+                        .log(Uuid.fromString(log.getTopicId()), log.getPartition());
+        return current != null
+                && current.getGeneration() == log.getGeneration()
+                && current.getStartOffset() <= offset;
+    }
+
+    private Map<String, Long> list(String prefix, TieredLog log, List<RemoteSegment> segments)
+            throws IOException {
+        var reader = context.reader();
+        var sizes = new HashMap<String, Long>();
+        var firstKey = reader.keyOf(log, segments.getFirst());
+        var lastKey = reader.keyOf(log, segments.getLast());
+        var after = firstKey.substring(0, firstKey.length() - 1);
+        while (after.compareTo(lastKey) < 0) {
+            var page =
+                    reader.store()
+                            .list(
+                                    prefix,
+                                    after,
+                                    Math.min(segments.size() + 1, ObjectStore.PAGE_OBJECTS));
+            page.objects().forEach(object -> sizes.put(object.key(), object.sizeBytes()));
+            after = page.more() ? page.objects().getLast().key() : lastKey;
+        }
+        return sizes;
+    }
+
+    synchronized List<TieringFailure> failures() {
+        return entries.values().stream()
+                .map(entry -> entry.search.failure())
+                .filter(Objects::nonNull)
+                .toList();
+    }
+}

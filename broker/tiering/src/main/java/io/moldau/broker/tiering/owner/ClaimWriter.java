@@ -1,0 +1,107 @@
+package io.moldau.broker.tiering.owner;
+
+import io.moldau.metadata.Outcome;
+import io.moldau.proto.tiering.Claim;
+import io.moldau.proto.tiering.ConfirmClaim;
+import io.moldau.proto.tiering.ProposeClaim;
+import io.moldau.proto.tiering.StoreChange;
+import io.moldau.proto.tiering.Takeover;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/// Writes and deletes claims. Each name is committed before its object is written, so that a node
+/// with current metadata knows every claim of its own cluster. Thread-safe.
+record ClaimWriter(OwnerContext context) {
+    /// Writes the next claim to a store that has the written one. The one before stays, for the
+    /// nodes whose metadata is older.
+    CompletableFuture<?> advance(Finding finding) {
+        long written = finding.claim().getSequence();
+        var proposal =
+                ProposeClaim.newBuilder()
+                        .setClaim(claimAfter(context.claims().lastSequence()))
+                        .setWrittenSequence(written);
+        return write(proposal, finding.store())
+                .thenCompose(claim -> confirm(claim, written))
+                .thenCompose(_ -> deleteBelow(written, finding));
+    }
+
+    /// Writes a claim that makes all listed ones obsolete, and deletes those and the objection.
+    CompletableFuture<?> takeOver(Finding finding, Takeover takeover) {
+        var claims = context.claims();
+        long last =
+                finding.claims().map(Claim::getSequence).reduce(claims.lastSequence(), Math::max);
+        var proposal =
+                ProposeClaim.newBuilder()
+                        .setClaim(claimAfter(last))
+                        .setWrittenSequence(claims.writtenSequence())
+                        .setTakeover(takeover);
+        return write(proposal, finding.store())
+                .thenCompose(claim -> confirm(claim, claims.writtenSequence()))
+                .thenCompose(_ -> deleteBelow(last + 1, finding))
+                .thenCompose(_ -> delete(List.of(context.keys().objection()), finding));
+    }
+
+    /// Writes the next claim to the target of a move, and returns it.
+    CompletableFuture<Claim> claimTarget(NamedStore target) {
+        var claims = context.claims();
+        return write(
+                ProposeClaim.newBuilder()
+                        .setClaim(claimAfter(claims.lastSequence()))
+                        .setWrittenSequence(claims.writtenSequence())
+                        .setForMove(true),
+                target);
+    }
+
+    /// Makes the other cluster stop its deletions, even if this one's claims are obsolete to it.
+    CompletableFuture<?> object(Finding finding) {
+        return put(context.keys().objection(), finding.store());
+    }
+
+    CompletableFuture<?> deleteBelow(long sequence, Finding finding) {
+        return delete(
+                finding.claims()
+                        .filter(claim -> claim.getSequence() < sequence)
+                        .map(context.keys()::of)
+                        .toList(),
+                finding);
+    }
+
+    private Claim claimAfter(long sequence) {
+        return Claim.newBuilder()
+                .setSequence(sequence + 1)
+                .setNonce(context.workers().random().getAsLong())
+                .build();
+    }
+
+    private CompletableFuture<Claim> write(ProposeClaim.Builder proposal, NamedStore store) {
+        var claim = proposal.getClaim();
+        return context.submit(StoreChange.newBuilder().setPropose(proposal))
+                .thenCompose(_ -> put(context.keys().of(claim), store))
+                .thenApply(_ -> claim);
+    }
+
+    private CompletableFuture<Outcome> confirm(Claim claim, long writtenSequence) {
+        return context.submit(
+                StoreChange.newBuilder()
+                        .setConfirm(
+                                ConfirmClaim.newBuilder()
+                                        .setClaim(claim)
+                                        .setWrittenSequence(writtenSequence)));
+    }
+
+    private CompletableFuture<String> put(String key, NamedStore store) {
+        return context.call(() -> {
+            context.keys().write(store.store(), key);
+            return key;
+        });
+    }
+
+    private CompletableFuture<List<String>> delete(List<String> keys, Finding finding) {
+        return context.call(() -> {
+            for (var key : keys) {
+                finding.store().store().delete(key);
+            }
+            return keys;
+        });
+    }
+}

@@ -1,0 +1,220 @@
+package io.moldau.broker.tiering.owner;
+
+import io.moldau.broker.metrics.RemoteStats;
+import io.moldau.broker.objectstore.ObjectStore;
+import io.moldau.broker.tiering.Activity;
+import io.moldau.broker.tiering.StoreAccess;
+import io.moldau.broker.tiering.TieringFailure;
+import io.moldau.metadata.StoreClaims;
+import io.moldau.proto.tiering.StoreChange;
+import io.moldau.proto.tiering.StoreStatus;
+import io.moldau.proto.tiering.Takeover;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Keeps one broker's proof that its cluster owns the store. Thread-safe.
+public final class StoreOwner implements StoreAccess {
+    private static final Logger LOGGER = LoggerFactory.getLogger(StoreOwner.class);
+
+    /// The oldest broker lists the claims in each period, and the others in every so many.
+    private static final int IDLE_PERIODS = 6;
+
+    private final OwnerContext context;
+    private final StoreLocator locator;
+    private final StoreMarker marker;
+    private final Ownership ownership;
+    private final OwnedStore store;
+    private final ClaimWriter writer;
+    private final ClaimSchedule schedule;
+    private final StoreMover mover;
+    private final Activity check;
+
+    /// The last finding of [#check], and when its problem began.
+    private volatile @Nullable Finding judged;
+
+    private volatile long problemSinceMs;
+
+    public StoreOwner(OwnerContext context) {
+        this.context = context;
+        this.locator = new StoreLocator(context);
+        this.marker = new StoreMarker(context);
+        this.ownership = new Ownership(context, locator, marker);
+        this.store = new OwnedStore(context, locator, ownership);
+        this.writer = new ClaimWriter(context);
+        this.schedule = new ClaimSchedule(context);
+        this.mover = new StoreMover(context, locator, ownership, store);
+        this.check = new Activity("check the object store", "store", context.workers().clock());
+    }
+
+    /// Returns the store through which all other work must go.
+    public ObjectStore store() {
+        return store;
+    }
+
+    public StoreOperations operations() {
+        return new StoreOperations(context, locator, ownership, mover, store);
+    }
+
+    @Override
+    public void tick() {
+        var claims = context.claims();
+        marker.tick();
+        mover.tick();
+        boolean isClaimDue = schedule.isDue(claims);
+        if (!claims.isStoreInUse() && !mayHaveUnusedClaims(claims)) {
+            ownership.clearProblem();
+            check.clearFailure();
+        } else if (isListingDue(claims) || (isClaimDue && !isBlocked())) {
+            check.start(this::check, () -> {});
+        }
+    }
+
+    private boolean mayHaveUnusedClaims(StoreClaims claims) {
+        var finding = judged;
+        return claims.oldestBroker() == context.nodeId()
+                && claims.lastSequence() > 0
+                && (claims.state().hasWritten()
+                        || finding == null
+                        || finding.claims().anyMatch(claim -> !claims.isForeign(claim)));
+    }
+
+    private boolean isListingDue(StoreClaims claims) {
+        var finding = judged;
+        boolean watches = claims.oldestBroker() == context.nodeId() || ownership.problem() != null;
+        return finding == null
+                || finding.expectedSequence() != claims.writtenSequence()
+                || context.nowMs() - finding.listedAtMs()
+                        >= context.periodMs() * (watches ? 1 : IDLE_PERIODS);
+    }
+
+    private boolean isBlocked() {
+        return obstacle() != null;
+    }
+
+    private CompletableFuture<?> check() {
+        return context.call(locator::locate)
+                .thenCompose(finding ->
+                        finding.hasUnknown(context.claims())
+                                ? context.metadata().barrier().thenApply(_ -> finding)
+                                : CompletableFuture.completedFuture(finding))
+                .thenCompose(this::onListed);
+    }
+
+    private CompletableFuture<?> onListed(Finding finding) {
+        var claims = context.claims();
+        judged = finding;
+        if (claims.state().getRecovered() && (finding.isOwn() || finding.hasUnknown(claims))) {
+            // The lost quorum's claims look foreign, and the recovery adopts its objects.
+            ownership.clearProblem();
+            return schedule.isDue(claims)
+                    ? writer.takeOver(finding, Takeover.getDefaultInstance())
+                    : done();
+        }
+        judge(finding);
+        if (!claims.isStoreInUse()) {
+            return release(finding, claims);
+        }
+        if (ownership.isSuperseded() && !finding.hasObjection(context.keys())) {
+            return writer.object(finding);
+        }
+        return !isBlocked() && schedule.isDue(claims)
+                ? writer.advance(finding)
+                        .thenCompose(_ -> context.call(locator::locate))
+                        .thenAccept(this::onAdvanced)
+                : done();
+    }
+
+    /// Spares this node the wait for the next task interval.
+    private void onAdvanced(Finding finding) {
+        if (!finding.hasUnknown(context.claims())) {
+            judged = finding;
+            judge(finding);
+        }
+    }
+
+    private void judge(Finding finding) {
+        var before = ownership.problem();
+        var problem = ownership.judge(finding);
+        if (problem != null && (before == null || before.state() != problem.state())) {
+            problemSinceMs = context.workers().clock().wallMs();
+            LOGGER.atError()
+                    .addKeyValue("reason", problem.message())
+                    .log("cannot prove that this cluster owns the object store");
+        } else if (problem == null && before != null) {
+            LOGGER.atInfo().log("this cluster owns the object store again");
+        }
+    }
+
+    /// A cluster that stores nothing leaves no object behind, and can be given another store.
+    private CompletableFuture<?> release(Finding finding, StoreClaims claims) {
+        if (claims.state().hasWritten()) {
+            return context.submit(StoreChange.newBuilder().setRelease(claims.writtenSequence()));
+        }
+        return finding.hasUnknown(claims)
+                ? done()
+                : writer.deleteBelow(claims.lastSequence() + 1, finding);
+    }
+
+    private static CompletableFuture<?> done() {
+        return CompletableFuture.completedFuture(null);
+    }
+
+    @Override
+    public boolean isFound() {
+        return ownership.isFound();
+    }
+
+    @Override
+    public boolean hasClaim(long sequence) {
+        return ownership.hasClaim(sequence);
+    }
+
+    @Override
+    public boolean mayWrite() {
+        return ownership.mayWrite();
+    }
+
+    @Override
+    public boolean mayDelete() {
+        return ownership.mayDelete();
+    }
+
+    @Override
+    public boolean isPreparing() {
+        var claims = context.claims();
+        return claims.state().getMove().getPaused()
+                || (claims.isSupported()
+                        && !claims.coversLiveBrokers()
+                        && !isBlocked()
+                        && check.failure() == null);
+    }
+
+    @Override
+    public @Nullable String obstacle() {
+        var problem = ownership.problem();
+        return problem == null || problem.state() == StoreStatus.State.CONTESTED
+                ? null
+                : problem.message();
+    }
+
+    @Override
+    public Stream<TieringFailure> failures() {
+        var problem = ownership.problem();
+        var found =
+                problem == null
+                        ? null
+                        : new TieringFailure(
+                                problem.state() == StoreStatus.State.MISMATCH
+                                        ? RemoteStats.FINDING
+                                        : RemoteStats.OWNING,
+                                "store",
+                                problem.message(),
+                                problemSinceMs);
+        return Stream.of(found, check.failure(), marker.failure(), mover.failure())
+                .filter(Objects::nonNull);
+    }
+}
