@@ -66,7 +66,7 @@ record RecoveryReport(
         }
         if (hasStore || source.image().tieredLogs().state().getLastGeneration() > 0) {
             text.append(
-                    "- The remote records of topics whose tiering was enabled, or enabled again, after this copy. They stay in the store, where 'moldau remote list' and 'moldau remote download' reach them.\n");
+                    "- The remote records of topics whose tiering was enabled, or enabled again, after this copy. They stay in the store, where 'moldau remote strays' lists them and 'moldau remote download' reads them.\n");
         }
         return text.toString();
     }
