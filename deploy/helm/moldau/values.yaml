@@ -112,6 +112,8 @@ backup:
     from: ""
     id: ""
     sourceCluster: ""
+    # Further options of moldau restore, such as --expired=keep or --skip-topic=NAME.
+    options: []
 
 monitoring:
   # A PodMonitor and a PrometheusRule for the Prometheus Operator.

@@ -80,6 +80,9 @@ spec:
             {{- with .sourceCluster }}
             - {{ printf "--source-cluster=%s" . | quote }}
             {{- end }}
+            {{- range .options }}
+            - {{ quote . }}
+            {{- end }}
             {{- else }}
             - start
             {{- end }}

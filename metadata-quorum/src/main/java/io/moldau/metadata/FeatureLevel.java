@@ -89,6 +89,10 @@ public enum FeatureLevel {
     /// [ForeignEpochs] for the restore of a whole cluster, and for a linked topic in the trash.
     FOREIGN_EPOCHS(12),
 
+    /// Restores that leave out ranges, or keep transactions whole at a time limit. A failed restore
+    /// of a cluster does not record its topic IDs as deleted.
+    PLANNED_RESTORES(12),
+
     /// Parallel uploads of a partition, commits of several segments at once, and remote logs that
     /// record lost offsets.
     TIERED_REPAIRS(12),

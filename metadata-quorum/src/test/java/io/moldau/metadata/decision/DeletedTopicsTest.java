@@ -4,6 +4,7 @@ import static io.moldau.metadata.Images.id;
 import static io.moldau.metadata.Images.topic;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.DeletedTopics;
 import io.moldau.metadata.FeatureLevel;
 import io.moldau.metadata.Images;
@@ -150,7 +151,21 @@ class DeletedTopicsTest {
 
     @Test
     void aFailedRestoreDeletesItsTopics() {
-        var state = atLevel(LEVEL);
+        assertThat(afterFailedRestore(LEVEL, false).wasDeleted(id(10))).isTrue();
+        assertThat(afterFailedRestore(FeatureLevel.NEWEST, false).wasDeleted(id(10))).isTrue();
+    }
+
+    /// The next attempt uses the same IDs, and the metadata may be rolled back to before it.
+    @Test
+    void aFailedRestoreOfAClusterDeletesNoTopicFromItsLevelOn() {
+        int level = FeatureLevel.PLANNED_RESTORES.number();
+
+        assertThat(afterFailedRestore(level - 1, true).wasDeleted(id(10))).isTrue();
+        assertThat(afterFailedRestore(level, true).wasDeleted(id(10))).isFalse();
+    }
+
+    private ClusterImage afterFailedRestore(int level, boolean isWholeCluster) {
+        var state = atLevel(level);
         var topic =
                 RestoredTopic.newBuilder()
                         .setName("copy")
@@ -159,6 +174,7 @@ class DeletedTopicsTest {
         var restore =
                 Restore.newBuilder()
                         .setId(3)
+                        .setWholeCluster(isWholeCluster)
                         .setSource(Source.newBuilder().setClusterId("other"))
                         .addTopics(topic);
         accept(
@@ -167,8 +183,7 @@ class DeletedTopicsTest {
 
         var end = EndRestore.newBuilder().setRestoreId(3).setError("cancelled");
         accept(state, new ChangeBackups(BackupChange.newBuilder().setEndRestore(end).build()));
-
-        assertThat(state.image().wasDeleted(id(10))).isTrue();
+        return state.image();
     }
 
     @Test

@@ -3,6 +3,7 @@ package io.moldau.broker.backup;
 import io.moldau.broker.backup.create.BackupKeeper;
 import io.moldau.broker.backup.create.BackupRunner;
 import io.moldau.broker.backup.restore.InheritanceCopier;
+import io.moldau.broker.backup.restore.RestorePlan;
 import io.moldau.broker.backup.restore.RestorePlanner;
 import io.moldau.broker.backup.restore.RestoreRequest;
 import io.moldau.broker.backup.restore.RestoreRunner;
@@ -151,15 +152,15 @@ public final class BackupService implements CutListener, AutoCloseable {
     }
 
     /// Returns what a restore would do, after it has checked the key and the list of objects.
-    public CompletableFuture<Restore> plan(RestoreRequest request) {
+    public CompletableFuture<RestorePlan> plan(RestoreRequest request) {
         return context.metadata()
                 .barrier()
                 .thenCompose(_ -> context.call(() -> RestorePlanner.plan(context, request)));
     }
 
     /// Begins a result of [#plan].
-    public CompletableFuture<?> restore(Restore planned) {
-        return context.submit(BackupChange.newBuilder().setBeginRestore(planned));
+    public CompletableFuture<?> restore(RestorePlan plan) {
+        return context.submit(BackupChange.newBuilder().setBeginRestore(plan.restore()));
     }
 
     /// Gives up a restore whose topics do not exist yet.

@@ -45,7 +45,8 @@ public final class TrashedLogs {
                 var id = idOf(entry);
                 if (isKept(id, initial, staged)) {
                     locations.merge(id, directory, (a, b) -> a.isOutdated() ? b : a);
-                } else if (assigned.contains(id)) {
+                } else if (assigned.contains(id)
+                        || isFromFailedRestore(entry, logs.trash(), initial)) {
                     remove(entry, logs.trash(), initial);
                 } else {
                     logs.trash().markAsStray(entry, "the metadata has no record of its topic id");
@@ -73,11 +74,19 @@ public final class TrashedLogs {
         var topicId = entry.topicId();
         if (current.wasDeleted(topicId)
                 || current.trash().contains(topicId)
-                || current.topic(topicId) != null) {
+                || current.topic(topicId) != null
+                || isFromFailedRestore(entry, trash, current)) {
             trash.purge(entry);
         } else {
             trash.markAsStray(entry, LogRemovals.NO_DELETION);
         }
+    }
+
+    /// Such a log was never served, and has nothing but records of a backup.
+    private static boolean isFromFailedRestore(
+            LogTrash.Entry entry, LogTrash trash, ClusterImage current) {
+        var result = current.backups().state().getRestored();
+        return !result.getError().isEmpty() && trash.isStaged(entry, result.getId());
     }
 
     private static AssignedReplicas.Id idOf(LogTrash.Entry entry) {

@@ -9,6 +9,7 @@ import io.moldau.broker.api.RequestContext;
 import io.moldau.broker.api.RequestFailure;
 import io.moldau.env.Clock;
 import io.moldau.metadata.ClusterImage;
+import io.moldau.metadata.ImageListener;
 import io.moldau.metadata.Outcome;
 import java.time.Duration;
 import java.util.List;
@@ -87,6 +88,11 @@ public final class AuditLog implements Auditor, AutoCloseable {
 
     private void onSuppressed(Map<String, Object> summary) {
         writer.write(format.notice("SUPPRESSED", summary));
+    }
+
+    /// Returns the listener that records the beginning and the end of each restore.
+    public ImageListener restoreListener() {
+        return new RestoreNotices((notice, fields) -> writer.write(format.notice(notice, fields)));
     }
 
     void record(Actor actor, String request, AuditEvent event) {

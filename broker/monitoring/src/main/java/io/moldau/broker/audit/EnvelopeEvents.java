@@ -184,11 +184,35 @@ record EnvelopeEvents(Supplier<ClusterImage> image)
                                             .with("kind", call.getCancel().name()));
             case DELETE ->
                     backup("DeleteBackup", event -> event.resource("BACKUP", call.getDelete()));
-            case RESTORE ->
-                    backup("RestoreTopicFromBackup", event -> restore(event, call.getRestore()));
+            case RESTORE -> restore(call.getRestore());
             case STORE -> describe(call.getStore());
             case LIST_AFTER, DESCRIBE, FIND_MANIFEST, KIND_NOT_SET -> null;
         };
+    }
+
+    /// The response names the backup that was chosen. [RestoreNotices] has the outcome.
+    private static Pending<EnvelopeResponseData> restore(TopicRestore request) {
+        var restore = backup("RestoreTopicFromBackup", event -> restore(event, request));
+        return new Pending<>(
+                restore.request(),
+                response -> {
+                    var events = restore.events().apply(response);
+                    if (response.errorCode() == Errors.NONE.code()) {
+                        var reply = read(response, BackupReply::parseFrom);
+                        if (reply.hasRestore()) {
+                            var planned = reply.getRestore();
+                            events.getFirst()
+                                    .with("backup", planned.getSource().getBackupId())
+                                    .with("sourceCluster", planned.getSource().getClusterId())
+                                    .with(
+                                            "restoreId",
+                                            request.getDryRun()
+                                                    ? null
+                                                    : Long.toString(planned.getId()));
+                        }
+                    }
+                    return events;
+                });
     }
 
     /// A URL that was not accepted may have a password.

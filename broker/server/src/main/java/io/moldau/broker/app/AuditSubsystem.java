@@ -87,6 +87,7 @@ public final class AuditSubsystem implements Subsystem, AutoCloseable {
             log = AuditLog.start(file, node.nodeId(), quorum::image, node.clock());
             requests = new AuditedRequests(log, quorum::image, quorum::offsets, tokens);
             auditor = log;
+            quorum.onPublished(log.restoreListener());
         }
         return this;
     }

@@ -3,8 +3,10 @@ package io.moldau.broker.app;
 import io.moldau.broker.app.backup.RestoreStage;
 import io.moldau.broker.config.BrokerConfig;
 import io.moldau.metadata.decision.FeatureLevelException;
+import io.moldau.peer.PeerChannels;
 import io.moldau.quorum.QuorumIdentity;
 import io.moldau.quorum.StoredMetadata;
+import io.moldau.quorum.bootstrap.FormedClusterQuery;
 import java.io.IOException;
 import java.util.Optional;
 
@@ -30,7 +32,18 @@ public record RestoreTarget(Optional<String> clusterId, RestoreStage stage) {
         return new RestoreTarget(data.clusterId(), stage);
     }
 
-    private static RestoreStage storedStage(BrokerConfig config) {
+    /// Returns true if a node in `cluster.join` already belongs to a cluster. Changes nothing.
+    public static boolean joinsRunningCluster(BrokerConfig config) {
+        var addresses = config.cluster().join();
+        if (addresses.isEmpty()) {
+            return false;
+        }
+        try (var channels = PeerChannels.open(InterNodePort.plan(config).protection())) {
+            return FormedClusterQuery.isAnyFormed(addresses, channels);
+        }
+    }
+
+    static RestoreStage storedStage(BrokerConfig config) {
         try {
             var identity =
                     QuorumIdentity.find(config.quorumDir())

@@ -5,6 +5,8 @@ import io.moldau.cli.common.ClientOptions;
 import io.moldau.cli.common.ExitStatus;
 import io.moldau.cli.common.FormattedCommand;
 import io.moldau.cli.common.ProgressLine;
+import io.moldau.proto.backup.BackupCall;
+import io.moldau.proto.backup.BackupReply;
 import java.time.Duration;
 import picocli.CommandLine.Mixin;
 
@@ -12,6 +14,8 @@ import picocli.CommandLine.Mixin;
 /// result.
 public abstract class ClusterBackupCommand extends FormattedCommand {
     protected static final Duration POLL_INTERVAL = Duration.ofMillis(100);
+
+    private static final int SLOW_REQUEST_TIMEOUT_MS = 3_600_000;
 
     @Mixin private ClientOptions connection;
 
@@ -26,6 +30,13 @@ public abstract class ClusterBackupCommand extends FormattedCommand {
         try (var client = new BackupClient(connection)) {
             run(client);
             return ExitStatus.OK;
+        }
+    }
+
+    /// Sends a request for which the node may have to read many objects.
+    final BackupReply sendAndWait(BackupCall.Builder call) throws InterruptedException {
+        try (var client = new BackupClient(connection, SLOW_REQUEST_TIMEOUT_MS)) {
+            return client.send(call);
         }
     }
 

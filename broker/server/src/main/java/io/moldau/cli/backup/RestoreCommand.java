@@ -1,13 +1,17 @@
 package io.moldau.cli.backup;
 
 import io.moldau.broker.app.BrokerNode;
+import io.moldau.broker.app.ExitReason;
 import io.moldau.broker.app.RestoreTarget;
+import io.moldau.broker.app.StartupException;
 import io.moldau.broker.app.backup.BackupReports;
 import io.moldau.broker.app.backup.BackupSetup;
 import io.moldau.broker.app.backup.RestoreOptions;
 import io.moldau.broker.app.backup.RestoreStage;
 import io.moldau.broker.backup.format.BackupSelector;
 import io.moldau.broker.backup.format.StoredBackup;
+import io.moldau.broker.backup.restore.ContentPlan;
+import io.moldau.broker.backup.restore.RestoreChoices;
 import io.moldau.broker.config.BrokerConfig;
 import io.moldau.broker.config.NodeRole;
 import io.moldau.broker.config.SettingSources;
@@ -21,9 +25,12 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -59,9 +66,20 @@ public final class RestoreCommand extends StartCommand {
             description = "also wait for this many brokers; for brokers that --join does not list")
     private @Nullable Integer brokers;
 
+    @Option(names = "--skip-topic", paramLabel = "NAME", description = "leave out this topic")
+    private final Set<String> skippedTopics = new LinkedHashSet<>();
+
+    @Option(
+            names = "--allow-unenforced-acls",
+            description = "restore a backup with ACLs although this broker has no authorizer")
+    private boolean allowsUnenforcedAcls;
+
     @Mixin private SourceSelection source;
 
     private @Nullable String checkedId;
+
+    /// Why the backup cannot be restored, if the node joins a cluster that may no longer need it.
+    private @Nullable String obstacle;
 
     @Override
     protected void run(SettingSources sources) {
@@ -77,7 +95,9 @@ public final class RestoreCommand extends StartCommand {
                         new BackupSelector(source.clusterId, source.backupId, null),
                         source.replicationFactor(),
                         source.topicConfigs(),
-                        Objects.requireNonNullElse(brokers, 1));
+                        Objects.requireNonNullElse(brokers, 1),
+                        new RestoreChoices(
+                                skippedTopics, source.skippedRanges(), source.expired()));
         var target = RestoreTarget.inspect(config);
         if (target.stage() != RestoreStage.RESTORED) {
             checkOptions(config);
@@ -86,13 +106,18 @@ public final class RestoreCommand extends StartCommand {
             var out = session().out();
             if (target.stage() == RestoreStage.EMPTY) {
                 checkReplicationFactor(options, config);
-                var backup = check(options, config, target);
-                options.retentionWarnings(backup, config, System.currentTimeMillis())
-                        .forEach(warning -> printNotice("Warning: " + warning));
-                out.print(new ContentsReport(BackupReports.contents(backup)).asText(session()));
+                ContentPlan plan;
+                try {
+                    plan = check(options, config, target);
+                } catch (IOException e) {
+                    throw StoreOptions.failure(url, e);
+                }
+                var contents = BackupReports.contents(plan.backup()).toBuilder().clearTopics();
+                out.print(new ContentsReport(contents.build()).asText(session()));
                 out.println();
+                out.print(new PlanReport(plan.logs()).asText(session()));
                 out.println(
-                        "The key is right, and the store lists all objects. Nothing was changed.");
+                        "The key is right, and the store lists all objects that are needed. Nothing was changed.");
             } else {
                 out.println(
                         target.stage() == RestoreStage.RESTORED
@@ -102,7 +127,15 @@ public final class RestoreCommand extends StartCommand {
             return;
         }
         if (target.stage() == RestoreStage.EMPTY) {
-            checkedId = check(options, config, target).id();
+            try {
+                checkedId = check(options, config, target).backup().id();
+            } catch (IOException e) {
+                var failure = StoreOptions.failure(url, e);
+                if (!RestoreTarget.joinsRunningCluster(config)) {
+                    throw failure;
+                }
+                obstacle = failure.getMessage();
+            }
         }
         serve(config, options);
     }
@@ -124,13 +157,10 @@ public final class RestoreCommand extends StartCommand {
         }
     }
 
-    private StoredBackup check(RestoreOptions options, BrokerConfig config, RestoreTarget target) {
-        StoredBackup backup;
-        try {
-            backup = options.check(config);
-        } catch (IOException e) {
-            throw StoreOptions.failure(url, e);
-        }
+    private ContentPlan check(RestoreOptions options, BrokerConfig config, RestoreTarget target)
+            throws IOException {
+        var plan = options.check(config, System.currentTimeMillis());
+        var backup = plan.backup();
         var oldId = Optional.of(backup.manifest().getClusterId());
         if (config.clusterId().equals(oldId) || target.clusterId().equals(oldId)) {
             throw new CliException(
@@ -138,8 +168,9 @@ public final class RestoreCommand extends StartCommand {
                     "This node has the ID of the backup's cluster, %s, and would change that cluster's objects. Use new data directories, and remove or change moldau.cluster.id or CLUSTER_ID."
                             .formatted(oldId.get()));
         }
-        warnings(backup, config).forEach(warning -> printNotice("Warning: " + warning));
-        return backup;
+        Stream.concat(warnings(backup, config).stream(), plan.warnings().stream())
+                .forEach(warning -> printNotice("Warning: " + warning));
+        return plan;
     }
 
     private static void checkReplicationFactor(RestoreOptions options, BrokerConfig config) {
@@ -153,7 +184,7 @@ public final class RestoreCommand extends StartCommand {
         }
     }
 
-    private static List<String> warnings(StoredBackup backup, BrokerConfig config) {
+    private List<String> warnings(StoredBackup backup, BrokerConfig config) {
         var warnings = new ArrayList<String>();
         var image = backup.metadata().image();
         long topics = image.topics().stream().filter(topic -> !topic.internal()).count();
@@ -162,7 +193,13 @@ public final class RestoreCommand extends StartCommand {
                     "The backup %s has only %s of the cluster's %s topics. 'moldau backup list --from URL' shows the other backups, and --backup selects one."
                             .formatted(backup.id(), backup.topics().size(), topics));
         }
-        if (!image.acls().sorted().isEmpty() && !config.hasAuthorizer()) {
+        if (!image.acls().sorted().isEmpty()
+                && !config.hasAuthorizer()
+                && config.role() != NodeRole.CONTROLLER) {
+            if (!allowsUnenforcedAcls) {
+                throw CliException.failure(
+                        "The backup has ACLs, but this node would not enforce them, so every client could read and change everything. Set authorizer.class.name as on the old nodes, or add --allow-unenforced-acls.");
+            }
             warnings.add(
                     "The backup has ACLs, but this node would not enforce them. Set authorizer.class.name as on the old nodes.");
         }
@@ -171,6 +208,9 @@ public final class RestoreCommand extends StartCommand {
 
     @Override
     protected void awaitReady(BrokerNode node) {
+        if (obstacle != null && RestoreStage.of(node.image()) != RestoreStage.RESTORED) {
+            throw new StartupException(ExitReason.FAILURE, obstacle);
+        }
         try (var printer = new RestorePrinter(session())) {
             node.restore(checkedId, printer);
         }

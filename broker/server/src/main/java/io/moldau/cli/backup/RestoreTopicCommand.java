@@ -14,6 +14,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -63,6 +64,9 @@ final class RestoreTopicCommand extends ClusterBackupCommand {
                         .setSourceClusterId(Objects.requireNonNullElse(source.clusterId, ""))
                         .setReplicationFactor(source.replicationFactor())
                         .putAllConfigs(source.topicConfigs())
+                        .addAllSkippedRanges(
+                                source.skippedRanges().stream().map(Object::toString).toList())
+                        .setExpired(source.expired())
                         .setDryRun(source.isDryRun);
         if (until != null) {
             request.setUntilMs(
@@ -72,7 +76,8 @@ final class RestoreTopicCommand extends ClusterBackupCommand {
                                     until.replaceFirst("^@", ""),
                                     notice -> printNotice(notice.substring(1)))));
         }
-        var reply = client.send(BackupCall.newBuilder().setRestore(request));
+        var call = BackupCall.newBuilder().setRestore(request);
+        var reply = until == null ? client.send(call) : sendAndWait(call);
         reply.getWarningsList().forEach(warning -> printNotice("Warning: " + warning));
         var restore = reply.getRestore();
         if (!source.isDryRun) {
@@ -86,7 +91,7 @@ final class RestoreTopicCommand extends ClusterBackupCommand {
                         "The restore has failed, and has created no topic. " + error);
             }
         }
-        print(restore, reply.getWarningsList());
+        print(restore, new PlanReport(reply.getLogsList()), reply.getWarningsList());
     }
 
     /// Returns the error, which is empty after a success.
@@ -114,7 +119,7 @@ final class RestoreTopicCommand extends ClusterBackupCommand {
         }
     }
 
-    private void print(Restore restore, List<String> warnings) {
+    private void print(Restore restore, PlanReport plan, List<String> warnings) {
         var restored = restore.getTopics(0);
         int replicas = restored.getPartitions(0).getReplicasCount();
         if (asJson()) {
@@ -123,12 +128,25 @@ final class RestoreTopicCommand extends ClusterBackupCommand {
             fields.put("topicId", source.isDryRun ? null : restored.getTopicId());
             fields.put("backup", restore.getSource().getBackupId());
             fields.put("sourceCluster", restore.getSource().getClusterId());
+            fields.put("sourceTopicId", restored.getSourceTopicId());
             fields.put("partitions", restored.getPartitionsCount());
             fields.put("replicationFactor", replicas);
             fields.put("configs", new TreeMap<>(restored.getConfigsMap()));
+            fields.put("logs", plan.asJson());
             fields.put("warnings", warnings);
             fields.put("changed", !source.isDryRun);
             printJson(fields);
+        } else if (source.isDryRun) {
+            session().out().print(plan.asText(session()));
+            printStatus("Source topic ID: " + restored.getSourceTopicId());
+            printStatus(
+                    "Settings: "
+                            + (restored.getConfigsCount() == 0
+                                    ? "the defaults"
+                                    : restored.getConfigsMap().entrySet().stream()
+                                            .map(Object::toString)
+                                            .sorted()
+                                            .collect(Collectors.joining(" "))));
         }
         printStatus(
                 "%s %s from the backup %s, with %s of %s."
@@ -138,8 +156,7 @@ final class RestoreTopicCommand extends ClusterBackupCommand {
                                 restore.getSource().getBackupId(),
                                 Words.count(restored.getPartitionsCount(), "partition"),
                                 Words.count(replicas, "replica")));
-        if (!source.isDryRun
-                && restored.getPartitionsList().stream().anyMatch(RestoredPartition::hasTier)) {
+        if (restored.getPartitionsList().stream().anyMatch(RestoredPartition::hasTier)) {
             printStatus(
                     "Keep that backup until 'moldau backup list' no longer shows the copy of the tiered records.");
         }

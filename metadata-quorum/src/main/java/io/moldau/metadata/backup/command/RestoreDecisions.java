@@ -5,6 +5,7 @@ import static io.moldau.metadata.backup.command.BackupDecisions.invalid;
 import static io.moldau.metadata.backup.command.BackupDecisions.stale;
 
 import io.moldau.metadata.ClusterImage;
+import io.moldau.metadata.FeatureLevel;
 import io.moldau.metadata.ImageEdit;
 import io.moldau.metadata.MetadataCommand.LoadRestoredMetadata;
 import io.moldau.metadata.PartitionImage;
@@ -135,10 +136,9 @@ public final class RestoreDecisions {
     private static SortedSet<Integer> nodesOf(Restore restore) {
         var nodes = new TreeSet<Integer>();
         restore.getTopicsList()
-                .forEach(
-                        topic ->
-                                topic.getPartitionsList()
-                                        .forEach(each -> nodes.addAll(each.getReplicasList())));
+                .forEach(topic ->
+                        topic.getPartitionsList()
+                                .forEach(each -> nodes.addAll(each.getReplicasList())));
         return nodes;
     }
 
@@ -298,7 +298,12 @@ public final class RestoreDecisions {
             state.setOrigin(restore.getSource());
         }
         var edit = new ImageEdit(image).backups(image.backups().with(state));
-        if (!restore.getPublished()) { // The nodes delete what they have downloaded.
+        // The nodes delete what they have downloaded. The topic IDs of a whole cluster are used
+        // again
+        // by the next attempt, whose records must survive a return of the metadata to this state.
+        boolean reusesIds =
+                restore.getWholeCluster() && image.supports(FeatureLevel.PLANNED_RESTORES);
+        if (!restore.getPublished() && !reusesIds) {
             restore.getTopicsList()
                     .forEach(topic -> edit.markDeleted(Uuid.fromString(topic.getTopicId())));
         }

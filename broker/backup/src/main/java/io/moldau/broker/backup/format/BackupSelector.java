@@ -1,6 +1,7 @@
 package io.moldau.broker.backup.format;
 
 import io.moldau.broker.objectstore.ObjectStore;
+import io.moldau.proto.backup.Backup;
 import java.io.IOException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -17,14 +18,8 @@ public record BackupSelector(
     public StoredBackup read(ObjectStore store, KeyRing keys) throws IOException {
         for (var entry : candidates(store).reversed()) {
             var manifest = entry.require();
-            var request = manifest.getRequest();
-            boolean isSelection = request.getTopicsCount() > 0;
-            boolean mayMatch =
-                    topic == null
-                            ? id != null || !isSelection || request.getScheduled()
-                            : !isSelection || request.getTopicsList().contains(topic);
-            if (mayMatch) {
-                var backup = StoredBackup.read(store, manifest, keys);
+            if (mayMatch(manifest)) {
+                var backup = StoredBackup.readWithGaps(store, manifest, keys);
                 if (topic == null
                         || backup.topics().stream().anyMatch(each -> each.name().equals(topic))) {
                     return backup;
@@ -40,6 +35,15 @@ public record BackupSelector(
                                                 ? "No backup has"
                                                 : "The backup " + id + " lacks",
                                         topic));
+    }
+
+    /// Returns false if the manifest shows that the backup lacks the wanted topics.
+    public boolean mayMatch(Backup manifest) {
+        var request = manifest.getRequest();
+        boolean isSelection = request.getTopicsCount() > 0;
+        return topic == null
+                ? id != null || !isSelection || request.getScheduled()
+                : !isSelection || request.getTopicsList().contains(topic);
     }
 
     /// Returns the entries that the cluster ID and the ID allow, oldest first; at least one.

@@ -18,6 +18,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 
 /// Reads and writes the objects of one cluster's backups. Every byte that is read is compared with
 /// a checksum that the manifest leads to. Blocks. Thread-safe.
@@ -69,6 +70,22 @@ public record BackupStore(ObjectStore store, BackupKeys keys) {
         var logs = new ArrayList<LogBackup>();
         for (var list : backup.getLogsList()) {
             logs.addAll(readLogs(list));
+        }
+        return logs;
+    }
+
+    /// Returns the partitions in the lists that are intact.
+    ///
+    /// @param onDamage receives the exception for each of the others
+    public List<LogBackup> readIntactLogs(Backup backup, Consumer<BackupException> onDamage)
+            throws IOException {
+        var logs = new ArrayList<LogBackup>();
+        for (var list : backup.getLogsList()) {
+            try {
+                logs.addAll(readLogs(list));
+            } catch (BackupException e) {
+                onDamage.accept(e);
+            }
         }
         return logs;
     }

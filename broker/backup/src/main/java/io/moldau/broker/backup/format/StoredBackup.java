@@ -15,8 +15,10 @@ import java.io.BufferedOutputStream;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.zip.GZIPInputStream;
@@ -42,6 +44,38 @@ public record StoredBackup(
     /// Reads no records. Blocks.
     public static StoredBackup read(ObjectStore objects, Backup manifest, KeyRing keys)
             throws IOException {
+        var damage = new ArrayList<BackupException>();
+        var backup = read(objects, manifest, keys, damage);
+        if (!damage.isEmpty()) {
+            throw damage.getFirst();
+        }
+        return backup;
+    }
+
+    /// Like [#read], but the partitions whose description is lost are gaps.
+    public static StoredBackup readWithGaps(ObjectStore objects, Backup manifest, KeyRing keys)
+            throws IOException {
+        var damage = new ArrayList<BackupException>();
+        var backup = read(objects, manifest, keys, damage);
+        if (!damage.isEmpty()) {
+            var names = Set.copyOf(manifest.getRequest().getTopicsList());
+            for (var topic : backup.metadata.image().topics()) {
+                if (!topic.internal() && (names.isEmpty() || names.contains(topic.name()))) {
+                    var logs =
+                            backup.logs.computeIfAbsent(
+                                    topic.id().toString(), _ -> new TreeMap<>());
+                    for (int i = 0; i < topic.partitions().size(); i++) {
+                        logs.putIfAbsent(i, Gaps.omitted(topic, i, damage.getFirst().getMessage()));
+                    }
+                }
+            }
+        }
+        return backup;
+    }
+
+    private static StoredBackup read(
+            ObjectStore objects, Backup manifest, KeyRing keys, List<BackupException> damage)
+            throws IOException {
         if (manifest.getFeatureLevel() > FeatureLevel.NEWEST) {
             throw new BackupException(
                     "The backup %s has feature level %s, but this version of Moldau supports %s. Use a newer version."
@@ -58,7 +92,7 @@ public record StoredBackup(
             SnapshotCodec.read(metadata, in);
         }
         var logs = new TreeMap<String, SortedMap<Integer, LogBackup>>();
-        for (var log : store.readLogs(manifest)) {
+        for (var log : store.readIntactLogs(manifest, damage::add)) {
             logs.computeIfAbsent(log.getTopicId(), _ -> new TreeMap<>())
                     .put(log.getPartition(), log);
         }

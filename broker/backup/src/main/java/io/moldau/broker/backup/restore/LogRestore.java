@@ -1,10 +1,8 @@
 package io.moldau.broker.backup.restore;
 
 import io.moldau.broker.backup.format.BackupException;
-import io.moldau.broker.backup.format.BackupStore;
 import io.moldau.broker.backup.format.StoredBackup;
 import io.moldau.broker.tiering.format.ChunkBuffers;
-import io.moldau.broker.tiering.format.SegmentReader;
 import io.moldau.log.AppendMode;
 import io.moldau.log.AppendResult;
 import io.moldau.log.LogTiering;
@@ -14,63 +12,55 @@ import io.moldau.log.batch.BatchLayout;
 import io.moldau.log.batch.TxnEndMarker;
 import io.moldau.metadata.tier.TieredLogs;
 import io.moldau.proto.backup.LogBackup;
-import io.moldau.proto.backup.Piece;
-import io.moldau.proto.tiering.RemoteSegment;
+import io.moldau.proto.backup.OffsetRange;
+import io.moldau.proto.backup.RestoredPartition;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.Comparator;
 import java.util.Deque;
-import java.util.Iterator;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// Downloads one replica from a backup, and ends the transactions that were open at the cut. Every
 /// replica gets the same batches. Blocks. One thread at a time may use it, and may repeat a step
 /// that has failed because of the store.
 final class LogRestore {
-    /// @param downloadsTier true if the tiered records become local ones
+    /// The most offsets that one empty batch covers.
+    private static final long EMPTY_OFFSETS_MAX = 1 << 30;
+
+    /// @param plan the tiered records become local ones unless it has a tier
     /// @param untilMs see `Restore.until_ms`
     /// @param markerTimeMs the timestamp of the added markers
     record Options(
-            boolean downloadsTier, long untilMs, boolean endsTransactions, long markerTimeMs) {}
-
-    private interface Download {
-        void into(ByteBuffer target) throws IOException;
+            RestoredPartition plan, long untilMs, boolean endsTransactions, long markerTimeMs) {
+        boolean downloadsTier() {
+            return !plan.hasTier();
+        }
     }
 
-    private record Part(int sizeBytes, Download download) {}
-
-    private final BackupStore store;
-    private final SegmentReader segments;
+    private final LogObjects objects;
     private final ChunkBuffers buffers;
     private final LogBackup source;
     private final Options options;
     private final long startOffset;
-    private final Deque<Part> parts = new ArrayDeque<>();
-    private final Deque<RemoteSegment> tiered = new ArrayDeque<>();
-    private final Iterator<Piece> pieces;
-    private boolean hasListedTier;
+    private final Deque<LogObjects.Part> parts = new ArrayDeque<>();
+    private final Deque<OffsetRange> skipped;
+    private final Set<Long> abortedOffsets;
+    private @Nullable Deque<LogObjects.Extent> extents;
     private boolean hasStarted;
     private boolean hasReachedTime;
 
-    LogRestore(
-            BackupStore store,
-            SegmentReader segments,
-            ChunkBuffers buffers,
-            LogBackup source,
-            Options options) {
-        this.store = store;
-        this.segments = segments;
+    LogRestore(LogObjects objects, ChunkBuffers buffers, Options options) {
+        this.objects = objects;
         this.buffers = buffers;
-        this.source = source;
+        this.source = objects.log();
         this.options = options;
         this.startOffset =
-                source.hasTier() && !options.downloadsTier()
-                        ? source.getTier().getEndOffset()
-                        : source.getStartOffset();
-        this.hasListedTier = !source.hasTier() || !options.downloadsTier();
-        this.pieces = source.getPiecesList().iterator();
+                options.downloadsTier() ? objects.startOffset() : source.getTier().getEndOffset();
+        this.skipped = new ArrayDeque<>(objects.skipped());
+        this.abortedOffsets = Set.copyOf(options.plan().getAbortedOffsetsList());
     }
 
     long sizeBytes() {
@@ -80,14 +70,14 @@ final class LogRestore {
 
     /// Appends the next batches. Returns the bytes that it has downloaded, or -1 if none remain.
     int step(PartitionLog log) throws IOException {
-        var part = nextPart();
+        var part = nextPart(log);
         if (part == null) {
             return -1;
         }
         var bytes = buffers.acquire(part.sizeBytes());
         try {
             part.download().into(bytes);
-            append(log, wanted(bytes, log));
+            appendWithAborts(log, wanted(bytes, log));
         } finally {
             buffers.release(bytes);
         }
@@ -95,28 +85,48 @@ final class LogRestore {
         return part.sizeBytes();
     }
 
-    private @Nullable Part nextPart() throws IOException {
-        var tier = source.getTier();
-        if (!hasListedTier) {
-            tiered.clear();
-            segments.visit(tier, _ -> true, segment -> !tiered.add(segment));
-            hasListedTier = true;
+    private LogObjects.@Nullable Part nextPart(PartitionLog log) throws IOException {
+        if (extents == null) {
+            extents = new ArrayDeque<>(options.downloadsTier() ? objects.all() : objects.pieces());
         }
-        while (parts.isEmpty() && !tiered.isEmpty() && !hasReachedTime) {
-            var segment = tiered.getFirst();
-            for (var chunk : segments.index(tier, segment).getChunksList()) {
-                parts.add(
-                        new Part(
-                                chunk.getSizeBytes(),
-                                target -> segments.readChunk(tier, segment, chunk, target)));
-            }
-            tiered.removeFirst();
-        }
-        if (parts.isEmpty() && pieces.hasNext()) {
-            var piece = pieces.next();
-            parts.add(new Part(piece.getSizeBytes(), target -> store.read(source, piece, target)));
+        while (parts.isEmpty() && !extents.isEmpty() && !hasReachedTime) {
+            skipUpTo(log, extents.getFirst().startOffset());
+            parts.addAll(extents.getFirst().parts().read());
+            extents.removeFirst();
         }
         return hasReachedTime ? null : parts.peekFirst();
+    }
+
+    /// Fills the skipped ranges below an offset. They may have the markers of the open
+    /// transactions, so those are aborted: a later marker would otherwise commit aborted records.
+    private void skipUpTo(PartitionLog log, long offset) throws BackupException {
+        while (!skipped.isEmpty() && skipped.getFirst().getEndOffset() <= offset) {
+            long end = skipped.removeFirst().getEndOffset();
+            if (end > startOffset) {
+                start(log, startOffset);
+                var open = openTransactions(log);
+                if (open.size() > end - log.logEndOffset()) {
+                    throw new BackupException(
+                            "The range of %s that ends at offset %s is too short for the markers of its %s open transactions. Give --skip-range a longer one."
+                                    .formatted(log.partition(), end - 1, open.size()));
+                }
+                for (var producer : open) {
+                    end(log, producer, producer.producerEpoch(), false);
+                }
+                fillUpTo(log, end);
+            }
+        }
+    }
+
+    private void fillUpTo(PartitionLog log, long offset) throws BackupException {
+        while (log.logEndOffset() < offset) {
+            long end = Math.min(offset, log.logEndOffset() + EMPTY_OFFSETS_MAX);
+            append(log, BatchLayout.withoutRecords(log.logEndOffset(), end - 1, epochOf(log)));
+        }
+    }
+
+    private int epochOf(PartitionLog log) {
+        return Math.max(log.latestEpoch(), options.plan().getTier().getNewest().getLastEpoch());
     }
 
     /// Omits the batches that are deleted or already appended, and those after the time limit.
@@ -127,11 +137,43 @@ final class LogRestore {
             at += (int) BatchLayout.sizeBytes(bytes, at);
         }
         int end = options.untilMs() > 0 ? at : bytes.limit();
-        while (end < bytes.limit() && BatchLayout.maxTimestamp(bytes, end) <= options.untilMs()) {
+        while (end < bytes.limit() && isWanted(bytes, end)) {
             end += (int) BatchLayout.sizeBytes(bytes, end);
         }
         hasReachedTime = end < bytes.limit();
         return bytes.slice(at, end - at);
+    }
+
+    private boolean isWanted(ByteBuffer bytes, int at) {
+        return options.plan().hasEndOffset()
+                ? BatchLayout.baseOffset(bytes, at) < options.plan().getEndOffset()
+                : BatchLayout.maxTimestamp(bytes, at) <= options.untilMs();
+    }
+
+    /// Replaces the commit markers of the transactions that other partitions lack.
+    private void appendWithAborts(PartitionLog log, ByteBuffer batches) throws BackupException {
+        int from = 0;
+        for (int at = 0;
+                !abortedOffsets.isEmpty() && at < batches.limit();
+                at += (int) BatchLayout.sizeBytes(batches, at)) {
+            long offset = BatchLayout.baseOffset(batches, at);
+            if (abortedOffsets.contains(offset)) {
+                var commit = TxnEndMarker.read(batches, at).orElseThrow();
+                var abort =
+                        new TxnEndMarker(
+                                        commit.producerId(),
+                                        commit.producerEpoch(),
+                                        commit.coordinatorEpoch(),
+                                        false)
+                                .toBatch(BatchLayout.maxTimestamp(batches, at));
+                BatchLayout.putOffsetAndEpoch(
+                        abort, 0, offset, BatchLayout.leaderEpoch(batches, at));
+                append(log, batches.slice(from, at - from));
+                append(log, abort);
+                from = at + (int) BatchLayout.sizeBytes(batches, at);
+            }
+        }
+        append(log, batches.slice(from, batches.limit() - from));
     }
 
     private void append(PartitionLog log, ByteBuffer batches) throws BackupException {
@@ -165,15 +207,9 @@ final class LogRestore {
     /// Must be called after the last step.
     void finish(PartitionLog log) throws BackupException {
         start(log, startOffset);
-        if (!hasReachedTime
-                && log.logEndOffset()
-                        < source.getEndOffset()) { // Compaction has removed the last batches.
-            append(
-                    log,
-                    BatchLayout.withoutRecords(
-                            log.logEndOffset(),
-                            source.getEndOffset() - 1,
-                            Math.max(0, log.latestEpoch())));
+        if (!hasReachedTime) {
+            skipUpTo(log, source.getEndOffset());
+            fillUpTo(log, source.getEndOffset()); // Compaction has removed the last batches.
         }
         if (options.endsTransactions()) {
             endTransactions(log);
@@ -185,42 +221,42 @@ final class LogRestore {
         }
     }
 
+    private static List<ProducerView> openTransactions(PartitionLog log) {
+        return log.activeProducers().stream()
+                .filter(producer -> producer.currentTxnStartOffset() >= 0)
+                .sorted(Comparator.comparingLong(ProducerView::producerId))
+                .toList();
+    }
+
     private void endTransactions(PartitionLog log) throws BackupException {
-        var open =
-                log.activeProducers().stream()
-                        .filter(producer -> producer.currentTxnStartOffset() >= 0)
-                        .sorted(Comparator.comparingLong(ProducerView::producerId))
-                        .toList();
-        for (var producer : open) {
+        for (var producer : openTransactions(log)) {
             var committed =
                     source.getCommittedList().stream()
-                            .filter(
-                                    each ->
-                                            each.getProducerId() == producer.producerId()
-                                                    && each.getProducerEpoch()
-                                                            == producer.producerEpoch())
-                            .filter(
-                                    _ ->
-                                            !hasReachedTime
-                                                    && (options.untilMs() <= 0
-                                                            || options.untilMs()
-                                                                    >= options.markerTimeMs()))
+                            .filter(each ->
+                                    each.getProducerId() == producer.producerId()
+                                            && each.getProducerEpoch() == producer.producerEpoch())
+                            .filter(_ ->
+                                    !hasReachedTime
+                                            && (options.untilMs() <= 0
+                                                    || options.untilMs() >= options.markerTimeMs()))
                             .findFirst();
             short epoch =
                     committed
                             .map(each -> (short) each.getMarkerEpoch())
                             .orElse(producer.producerEpoch());
-            var marker =
-                    new TxnEndMarker(
-                            producer.producerId(),
-                            epoch,
-                            Math.max(0, producer.coordinatorEpoch()),
-                            committed.isPresent());
-            require(
-                    log,
-                    log.appendMarker(
-                            marker, Math.max(0, log.latestEpoch()), options.markerTimeMs()));
+            end(log, producer, epoch, committed.isPresent());
         }
+    }
+
+    private void end(PartitionLog log, ProducerView producer, short epoch, boolean isCommit)
+            throws BackupException {
+        var marker =
+                new TxnEndMarker(
+                        producer.producerId(),
+                        epoch,
+                        Math.max(0, producer.coordinatorEpoch()),
+                        isCommit);
+        require(log, log.appendMarker(marker, epochOf(log), options.markerTimeMs()));
     }
 
     private static void require(PartitionLog log, AppendResult result) throws BackupException {

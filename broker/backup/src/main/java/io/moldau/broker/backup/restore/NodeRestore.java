@@ -3,23 +3,28 @@ package io.moldau.broker.backup.restore;
 import io.moldau.broker.backup.format.BackupCatalog;
 import io.moldau.broker.backup.format.BackupException;
 import io.moldau.broker.backup.format.BackupStore;
+import io.moldau.broker.backup.format.FallbackStore;
 import io.moldau.broker.backup.work.BackupContext;
 import io.moldau.broker.backup.work.Lanes;
 import io.moldau.broker.backup.work.NodeProgress;
 import io.moldau.broker.disk.DataDir;
 import io.moldau.broker.tiering.Activity;
 import io.moldau.broker.tiering.format.ChunkBuffers;
+import io.moldau.broker.tiering.format.SegmentReader;
 import io.moldau.env.FailureCauses;
 import io.moldau.log.LogTrash;
 import io.moldau.metadata.ClusterImage;
+import io.moldau.metadata.tier.KeyPrefixes;
 import io.moldau.proto.backup.BackupChange;
 import io.moldau.proto.backup.LogBackup;
 import io.moldau.proto.backup.NodeReport;
+import io.moldau.proto.backup.ObjectSource;
 import io.moldau.proto.backup.Restore;
 import io.moldau.proto.backup.RestoredTopic;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.Deque;
 import java.util.HashMap;
@@ -145,9 +150,10 @@ final class NodeRestore {
         var store = new BackupStore(context.storeAt(source.getUrl()), source.getClusterId());
         var manifest = BackupCatalog.get(store, source.getBackupId());
         var logs = new HashMap<String, LogBackup>();
-        store.readLogs(manifest)
+        var damage = new ArrayList<BackupException>();
+        store.readIntactLogs(manifest, damage::add)
                 .forEach(log -> logs.put(log.getTopicId() + log.getPartition(), log));
-        var segments = store.segments();
+        var segments = segmentsOf(store, logs.values());
         var buffers = new ChunkBuffers(context.options().pieceBytes());
         var plannedBytes = new LinkedHashMap<DataDir, Long>();
         context.replicas().logManager().directories().stream()
@@ -160,17 +166,26 @@ final class NodeRestore {
             var topic = replica.topic();
             var options =
                     new LogRestore.Options(
-                            !topic.getPartitions(replica.partition()).hasTier(),
+                            topic.getPartitions(replica.partition()),
                             restore.getUntilMs(),
                             !topic.getLinkCopy(),
                             manifest.getBegunMs());
+            var described =
+                    options.plan().getOmitted()
+                            ? LogBackup.getDefaultInstance()
+                            : logs.get(topic.getSourceTopicId() + replica.partition());
+            if (described == null) {
+                throw damage.getFirst();
+            }
             var log =
                     new LogRestore(
-                            store,
-                            segments,
+                            new LogObjects(
+                                    store,
+                                    segments,
+                                    topic.getName(),
+                                    described,
+                                    options.plan().getSkippedList()),
                             buffers,
-                            Objects.requireNonNull(
-                                    logs.get(topic.getSourceTopicId() + replica.partition())),
                             options);
             totalBytes += log.sizeBytes();
             if (isStaged(replica, plannedBytes.keySet())) {
@@ -187,6 +202,30 @@ final class NodeRestore {
         progress.update(report -> report.setTotalBytes(total));
         progress.add(doneBytes, 0);
         return planned;
+    }
+
+    /// Returns a reader that also finds the segments that the backup's cluster had not copied yet.
+    private SegmentReader segmentsOf(BackupStore store, Collection<LogBackup> logs) {
+        var byTopic = new HashMap<String, List<ObjectSource>>();
+        restore.getTopicsList()
+                .forEach(topic ->
+                        byTopic.put(topic.getSourceTopicId(), topic.getEarlierSourcesList()));
+        var byPrefix = new HashMap<String, List<ObjectSource>>();
+        for (var log : logs) {
+            var sources = byTopic.getOrDefault(log.getTopicId(), List.of());
+            if (log.hasTier() && !sources.isEmpty()) {
+                byPrefix.put(
+                        KeyPrefixes.ofTopic(
+                                store.keys().clusterId(),
+                                log.getTopicId(),
+                                log.getTier().getGeneration()),
+                        sources);
+            }
+        }
+        return new BackupStore(
+                        new FallbackStore(store.store(), () -> byPrefix, context.otherStores()),
+                        store.keys())
+                .segments();
     }
 
     /// Deletes what a cancelled restore of the same topic has left.

@@ -1,12 +1,9 @@
 package io.moldau.broker.backup.restore;
 
-import io.moldau.broker.backup.format.BackupCheck;
 import io.moldau.broker.backup.format.BackupException;
-import io.moldau.broker.backup.format.BackupSelector;
-import io.moldau.broker.backup.format.KeyRing;
+import io.moldau.broker.backup.format.ObjectSources;
 import io.moldau.broker.backup.format.StoredBackup;
 import io.moldau.broker.backup.work.BackupContext;
-import io.moldau.broker.objectstore.ObjectStore;
 import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.FeatureLevel;
 import io.moldau.metadata.ForeignEpochs;
@@ -18,32 +15,21 @@ import io.moldau.metadata.decision.ClusterRecovery;
 import io.moldau.metadata.decision.ReplicaLoadCounter;
 import io.moldau.metadata.decision.TopicPlacement;
 import io.moldau.proto.backup.Restore;
+import io.moldau.proto.backup.RestoredPartition;
 import io.moldau.proto.backup.RestoredTopic;
 import io.moldau.proto.backup.Source;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.TreeMap;
 import org.apache.kafka.common.Uuid;
-import org.apache.kafka.common.config.ConfigResource;
-import org.apache.kafka.common.config.TopicConfig;
 
-/// Checks that a backup is whole, and assigns its partitions to the brokers of this cluster.
-/// Blocks.
+/// Assigns the partitions of a [ContentPlan] to the brokers of this cluster. Blocks.
 public final class RestorePlanner {
-    private static final int PROBLEMS_SHOWN = 5;
 
     /// A restore begins with one command, which must fit into an entry of the quorum's log.
     private static final int PLAN_BYTES_MAX = 7 << 20;
-
-    /// These name the old cluster's nodes.
-    private static final Set<String> NODE_CONFIGS =
-            Set.of(
-                    "leader.replication.throttled.replicas",
-                    "follower.replication.throttled.replicas");
 
     private final BackupContext context;
     private final RestoreRequest request;
@@ -60,42 +46,24 @@ public final class RestorePlanner {
         this.image = context.metadata().image();
     }
 
-    /// Reads the selected backup, and checks that the store lists the objects of its topics.
-    public static StoredBackup open(ObjectStore store, BackupSelector selector, KeyRing keys)
-            throws IOException {
-        var backup = selector.read(store, keys);
-        var check = new BackupCheck(backup);
-        var problems = new ArrayList<String>();
-        for (var topic : topicsOf(backup, selector)) {
-            problems.addAll(check.findMissing(topic));
-        }
-        if (!problems.isEmpty()) {
-            throw new BackupException(
-                    "The backup %s is damaged. %s%s"
-                            .formatted(
-                                    backup.id(),
-                                    String.join(
-                                            " ",
-                                            problems.subList(
-                                                    0, Math.min(problems.size(), PROBLEMS_SHOWN))),
-                                    problems.size() > PROBLEMS_SHOWN
-                                            ? " 'moldau backup verify' lists all %s objects."
-                                                    .formatted(problems.size())
-                                            : ""));
-        }
-        return backup;
-    }
-
-    private static List<TopicImage> topicsOf(StoredBackup backup, BackupSelector selector) {
-        return backup.topics().stream()
-                .filter(topic -> selector.topic() == null || topic.name().equals(selector.topic()))
-                .toList();
-    }
-
     /// Returns the restore to begin. Changes nothing.
-    public static Restore plan(BackupContext context, RestoreRequest request) throws IOException {
-        var backup =
-                open(context.storeAt(request.url()), request.selector(), context.keys().load());
+    public static RestorePlan plan(BackupContext context, RestoreRequest request)
+            throws IOException {
+        var content =
+                ContentPlanner.plan(
+                        new RestoreSource(
+                                context.storeAt(request.url()),
+                                context.otherStores(),
+                                context.keys().load(),
+                                request.url().isEmpty()
+                                        ? context.metadata().image().backups().corruptKeys()
+                                        : Set.of()),
+                        request,
+                        new ContentPlanner.Target(
+                                context.logConfigs(),
+                                context.store() != null,
+                                context.clock().wallMs()));
+        var backup = content.backup();
         var planner = new RestorePlanner(context, request, backup);
         var source =
                 Source.newBuilder()
@@ -115,7 +83,7 @@ public final class RestorePlanner {
                     backup.metadata().image().parts().nextProducerId()
                             + ClusterRecovery.PRODUCER_ID_INCREMENT);
         }
-        for (var topic : topicsOf(backup, request.selector())) {
+        for (var topic : content.topics()) {
             restore.addTopics(planner.plan(topic));
         }
         var planned = restore.build();
@@ -124,11 +92,12 @@ public final class RestorePlanner {
                     "The backup %s has too many partitions for one restore: their description has %s bytes, and the limit is %s. Restore its topics one by one with 'moldau backup restore'."
                             .formatted(backup.id(), planned.getSerializedSize(), PLAN_BYTES_MAX));
         }
-        return planned;
+        return new RestorePlan(planned, content.logs(), content.warnings());
     }
 
     /// A single topic gets a new ID, because the old one may still be in use or in the trash.
-    private RestoredTopic plan(TopicImage source) throws BackupException {
+    private RestoredTopic plan(ContentPlan.Topic content) throws BackupException {
+        var source = content.content().topic();
         var name = Objects.requireNonNullElse(request.newName(), source.name());
         var id = request.isWholeCluster() ? source.id() : newTopicId();
         if (image.topic(name) != null) {
@@ -140,13 +109,6 @@ public final class RestorePlanner {
                                             ? "Restore the cluster into new data directories."
                                             : "Restore it under another name with --as, or delete it first."));
         }
-        var configs = configsOf(source);
-        boolean inherits =
-                Boolean.parseBoolean(
-                                configs.getOrDefault(
-                                                TopicConfig.REMOTE_LOG_STORAGE_ENABLE_CONFIG, "")
-                                        .strip())
-                        && request.untilMs() <= 0;
         int lastEpoch =
                 source.partitions().stream().mapToInt(PartitionImage::leaderEpoch).max().orElse(0);
         var topic =
@@ -154,24 +116,28 @@ public final class RestorePlanner {
                         .setName(name)
                         .setTopicId(id.toString())
                         .setSourceTopicId(source.id().toString())
-                        .putAllConfigs(configs)
+                        .putAllConfigs(content.configs())
                         .setLeaderEpoch(Math.addExact(lastEpoch, ClusterRecovery.EPOCH_INCREMENT))
                         .setLinkCopy(
                                 request.isWholeCluster()
                                         && backup.metadata().image().links().isCopy(source.name()));
+        topic.addAllEarlierSources(ObjectSources.inBackup(backup, source, request.url()));
+        if (topic.getEarlierSourcesCount() > 0 && !image.supports(FeatureLevel.PLANNED_RESTORES)) {
+            throw new BackupException(
+                    "The tiered records of %s were still being copied at the backup, so its restore needs feature level %s. Upgrade every node, and run 'moldau cluster upgrade finalize'."
+                            .formatted(source.name(), FeatureLevel.PLANNED_RESTORES.number()));
+        }
         var assignment = assign(name, id, source);
-        for (var log : backup.logsOf(source)) {
+        for (int i = 0; i < content.partitions().size(); i++) {
+            checkFeatureLevel(source.name(), content.partitions().get(i));
             var partition =
-                    topic.addPartitionsBuilder().addAllReplicas(assignment.get(log.getPartition()));
+                    content.partitions().get(i).toBuilder().addAllReplicas(assignment.get(i));
             if (request.isWholeCluster() && image.supports(FeatureLevel.FOREIGN_EPOCHS)) {
                 partition.setPartitionEpoch(
                         ForeignEpochs.partitionEpochContinuing(
-                                source.partitions().get(log.getPartition()),
-                                topic.getLeaderEpoch()));
+                                source.partitions().get(i), topic.getLeaderEpoch()));
             }
-            if (inherits && log.hasTier()) {
-                partition.setTier(log.getTier());
-            }
+            topic.addPartitions(partition);
         }
         return topic.build();
     }
@@ -186,35 +152,21 @@ public final class RestorePlanner {
         }
     }
 
-    /// Where this cluster's defaults would delete other records than the old ones did, the old ones
-    /// become settings of the topic.
-    private Map<String, String> configsOf(TopicImage source) {
-        var configs =
-                new TreeMap<>(
-                        backup.metadata()
-                                .image()
-                                .configs(
-                                        new ConfigResource(
-                                                ConfigResource.Type.TOPIC, source.name())));
-        var defaults = context.topicDefaults();
-        backup.manifest()
-                .getTopicDefaultsMap()
-                .forEach(
-                        (name, value) -> {
-                            if (!value.equals(defaults.get(name))) {
-                                configs.putIfAbsent(name, value);
-                            }
-                        });
-        configs.keySet().removeAll(NODE_CONFIGS);
-        configs.putAll(request.configs());
-        if (context.store() == null) {
-            configs.keySet()
-                    .removeIf(
-                            name ->
-                                    name.startsWith("remote.")
-                                            || name.startsWith("local.retention."));
+    /// A node of an earlier release would ignore these fields, and its replicas would differ.
+    private void checkFeatureLevel(String topic, RestoredPartition partition)
+            throws BackupException {
+        boolean skips = partition.getSkippedCount() > 0 || partition.getOmitted();
+        if (!image.supports(FeatureLevel.PLANNED_RESTORES)
+                && (skips || partition.hasEndOffset() || partition.getAbortedOffsetsCount() > 0)) {
+            throw new BackupException(
+                    "%s needs feature level %s. Upgrade every node, and run 'moldau cluster upgrade finalize'."
+                            .formatted(
+                                    skips
+                                            ? "--skip-range"
+                                            : "Keeping the transactions of %s whole at that time"
+                                                    .formatted(topic),
+                                    FeatureLevel.PLANNED_RESTORES.number()));
         }
-        return configs;
     }
 
     private List<List<Integer>> assign(String name, Uuid id, TopicImage source)

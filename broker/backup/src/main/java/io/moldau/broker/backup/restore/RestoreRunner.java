@@ -96,7 +96,7 @@ public final class RestoreRunner {
         if (restore.getWholeCluster()) {
             try {
                 var backup = read(restore.getSource());
-                publish.setLinks(RestoredMetadata.links(backup));
+                publish.setLinks(RestoredMetadata.links(backup, restore));
                 RestoredMetadata.chunks(
                                 backup, context.metadata().image(), context.clock().wallMs())
                         .forEach(entries ->
@@ -123,7 +123,7 @@ public final class RestoreRunner {
 
     private StoredBackup read(Source source) throws IOException {
         var store = context.storeAt(source.getUrl());
-        return StoredBackup.read(
+        return StoredBackup.readWithGaps(
                 store,
                 BackupCatalog.get(
                         new BackupStore(store, source.getClusterId()), source.getBackupId()),

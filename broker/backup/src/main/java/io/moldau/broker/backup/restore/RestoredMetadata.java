@@ -5,8 +5,9 @@ import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.CommittedOffsets;
 import io.moldau.metadata.ImportEntry;
 import io.moldau.metadata.OffsetAndMetadata;
-import io.moldau.metadata.TopicImage;
 import io.moldau.metadata.share.ShareGroupImage;
+import io.moldau.proto.backup.Restore;
+import io.moldau.proto.backup.RestoredTopic;
 import io.moldau.proto.link.LinksSnapshot;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -39,9 +40,12 @@ final class RestoredMetadata {
     }
 
     /// Returns the links, paused, because the old cluster may still run them.
-    static LinksSnapshot links(StoredBackup backup) {
+    static LinksSnapshot links(StoredBackup backup, Restore restore) {
         var links = backup.metadata().image().links();
-        var restored = backup.topics().stream().map(TopicImage::name).collect(Collectors.toSet());
+        var restored =
+                restore.getTopicsList().stream()
+                        .map(RestoredTopic::getName)
+                        .collect(Collectors.toSet());
         for (var topic : backup.metadata().image().topics()) {
             links = restored.contains(topic.name()) ? links : links.withoutTopic(topic.name());
         }

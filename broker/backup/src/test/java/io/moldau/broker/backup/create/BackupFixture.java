@@ -88,14 +88,26 @@ public final class BackupFixture implements AutoCloseable {
     }
 
     public LogBackup upload(PartitionLog log, @Nullable LogBackup base) throws IOException {
-        return upload(LogCut.of(log, log.logStartOffset()), base, number);
+        return upload(log, base, 0);
+    }
+
+    public LogBackup upload(PartitionLog log, @Nullable LogBackup base, int partition)
+            throws IOException {
+        return upload(LogCut.of(log, log.logStartOffset()), partition, base, number);
+    }
+
+    LogBackup upload(LogCut cut, @Nullable LogBackup base, long settledNumber) throws IOException {
+        return upload(cut, 0, base, settledNumber);
     }
 
     /// Uploads and releases the cut, as the next attempt.
-    LogBackup upload(LogCut cut, @Nullable LogBackup base, long settledNumber) throws IOException {
+    private LogBackup upload(
+            LogCut cut, int partition, @Nullable LogBackup base, long settledNumber)
+            throws IOException {
         var description =
                 LogBackup.newBuilder()
                         .setTopicId(TOPIC_ID.toString())
+                        .setPartition(partition)
                         .setStartOffset(cut.startOffset())
                         .setEndOffset(cut.endOffset())
                         .build();

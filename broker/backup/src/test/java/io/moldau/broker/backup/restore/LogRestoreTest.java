@@ -14,9 +14,11 @@ import io.moldau.log.LogTiering;
 import io.moldau.log.PartitionLog;
 import io.moldau.log.StagedLog;
 import io.moldau.log.batch.TestBatches;
+import io.moldau.log.batch.TxnEndMarker;
 import io.moldau.log.segment.AbortedTransaction;
 import io.moldau.proto.backup.CommittedTransaction;
 import io.moldau.proto.backup.LogBackup;
+import io.moldau.proto.backup.RestoredPartition;
 import io.moldau.proto.tiering.RemoteSegment;
 import io.moldau.proto.tiering.TieredLog;
 import java.io.IOException;
@@ -53,15 +55,24 @@ class LogRestoreTest {
     /// Stages the log, kills the process, and opens the log from the trash.
     private PartitionLog restore(LogBackup backup, long untilMs, boolean keepsProducers)
             throws IOException {
+        return restore(backup, RestoredPartition.newBuilder(), untilMs, keepsProducers);
+    }
+
+    private PartitionLog restore(
+            LogBackup backup, RestoredPartition.Builder plan, long untilMs, boolean keepsProducers)
+            throws IOException {
         var directory = fixture.directory("target");
         var staged = new StagedLog(directory, NAME, BackupFixture.TOPIC_ID, LogConfig.defaults());
         var restore =
                 new LogRestore(
-                        fixture.store,
-                        fixture.store.segments(),
+                        new LogObjects(
+                                fixture.store,
+                                fixture.store.segments(),
+                                NAME.topic(),
+                                backup,
+                                plan.getSkippedList()),
                         new ChunkBuffers(BackupFixture.PIECE_BYTES),
-                        backup,
-                        new LogRestore.Options(false, untilMs, true, CUT_MS));
+                        new LogRestore.Options(plan.build(), untilMs, true, CUT_MS));
         while (restore.step(staged.log()) >= 0) {
             assertThat(directory.trash().entries()).isEmpty();
         }
@@ -150,6 +161,40 @@ class LogRestoreTest {
         assertThat(BackupFixture.values(log)).contains("150=v150").doesNotContain("151=v151");
         assertThat(log.logEndOffset()).isEqualTo(152);
         assertThat(abortedProducers(log)).containsExactly(1L);
+    }
+
+    @Test
+    void aSkippedRangeKeepsTheLaterOffsetsAndAbortsWhatWasOpenBeforeIt() throws IOException {
+        append(source, batchOf(1).transactional());
+        append(source, 300, 300);
+        source.appendMarker(new TxnEndMarker(1, (short) 0, 0, true), BackupFixture.EPOCH, CUT_MS);
+        var backup = fixture.upload(source, null);
+        var lost = backup.getPieces(1);
+        Files.delete(root.resolve("store").resolve(fixture.store.keys().piece(backup, lost)));
+        var range = LogObjects.range(lost.getStartOffset(), lost.getEndOffset());
+
+        var log = restore(backup, RestoredPartition.newBuilder().addSkipped(range), 0, true);
+
+        assertThat(BackupFixture.values(log))
+                .contains("1=v1", "%1$s=v%1$s".formatted(lost.getEndOffset()), "300=v300")
+                .doesNotContain("%1$s=v%1$s".formatted(lost.getEndOffset() - 1));
+        assertThat(log.logEndOffset()).isEqualTo(302);
+        assertThat(abortedProducers(log)).containsExactly(1L);
+    }
+
+    @Test
+    void aTornCommitBecomesAnAbort() throws IOException {
+        for (long producerId = 1; producerId <= 3; producerId++) {
+            append(source, batchOf(producerId).transactional());
+            source.appendMarker(
+                    new TxnEndMarker(producerId, (short) 1, 0, true), BackupFixture.EPOCH, CUT_MS);
+        }
+        var plan = RestoredPartition.newBuilder().addAbortedOffsets(3).setEndOffset(6);
+
+        var log = restore(fixture.upload(source, null), plan, 1, true);
+
+        assertThat(log.logEndOffset()).isEqualTo(6);
+        assertThat(abortedProducers(log)).containsExactly(2L);
     }
 
     @ParameterizedTest

@@ -38,7 +38,8 @@ public final class BackupClient implements AutoCloseable {
         this(options, REQUEST_TIMEOUT_MS);
     }
 
-    private BackupClient(ClientOptions options, int timeoutMs) {
+    /// @param timeoutMs how long a node may take to respond
+    public BackupClient(ClientOptions options, int timeoutMs) {
         this.options = options;
         settings = options.properties(Map.of("request.timeout.ms", timeoutMs));
         client = new ClusterClient(settings);

@@ -8,7 +8,10 @@ import io.moldau.broker.backup.format.BackupException;
 import io.moldau.broker.backup.format.BackupKeys;
 import io.moldau.broker.backup.format.BackupSelector;
 import io.moldau.broker.backup.format.StoredBackup;
+import io.moldau.broker.backup.restore.RestoreChoices;
+import io.moldau.broker.backup.restore.RestorePlan;
 import io.moldau.broker.backup.restore.RestoreRequest;
+import io.moldau.broker.backup.restore.SkippedRange;
 import io.moldau.broker.backup.work.BackupContext;
 import io.moldau.broker.config.BrokerConfig;
 import io.moldau.broker.config.CommonSettings;
@@ -24,11 +27,12 @@ import io.moldau.proto.backup.BackupChange;
 import io.moldau.proto.backup.BackupReply;
 import io.moldau.proto.backup.Cancellation;
 import io.moldau.proto.backup.CreateBackup;
-import io.moldau.proto.backup.Restore;
 import io.moldau.proto.backup.TopicRestore;
 import io.moldau.proto.tiering.StoreCall;
 import java.io.IOException;
+import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import org.apache.kafka.common.errors.InvalidRequestException;
@@ -222,6 +226,12 @@ public record BackupCalls(
         } catch (IllegalArgumentException invalid) {
             return rejected("The URL of --from is invalid: %s.".formatted(invalid.getMessage()));
         }
+        List<SkippedRange> skipped;
+        try {
+            skipped = request.getSkippedRangesList().stream().map(SkippedRange::parse).toList();
+        } catch (IllegalArgumentException invalid) {
+            return rejected(invalid.getMessage());
+        }
         // Other clusters may share the store. Their backups are used only if they are named.
         boolean isOwn =
                 request.getUrl().isEmpty()
@@ -242,7 +252,8 @@ public record BackupCalls(
                                 name,
                                 request.getUntilMs(),
                                 request.getReplicationFactor(),
-                                request.getConfigsMap()))
+                                request.getConfigsMap(),
+                                new RestoreChoices(Set.of(), skipped, request.getExpired())))
                 .thenCompose(planned -> begin(planned, request.getDryRun()));
     }
 
@@ -250,9 +261,9 @@ public record BackupCalls(
         return text.isEmpty() ? null : text;
     }
 
-    private CompletableFuture<BackupReply.Builder> begin(Restore planned, boolean isDryRun) {
-        var topic = planned.getTopics(0);
-        var restore = planned.toBuilder();
+    private CompletableFuture<BackupReply.Builder> begin(RestorePlan plan, boolean isDryRun) {
+        var topic = plan.restore().getTopics(0);
+        var restore = plan.restore().toBuilder();
         return topics.ifPermitted(
                         topic.getName(),
                         topic.getPartitionsCount(),
@@ -276,8 +287,8 @@ public record BackupCalls(
                                 ? error(message)
                                 : BackupReply.newBuilder()
                                         .setRestore(restore)
-                                        .addAllWarnings(
-                                                RetentionWarnings.of(restore.build(), config())));
+                                        .addAllLogs(plan.logs())
+                                        .addAllWarnings(plan.warnings()));
     }
 
     static String describe(Throwable failure) {

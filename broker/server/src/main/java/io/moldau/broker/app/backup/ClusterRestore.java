@@ -3,7 +3,6 @@ package io.moldau.broker.app.backup;
 import io.moldau.broker.backup.BackupService;
 import io.moldau.broker.backup.format.BackupException;
 import io.moldau.broker.config.ConfigService;
-import io.moldau.broker.config.TieredTopicRules;
 import io.moldau.env.Clock;
 import io.moldau.env.FailureCauses;
 import io.moldau.metadata.ClusterImage;
@@ -134,7 +133,6 @@ public final class ClusterRestore {
         if (acceptedId != restore.getId()) {
             accept(source, latestId, progress);
             acceptedId = restore.getId();
-            RetentionWarnings.of(restore, settings.current()).forEach(progress::onWarning);
         }
         progress.onProgress(
                 BackupReports.listing(image, Long.MAX_VALUE, settings.current(), clock.wallMs()));
@@ -161,9 +159,10 @@ public final class ClusterRestore {
         String obstacle;
         try {
             var planned = backups.plan(options.request(settings.current())).get();
-            var command = BackupChange.newBuilder().setBeginRestore(planned);
+            var command = BackupChange.newBuilder().setBeginRestore(planned.restore());
             obstacle = obstacleTo(command.build());
             if (obstacle == null) {
+                planned.warnings().forEach(progress::onWarning);
                 submit(command, progress);
                 return;
             }
@@ -184,10 +183,11 @@ public final class ClusterRestore {
 
     private @Nullable String obstacleTo(BackupChange begin) {
         for (var topic : begin.getBeginRestore().getTopicsList()) {
-            var conflict = TieredTopicRules.conflict(settings.current(), topic.getConfigsMap());
+            var conflict =
+                    RestoreOptions.conflictIn(
+                            topic.getName(), topic.getConfigsMap(), settings.current());
             if (conflict.isPresent()) {
-                return "The settings of the topic %s conflict. %s"
-                        .formatted(topic.getName(), conflict.get());
+                return conflict.get();
             }
         }
         var outcome =

@@ -1,24 +1,29 @@
 package io.moldau.broker.app.backup;
 
 import io.moldau.broker.app.remote.ObjectStoreSetup;
+import io.moldau.broker.backup.format.BackupException;
 import io.moldau.broker.backup.format.BackupSelector;
 import io.moldau.broker.backup.format.KeyRing;
-import io.moldau.broker.backup.format.StoredBackup;
-import io.moldau.broker.backup.restore.RestorePlanner;
+import io.moldau.broker.backup.restore.ContentPlan;
+import io.moldau.broker.backup.restore.ContentPlanner;
+import io.moldau.broker.backup.restore.RestoreChoices;
 import io.moldau.broker.backup.restore.RestoreRequest;
+import io.moldau.broker.backup.restore.RestoreSource;
 import io.moldau.broker.config.BrokerConfig;
 import io.moldau.broker.config.ConfigAlteration;
 import io.moldau.broker.config.ConfigChangeValidator;
 import io.moldau.broker.config.InvalidSettingException;
+import io.moldau.broker.config.NodeRole;
+import io.moldau.broker.config.TieredTopicRules;
 import io.moldau.broker.objectstore.ObjectStores;
 import io.moldau.broker.objectstore.StoreConfig;
 import io.moldau.broker.objectstore.StoreStats;
-import io.moldau.proto.backup.Restore;
+import io.moldau.metadata.ClusterImage;
 import io.moldau.proto.backup.Source;
 import java.io.IOException;
-import java.util.List;
 import java.util.Map;
-import org.apache.kafka.common.config.ConfigResource;
+import java.util.Optional;
+import java.util.Set;
 
 /// The options with which `moldau restore` starts a node.
 ///
@@ -31,11 +36,22 @@ public record RestoreOptions(
         BackupSelector selector,
         int replicationFactor,
         Map<String, String> topicConfigs,
-        int brokersMin) {
-    /// Reads the backup, and checks the key and the list of objects. Changes nothing.
+        int brokersMin,
+        RestoreChoices choices) {
+    /// Creates options that leave out nothing.
+    public RestoreOptions(
+            String url,
+            BackupSelector selector,
+            int replicationFactor,
+            Map<String, String> topicConfigs,
+            int brokersMin) {
+        this(url, selector, replicationFactor, topicConfigs, brokersMin, RestoreChoices.NONE);
+    }
+
+    /// Returns what the restore would take from the backup. Changes nothing.
     ///
     /// @throws InvalidSettingException if the store's settings or the topic settings are invalid
-    public StoredBackup check(BrokerConfig config) throws IOException {
+    public ContentPlan check(BrokerConfig config, long nowMs) throws IOException {
         StoreConfig source;
         try {
             source = ObjectStoreSetup.storeAt(url, config);
@@ -47,31 +63,32 @@ public record RestoreOptions(
                 instanceof ConfigAlteration.Rejected(_, var message)) {
             throw new InvalidSettingException("--topic-config is invalid: " + message);
         }
+        // A controller cannot know the brokers' settings, and needs no store of its own.
+        boolean hasStore =
+                ObjectStoreSetup.isConfigured(config) || config.role() == NodeRole.CONTROLLER;
         var keys = KeyRing.read(BackupSetup.keyFile(config));
-        try (var store = ObjectStores.open(source, new StoreStats())) {
-            return RestorePlanner.open(store, selector, keys);
+        try (var store = ObjectStores.open(source, new StoreStats());
+                var others = new OtherStores(config, ClusterImage::empty)) {
+            var plan =
+                    ContentPlanner.plan(
+                            new RestoreSource(store, others::at, keys, Set.of()),
+                            request(config),
+                            new ContentPlanner.Target(config::topic, hasStore, nowMs));
+            for (var topic : plan.configs().entrySet()) {
+                var conflict = conflictIn(topic.getKey(), topic.getValue(), config);
+                if (conflict.isPresent()) {
+                    throw new BackupException(conflict.get());
+                }
+            }
+            return plan;
         }
     }
 
-    /// Returns the warnings about retention that a restore of the backup would give now.
-    public List<String> retentionWarnings(StoredBackup backup, BrokerConfig config, long nowMs) {
-        var restore =
-                Restore.newBuilder()
-                        .setBegunMs(nowMs)
-                        .setSource(Source.newBuilder().setBackupId(backup.id()));
-        for (var topic : backup.topics()) {
-            restore.addTopicsBuilder()
-                    .setName(topic.name())
-                    .putAllConfigs(backup.manifest().getTopicDefaultsMap())
-                    .putAllConfigs(
-                            backup.metadata()
-                                    .image()
-                                    .configs(
-                                            new ConfigResource(
-                                                    ConfigResource.Type.TOPIC, topic.name())))
-                    .putAllConfigs(topicConfigs);
-        }
-        return RetentionWarnings.of(restore.build(), config);
+    static Optional<String> conflictIn(
+            String topic, Map<String, String> configs, BrokerConfig config) {
+        return TieredTopicRules.conflict(config, configs)
+                .map(conflict ->
+                        "The settings of the topic %s conflict. %s".formatted(topic, conflict));
     }
 
     RestoreRequest request(BrokerConfig config) {
@@ -81,7 +98,8 @@ public record RestoreOptions(
                 null,
                 0,
                 replicationFactor,
-                topicConfigs);
+                topicConfigs,
+                choices);
     }
 
     /// Returns true unless the options name another backup.

@@ -1,0 +1,14 @@
+package io.moldau.broker.backup.restore;
+
+import io.moldau.proto.backup.ExpiredRecords;
+import java.util.List;
+import java.util.Set;
+
+/// An operator's answers to what would otherwise prevent a restore.
+///
+/// @param expired what to do with the records that retention would delete
+public record RestoreChoices(
+        Set<String> skippedTopics, List<SkippedRange> skippedRanges, ExpiredRecords expired) {
+    public static final RestoreChoices NONE =
+            new RestoreChoices(Set.of(), List.of(), ExpiredRecords.EXPIRED_REJECT);
+}
