@@ -62,6 +62,10 @@ public record LogTiering(PartitionLog log) {
                 && endOffset(index) <= Math.min(stableOffset, log.recoveryPoint());
     }
 
+    public long activeStartOffset() {
+        return log.segments.last().baseOffset();
+    }
+
     public boolean areInOneSegment(long offset, long other) {
         int index = log.segments.floor(other);
         return index >= 0 && index == firstIndex(offset);

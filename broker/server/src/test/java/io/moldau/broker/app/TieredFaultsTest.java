@@ -194,7 +194,7 @@ class TieredFaultsTest {
 
         until(() -> remoteLog().getStartOffset() == 20);
         clients.alter(TOPIC, NAME, "remote.log.copy.disable=false");
-        assertCommittedTogetherUpTo(55);
+        assertCommittedTogetherUpTo(50);
         assertThat(clients.offset(NAME, OffsetSpec.earliest())).isEqualTo(20);
     }
 

@@ -1,5 +1,6 @@
 package io.moldau.broker.tiering;
 
+import io.moldau.log.LogTiering;
 import io.moldau.log.PartitionLog;
 import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.FeatureLevel;
@@ -14,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 /// Replicas compact independently, so one can have a value, and another neither the value nor its
 /// tombstone. After tiered storage was disabled, they can start at different offsets. A remote log
 /// that one began and another continued would have the value without the tombstone, or a gap. So
-/// one leader uploads all records that exist when it begins, and commits them in one command.
+/// one leader uploads all records in which they can differ, and commits them in one command.
 final class FirstCommit {
     private long endOffset;
     private boolean isPlanned;
@@ -28,15 +29,24 @@ final class FirstCommit {
     }
 
     /// Must be called when the first upload is due. May roll the local log.
-    void plan(TieredLog committed, PartitionLog local, ClusterImage image) {
+    void plan(Leadership leadership, PartitionLog local, ClusterImage image) {
+        var log = leadership.log();
+        boolean wasCompacted = local.cleaning().cleanedUpTo() > 0;
         if (!isPlanned
-                && committed.getNextNumber() == 0
+                && log.getNextNumber() == 0
                 && image.supports(FeatureLevel.TIERED_REPAIRS)
-                && (local.cleaning().cleanedUpTo() > 0
+                && (wasCompacted
                         || image.tieredLogs()
-                                .hasDroppedObjects(committed.getTopicId(), image.clusterId()))) {
-            local.roll();
-            endOffset = local.logEndOffset();
+                                .hasDroppedObjects(log.getTopicId(), image.clusterId()))) {
+            var tiering = new LogTiering(local);
+            // A replica starts at most where the earlier uploads ended, which is within the active
+            // segment only if an earlier leader has written to that.
+            if (wasCompacted
+                    || local.epochOf(tiering.activeStartOffset()).orElse(-1)
+                            != leadership.epoch()) {
+                local.roll();
+            }
+            endOffset = tiering.activeStartOffset();
         }
         isPlanned = true;
     }

@@ -82,7 +82,10 @@ final class UploadPipeline {
         if (!isDueAfter(firstCommit.resume(committed), local)) {
             return false;
         }
-        firstCommit.plan(committed, local, context.commands().metadata().image());
+        firstCommit.plan(
+                new Leadership(committed, leadership.epoch()),
+                local,
+                context.commands().metadata().image());
         return true;
     }
 
