@@ -31,7 +31,7 @@ public enum BackupMutant implements MutationHooks {
     },
 
     /// The sweep deletes the objects of the attempt in progress, and those that it may reuse.
-    SWEEPS_UNSETTLED_OBJECTS("is complete, but the store does not list it") {
+    SWEEPS_UNSETTLED_OBJECTS("is missing") {
         @Override
         public ClusterImage backupImage(ClusterImage applied) {
             var state = applied.backups().state();

@@ -2,11 +2,14 @@ package io.moldau.broker.backup;
 
 import io.moldau.broker.backup.create.BackupKeeper;
 import io.moldau.broker.backup.create.BackupRunner;
+import io.moldau.broker.backup.create.KeyReporter;
+import io.moldau.broker.backup.create.PieceRepair;
 import io.moldau.broker.backup.restore.InheritanceCopier;
 import io.moldau.broker.backup.restore.RestorePlan;
 import io.moldau.broker.backup.restore.RestorePlanner;
 import io.moldau.broker.backup.restore.RestoreRequest;
 import io.moldau.broker.backup.restore.RestoreRunner;
+import io.moldau.broker.backup.verify.BackupVerifier;
 import io.moldau.broker.backup.work.BackupContext;
 import io.moldau.broker.replica.ReplicationThrottle;
 import io.moldau.broker.tiering.Activity;
@@ -40,6 +43,9 @@ public final class BackupService implements CutListener, AutoCloseable {
     private final UploadSlots slots;
     private final BackupRunner backups;
     private final BackupKeeper keeper;
+    private final KeyReporter keys;
+    private final BackupVerifier verifier;
+    private final PieceRepair repair;
     private final RestoreRunner restores;
     private final InheritanceCopier copier;
     private final AtomicBoolean isTicking = new AtomicBoolean();
@@ -59,6 +65,9 @@ public final class BackupService implements CutListener, AutoCloseable {
                         context.clock());
         this.backups = new BackupRunner(context, slots);
         this.keeper = new BackupKeeper(context);
+        this.keys = new KeyReporter(context);
+        this.verifier = new BackupVerifier(context);
+        this.repair = new PieceRepair(context, slots);
         this.restores = new RestoreRunner(context);
         this.copier = new InheritanceCopier(context, slots);
     }
@@ -97,6 +106,9 @@ public final class BackupService implements CutListener, AutoCloseable {
                 slots.grant();
                 backups.tick();
                 keeper.tick(context.metadata().image());
+                keys.tick(context.metadata().image());
+                verifier.tick(context.metadata().image());
+                repair.tick(context.metadata().image());
                 restores.tick();
                 copier.tick(context.metadata().image());
             }
@@ -132,7 +144,19 @@ public final class BackupService implements CutListener, AutoCloseable {
                             return context.keys().load();
                         })
                 .thenCompose(_ -> context.submit(BackupChange.newBuilder().setRequest(request)))
-                .thenApply(_ -> request.getId());
+                .thenApply(_ -> {
+                    // An operator may have put objects back.
+                    if (context.metadata()
+                                    .image()
+                                    .backups()
+                                    .state()
+                                    .getVerification()
+                                    .getDamageCount()
+                            > 0) {
+                        context.requestRecheck();
+                    }
+                    return request.getId();
+                });
     }
 
     /// Gives up the backup request with this ID.
@@ -171,7 +195,13 @@ public final class BackupService implements CutListener, AutoCloseable {
 
     /// Returns the background work of this node that keeps failing and is not in the metadata.
     public List<TieringFailure> failures() {
-        return Stream.concat(keeper.activities(), Stream.of(restores.activity(), copier.activity()))
+        return Stream.concat(
+                        keeper.activities(),
+                        Stream.of(
+                                verifier.activity(),
+                                repair.activity(),
+                                restores.activity(),
+                                copier.activity()))
                 .map(Activity::failure)
                 .filter(Objects::nonNull)
                 .toList();

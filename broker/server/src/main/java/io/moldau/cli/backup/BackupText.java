@@ -1,16 +1,19 @@
 package io.moldau.cli.backup;
 
 import io.moldau.broker.backup.format.BackupKeys;
+import io.moldau.broker.backup.format.Gaps;
 import io.moldau.cli.common.ProgressLine;
 import io.moldau.cli.text.Words;
 import io.moldau.log.explain.UnitFormat;
 import io.moldau.proto.backup.Backup;
 import io.moldau.proto.backup.BackupListing;
 import io.moldau.proto.backup.BackupState;
+import io.moldau.proto.backup.Gap;
 import io.moldau.proto.backup.NodeReport;
 import io.moldau.proto.backup.Restore;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -29,15 +32,26 @@ final class BackupText {
         return backup.getRequest().getScheduled() ? "scheduled" : "manual";
     }
 
-    static String state(Backup backup) {
-        return backup.getState().name().toLowerCase(Locale.ROOT);
+    /// @param isDamaged the cluster's verification has found damage in the backup
+    static String state(Backup backup, boolean isDamaged) {
+        if (backup.getState() != Backup.State.COMPLETE) {
+            return backup.getState().name().toLowerCase(Locale.ROOT);
+        }
+        if (backup.getGapCount() > 0) {
+            return "incomplete";
+        }
+        return isDamaged ? "damaged" : "complete";
     }
 
     static Map<String, Object> fields(Backup backup) {
+        return fields(backup, false);
+    }
+
+    static Map<String, Object> fields(Backup backup, boolean isDamaged) {
         var fields = new LinkedHashMap<String, Object>();
         fields.put("id", BackupKeys.idOf(backup));
         fields.put("clusterId", backup.getClusterId());
-        fields.put("state", state(backup));
+        fields.put("state", state(backup, isDamaged));
         fields.put("kind", kind(backup));
         fields.put("beganAt", Instant.ofEpochMilli(backup.getBegunMs()).toString());
         fields.put("completedAt", Instant.ofEpochMilli(backup.getCompletedMs()).toString());
@@ -48,7 +62,35 @@ final class BackupText {
         fields.put("tieredBytes", backup.getTieredBytes());
         fields.put("uploadedBytes", backup.getUploadedBytes());
         fields.put("keyFingerprint", fingerprint(backup));
+        fields.put("gapCount", backup.getGapCount());
+        fields.put("gaps", fields(backup.getGapsList()));
         return fields;
+    }
+
+    static List<Map<String, Object>> fields(List<Gap> gaps) {
+        return gaps.stream().map(BackupText::fields).toList();
+    }
+
+    private static Map<String, Object> fields(Gap gap) {
+        boolean hasTopic = !gap.getTopic().isEmpty();
+        var fields = new LinkedHashMap<String, Object>();
+        fields.put("topic", hasTopic ? gap.getTopic() : null);
+        fields.put("topicId", hasTopic ? gap.getTopicId() : null);
+        fields.put("partition", hasTopic ? gap.getPartition() : null);
+        fields.put("startOffset", Gaps.isWholePartition(gap) ? null : gap.getStartOffset());
+        fields.put("endOffset", Gaps.isWholePartition(gap) ? null : gap.getEndOffset());
+        fields.put("object", gap.getKey().isEmpty() ? null : gap.getKey());
+        fields.put("reason", gap.getReason());
+        return fields;
+    }
+
+    /// Returns a line for each gap that the backup lists.
+    static List<String> gaps(Backup backup) {
+        var lines = new ArrayList<>(backup.getGapsList().stream().map(Gaps::describe).toList());
+        if (backup.getGapCount() > lines.size()) {
+            lines.add("'moldau backup verify' lists all %s gaps.".formatted(backup.getGapCount()));
+        }
+        return lines;
     }
 
     static String fingerprint(Backup backup) {

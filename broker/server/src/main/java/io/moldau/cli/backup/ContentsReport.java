@@ -1,6 +1,7 @@
 package io.moldau.cli.backup;
 
 import io.moldau.broker.backup.format.BackupKeys;
+import io.moldau.broker.backup.format.Gaps;
 import io.moldau.cli.common.CliSession;
 import io.moldau.cli.text.Table;
 import io.moldau.cli.text.Words;
@@ -9,6 +10,8 @@ import io.moldau.proto.backup.BackupContents;
 import io.moldau.proto.backup.BackupContents.Partition;
 import java.util.ArrayList;
 import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /// Formats what a backup has.
 record ContentsReport(BackupContents contents) {
@@ -29,7 +32,8 @@ record ContentsReport(BackupContents contents) {
     }
 
     Map<String, Object> asJson() {
-        var fields = BackupText.fields(contents.getBackup());
+        var fields = BackupText.fields(contents.getBackup(), contents.getDamaged());
+        fields.put("damage", BackupText.fields(contents.getDamageList()));
         fields.put("users", contents.getUsers());
         fields.put("acls", contents.getAcls());
         fields.put("quotas", contents.getQuotas());
@@ -53,6 +57,7 @@ record ContentsReport(BackupContents contents) {
                         .build();
         return """
         Backup     %s (%s)
+        State      %s
         Cluster    %s
         Began      %s
         Completed  %s
@@ -63,6 +68,7 @@ record ContentsReport(BackupContents contents) {
                         .formatted(
                                 BackupKeys.idOf(backup),
                                 BackupText.kind(backup),
+                                BackupText.state(backup, contents.getDamaged()),
                                 backup.getClusterId(),
                                 BackupText.time(backup.getBegunMs()),
                                 BackupText.time(backup.getCompletedMs()),
@@ -72,6 +78,13 @@ record ContentsReport(BackupContents contents) {
                                 Words.count(contents.getQuotas(), "quota"),
                                 Words.count(contents.getGroups(), "group"),
                                 BackupText.fingerprint(backup))
+                + Stream.concat(
+                                BackupText.gaps(backup).stream()
+                                        .map(line -> "Gap        " + line + "\n"),
+                                contents.getDamageList().stream()
+                                        .filter(gap -> !backup.getGapsList().contains(gap))
+                                        .map(gap -> "Damage     " + Gaps.describe(gap) + "\n"))
+                        .collect(Collectors.joining())
                 + (table.isEmpty() ? "" : "\n" + table.asText(session::bold));
     }
 }

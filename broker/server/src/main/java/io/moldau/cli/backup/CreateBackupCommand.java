@@ -19,7 +19,7 @@ import picocli.CommandLine.Option;
 @Command(
         name = "create",
         description =
-                "Create a backup, and wait until it is complete. It has every record that was acknowledged before it began.")
+                "Create a backup, and wait until it is complete. It has every record that was acknowledged before it began. If some cannot be backed up, it names them, keeps the rest, and exits with 1.")
 final class CreateBackupCommand extends ClusterBackupCommand {
     @Option(
             names = "--topic",
@@ -53,6 +53,12 @@ final class CreateBackupCommand extends ClusterBackupCommand {
                         progress -> awaitBackup(client, requestId, progress));
         if (asJson()) {
             printJson(BackupText.fields(backup));
+        }
+        if (backup.getGapCount() > 0) {
+            BackupText.gaps(backup).forEach(this::printNotice);
+            throw CliException.failure(
+                    "The backup %s is incomplete: it lacks the records named above. It has the rest, which can be restored with --skip-topic or --skip-range. Correct the cause and create another."
+                            .formatted(BackupKeys.idOf(backup)));
         }
         printStatus(
                 "Created the backup %s: %s. Uploaded %s in %s."

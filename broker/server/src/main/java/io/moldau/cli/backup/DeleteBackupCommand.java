@@ -5,6 +5,7 @@ import io.moldau.cli.common.CliException;
 import io.moldau.cli.common.ProgressLine;
 import io.moldau.log.explain.UnitFormat;
 import io.moldau.proto.backup.BackupCall;
+import io.moldau.proto.backup.BackupReply;
 import java.time.Duration;
 import java.util.Map;
 import java.util.TreeMap;
@@ -14,7 +15,7 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "delete",
         description =
-                "Delete a backup, and wait until the store no longer lists it. Other backups keep the records that they share with it.")
+                "Delete a backup, and wait until the store no longer has its objects. Other backups keep the records that they share with it.")
 final class DeleteBackupCommand extends ClusterBackupCommand {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
@@ -24,36 +25,55 @@ final class DeleteBackupCommand extends ClusterBackupCommand {
     @Override
     protected void run(BackupClient client) throws InterruptedException {
         long delayMs = client.send(BackupCall.newBuilder().setDelete(id)).getReclaimDelayMs();
-        if (!await("The deletion continues.", progress -> awaitUnlisted(client, progress))) {
+        var remains =
+                await(
+                        "The deletion continues.",
+                        progress -> awaitDeleted(client, delayMs == 0, progress));
+        if (remains.getHasManifest()) {
             throw CliException.failure(
                     "The store still lists the backup %s after %s s. The cluster keeps trying to delete it; 'moldau cluster health' shows why that fails."
                             .formatted(id, TIMEOUT.toSeconds()));
         }
+        boolean isReclaimed = remains.hasHasObjects() && !remains.getHasObjects();
         if (asJson()) {
-            printJson(new TreeMap<>(Map.of("id", id, "reclaimDelayMs", delayMs)));
+            printJson(
+                    new TreeMap<>(
+                            Map.of("id", id, "reclaimDelayMs", delayMs, "reclaimed", isReclaimed)));
         }
         printStatus(
-                "Deleted the backup %s. The records that no other backup has are deleted %s, or when a running backup has ended."
-                        .formatted(
-                                id, delayMs == 0 ? "now" : "in " + UnitFormat.duration(delayMs)));
+                "Deleted the backup %s. %s".formatted(id, describeRecords(isReclaimed, delayMs)));
     }
 
-    private boolean awaitUnlisted(BackupClient client, ProgressLine progress)
+    private static String describeRecords(boolean isReclaimed, long delayMs) {
+        if (isReclaimed) {
+            return "The objects that only it needed are deleted too; those of deleted tiered topics follow in the background.";
+        }
+        return delayMs > 0
+                ? "Its records are still in the store. Those that no other backup has are deleted in %s, or when a running backup has ended."
+                        .formatted(UnitFormat.duration(delayMs))
+                : "Its records may still be in the store. Those that no other backup has are deleted when no backup is running; 'moldau cluster health' shows if that fails.";
+    }
+
+    /// Returns what the store has of the backup when it is deleted, or the time is up.
+    private BackupReply awaitDeleted(
+            BackupClient client, boolean awaitsObjects, ProgressLine progress)
             throws InterruptedException {
         long deadlineNanos = System.nanoTime() + TIMEOUT.toNanos();
-        while (isListed(client)) {
-            if (System.nanoTime() - deadlineNanos > 0) {
-                return false;
+        while (true) {
+            var remains = find(client);
+            if (!(remains.getHasManifest() || (awaitsObjects && remains.getHasObjects()))
+                    || System.nanoTime() - deadlineNanos > 0) {
+                return remains;
             }
-            progress.show("Deleting the manifest");
+            progress.show(
+                    remains.getHasManifest() ? "Deleting the manifest" : "Deleting the records");
             Thread.sleep(POLL_INTERVAL);
         }
-        return true;
     }
 
-    private boolean isListed(BackupClient client) throws InterruptedException {
+    private BackupReply find(BackupClient client) throws InterruptedException {
         try {
-            return client.send(BackupCall.newBuilder().setFindManifest(id)).getHasManifest();
+            return client.send(BackupCall.newBuilder().setFindManifest(id));
         } catch (RuntimeException e) {
             printNotice(
                     "The cluster has accepted the deletion and continues it, but its end is unknown. 'moldau backup list' shows it.");

@@ -2,6 +2,7 @@ package io.moldau.cli.backup;
 
 import io.moldau.broker.backup.format.BackupCatalog;
 import io.moldau.broker.backup.format.BackupKeys;
+import io.moldau.broker.backup.format.Gaps;
 import io.moldau.cli.backup.client.BackupClient;
 import io.moldau.cli.common.ClientOptions;
 import io.moldau.cli.common.ExitStatus;
@@ -10,6 +11,8 @@ import io.moldau.cli.text.Table;
 import io.moldau.log.explain.UnitFormat;
 import io.moldau.proto.backup.Backup;
 import io.moldau.proto.backup.BackupListing;
+import io.moldau.proto.backup.Damage;
+import io.moldau.proto.backup.Gap;
 import io.moldau.proto.backup.NodeReport;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -17,7 +20,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
@@ -26,6 +31,8 @@ import picocli.CommandLine.Mixin;
         description =
                 "List the backups of a cluster, with the work in progress and the last failure; or, with --from, the backups in a store.")
 final class ListBackupsCommand extends FormattedCommand {
+    private static final int DAMAGE_SHOWN = 5;
+
     @Mixin private ClientOptions connection;
     @Mixin private StoreOptions store;
 
@@ -40,7 +47,7 @@ final class ListBackupsCommand extends FormattedCommand {
                 printJson(fields(listing));
             } else {
                 print(
-                        table(listing.getBackupsList(), false),
+                        table(listing.getBackupsList(), damaged(listing), false),
                         listing.getState().hasRequest()
                                 ? "The cluster has no backups yet."
                                 : "The cluster has no backups. Create one with 'moldau backup create'.");
@@ -68,7 +75,7 @@ final class ListBackupsCommand extends FormattedCommand {
             printJson(fields);
         } else {
             print(
-                    table(backups, true),
+                    table(backups, _ -> false, true),
                     "The store has no usable backups. The URL must be the remote.storage.url of the cluster that was backed up.");
         }
         unusable.forEach(entry ->
@@ -78,11 +85,33 @@ final class ListBackupsCommand extends FormattedCommand {
         return unusable.isEmpty() ? ExitStatus.OK : ExitStatus.FAILURE;
     }
 
-    private static Table table(List<Backup> backups, boolean withCluster) {
+    private static Predicate<Backup> damaged(BackupListing listing) {
+        var numbers = Set.copyOf(listing.getState().getVerification().getDamagedNumbersList());
+        return backup -> numbers.contains(backup.getNumber());
+    }
+
+    /// Returns the damaged objects that a listed backup needs.
+    private static List<Gap> damage(BackupListing listing) {
+        var damaged =
+                listing.getBackupsList().stream()
+                        .filter(damaged(listing))
+                        .map(Backup::getNumber)
+                        .toList();
+        return listing.getState().getVerification().getDamageList().stream()
+                .filter(each ->
+                        damaged.stream()
+                                .anyMatch(number ->
+                                        each.getFirstNumber() <= number
+                                                && number <= each.getLastNumber()))
+                .map(Damage::getGap)
+                .toList();
+    }
+
+    private static Table table(
+            List<Backup> backups, Predicate<Backup> damaged, boolean withCluster) {
         var table = Table.of(backups).column("id", BackupKeys::idOf);
-        return (withCluster
-                        ? table.column("cluster", Backup::getClusterId)
-                        : table.column("state", BackupText::state))
+        return (withCluster ? table.column("cluster", Backup::getClusterId) : table)
+                .column("state", backup -> BackupText.state(backup, damaged.test(backup)))
                 .column("kind", BackupText::kind)
                 .column(
                         "topics",
@@ -100,6 +129,17 @@ final class ListBackupsCommand extends FormattedCommand {
     private static List<String> notes(BackupListing listing) {
         var state = listing.getState();
         var notes = new ArrayList<String>();
+        if (listing.getBackupsList().stream().anyMatch(backup -> backup.getGapCount() > 0)) {
+            notes.add(
+                    "'moldau backup describe ID' names the records that an incomplete backup lacks.");
+        }
+        var damage = damage(listing);
+        damage.stream()
+                .limit(DAMAGE_SHOWN)
+                .forEach(gap -> notes.add("Damaged: " + Gaps.describe(gap)));
+        if (damage.size() > DAMAGE_SHOWN) {
+            notes.add("More objects are damaged. 'moldau backup verify ID' lists all of a backup.");
+        }
         if (state.hasRequest()) {
             notes.add("A backup is in progress. %s.".formatted(BackupText.backupProgress(state)));
         }
@@ -139,7 +179,13 @@ final class ListBackupsCommand extends FormattedCommand {
     private static Map<String, Object> fields(BackupListing listing) {
         var state = listing.getState();
         var fields = new LinkedHashMap<String, Object>();
-        fields.put("backups", listing.getBackupsList().stream().map(BackupText::fields).toList());
+        var damaged = damaged(listing);
+        fields.put(
+                "backups",
+                listing.getBackupsList().stream()
+                        .map(backup -> BackupText.fields(backup, damaged.test(backup)))
+                        .toList());
+        fields.put("damage", BackupText.fields(damage(listing)));
         fields.put(
                 "backupInProgress",
                 state.hasRequest()

@@ -1,6 +1,7 @@
 package io.moldau.cli.backup;
 
 import io.moldau.broker.app.backup.BackupSetup;
+import io.moldau.broker.app.backup.OtherStores;
 import io.moldau.broker.app.remote.ObjectStoreSetup;
 import io.moldau.broker.backup.format.BackupException;
 import io.moldau.broker.backup.format.BackupSelector;
@@ -94,10 +95,9 @@ final class StoreOptions {
     private StoreConfig storeConfig(BrokerConfig config) {
         if (url == null) {
             return ObjectStoreSetup.storeConfig(config)
-                    .orElseThrow(
-                            () ->
-                                    CliException.usage(
-                                            "This command reads the store itself, not through a cluster. Name it with --from URL, or with --config and a node's settings file."));
+                    .orElseThrow(() ->
+                            CliException.usage(
+                                    "This command reads the store itself, not through a cluster. Name it with --from URL, or with --config and a node's settings file."));
         }
         try {
             return ObjectStoreSetup.storeAt(url, config);
@@ -118,6 +118,11 @@ final class StoreOptions {
         var manifest =
                 new BackupSelector(clusterId, id, null).candidates(store).getLast().require();
         return StoredBackup.read(store, manifest, keys.load());
+    }
+
+    /// Returns the stores from which the backup's cluster was still copying tiered segments.
+    OtherStores sourcesOf(StoredBackup backup) {
+        return new OtherStores(config(), backup.metadata()::image);
     }
 
     private BrokerConfig config() {

@@ -37,9 +37,9 @@ final class VerifyBackupCommand extends FormattedCommand {
         long totalBytes = manifest.getSizeBytes() + manifest.getTieredBytes();
         var progress = new ProgressLine(asJson() ? session().withoutTerminal() : session());
         var doneBytes = new AtomicLong();
-        var check = new BackupCheck(backup);
         var problems = new ArrayList<String>();
-        try {
+        try (var sources = store.sourcesOf(backup)) {
+            var check = new BackupCheck(backup, sources::at);
             for (var topic : backup.topics()) {
                 var found =
                         check.findDamage(
@@ -61,14 +61,22 @@ final class VerifyBackupCommand extends FormattedCommand {
         }
         if (asJson()) {
             var fields = BackupText.fields(manifest);
+            if (!problems.isEmpty()) {
+                fields.put("state", BackupText.state(manifest, true));
+            }
             fields.put("problems", problems);
             printJson(fields);
         }
         if (!problems.isEmpty()) {
             throw CliException.failure(
-                    "The backup %s has %s. Topics that are not named can still be restored one by one."
+                    "The backup %s has %s. The rest can be restored with --skip-topic or --skip-range."
                             .formatted(
-                                    backup.id(), Words.count(problems.size(), "damaged object")));
+                                    backup.id(),
+                                    Words.count(problems.size(), "gap")
+                                            + " or "
+                                            + (problems.size() == 1
+                                                    ? "damaged object"
+                                                    : "damaged objects")));
         }
         printStatus(
                 "The backup %s is intact: %s.".formatted(backup.id(), BackupText.extent(manifest)));

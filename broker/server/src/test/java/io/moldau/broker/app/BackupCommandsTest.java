@@ -202,14 +202,13 @@ class BackupCommandsTest {
 
         assertThat(offline("backup list").assertSuccess()).doesNotContain(id);
         until(() -> pieces().isEmpty());
-        until(
-                () ->
-                        Files.readString(directory.resolve("audit.jsonl"))
-                                .matches("(?s).*CreateBackup.*DeleteBackup.*" + id + ".*"));
+        until(() ->
+                Files.readString(directory.resolve("audit.jsonl"))
+                        .matches("(?s).*CreateBackup.*DeleteBackup.*" + id + ".*"));
     }
 
     @Test
-    void nextBackupUploadsAnObjectThatTheStoreHasLost() throws Exception {
+    void objectThatTheStoreHasLostIsUploadedAgainForBothBackups() throws Exception {
         startWithRecords();
         var damaged = create("");
         Files.delete(pieces().getFirst());
@@ -217,7 +216,7 @@ class BackupCommandsTest {
         var next = create("");
 
         assertThat(offline("backup verify " + next).assertSuccess()).contains("is intact");
-        assertFails(offline("backup verify " + damaged), "--full");
+        until(() -> offline("backup verify " + damaged).status() == 0);
     }
 
     @Test
@@ -278,12 +277,11 @@ class BackupCommandsTest {
         run("configs set brokers backup.interval.ms=1h backup.topics=none").assertSuccess();
         assertThat(run("cluster health").text()).contains("backup.topics matches no topic");
         run("configs set brokers backup.topics=ord.*").assertSuccess();
-        until(
-                () ->
-                        run("cluster health")
-                                .text()
-                                .matches(
-                                        "The cluster is healthy.\nThe last complete backup began .* ago.\n"));
+        until(() ->
+                run("cluster health")
+                        .text()
+                        .matches(
+                                "The cluster is healthy.\nThe last complete backup began .* ago.\n"));
         assertThat(get("/api/v1/cluster")).containsPattern("\"lastBackupMs\": ?\\d");
 
         Files.delete(key);

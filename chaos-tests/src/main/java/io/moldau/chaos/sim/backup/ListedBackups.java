@@ -5,13 +5,18 @@ import static io.moldau.chaos.sim.world.InvariantViolation.require;
 import io.moldau.broker.backup.format.BackupCatalog;
 import io.moldau.broker.backup.format.BackupCheck;
 import io.moldau.broker.backup.format.BackupKeys;
+import io.moldau.broker.backup.format.BackupStore;
+import io.moldau.broker.backup.format.Gaps;
 import io.moldau.broker.backup.format.StoredBackup;
+import io.moldau.broker.backup.restore.InheritingStore;
 import io.moldau.broker.objectstore.ObjectStore;
 import io.moldau.chaos.sim.cluster.SimCluster;
 import io.moldau.chaos.sim.world.BackupScenario;
 import io.moldau.chaos.sim.world.InvariantViolation;
+import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.MetadataCommand;
 import io.moldau.proto.backup.Backup;
+import io.moldau.proto.backup.BackupChange;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -41,19 +46,38 @@ final class ListedBackups {
         keys = new BackupKeys(cluster.latestImage().clusterId());
         cluster.store().listen(this::onChanged, this::onDeleted);
         cluster.metadata()
-                .listen((command, _, _) -> {
-                    if (command instanceof MetadataCommand.ChangeBackups) {
+                .listen((command, _, before) -> {
+                    if (command instanceof MetadataCommand.ChangeBackups(var change)) {
+                        // The simulated store loses nothing, so the last check of a backup
+                        // finds only bugs.
+                        var reason = change.getFail().getFailure().getReason();
+                        require(
+                                !reason.contains(" is missing") || !wasRunning(change, before),
+                                "an attempt has failed: %s",
+                                reason);
                         checkComplete();
                     }
                 });
+    }
+
+    /// The objects of an attempt that has ended may be deleted while its coordinator checks them.
+    private static boolean wasRunning(BackupChange change, ClusterImage before) {
+        var state = before.backups().state();
+        return state.hasAttempt()
+                && state.getRequest().getId() == change.getFail().getFailure().getRequestId()
+                && state.getRequest().getFailures() == change.getFail().getFailures();
     }
 
     StoredBackup get(long number) {
         return byNumber.get(number);
     }
 
+    /// Returns the listed backups that have no gaps.
     List<StoredBackup> all() {
-        return listed.stream().map(this::get).toList();
+        return listed.stream()
+                .map(this::get)
+                .filter(backup -> backup.manifest().getGapCount() == 0)
+                .toList();
     }
 
     private void onChanged(String key) {
@@ -83,10 +107,20 @@ final class ListedBackups {
         var needed = new HashSet<String>();
         backup.manifest().getLogsList().forEach(list -> needed.add(keys.of(list.getKey())));
         var check = new BackupCheck(backup);
-        var segments = backup.store().segments();
+        var image = backup.metadata().image();
+        var segments =
+                new BackupStore(new InheritingStore(store, () -> image, _ -> store), keys)
+                        .segments();
         for (var topic : backup.topics()) {
             var problems = new ArrayList<>(check.findMissing(topic));
             problems.addAll(check.findDamage(topic, _ -> {}));
+            // A partition may have been left out, but the manifest must say so.
+            if (backup.manifest().getGapCount() > 0) {
+                backup.logsOf(topic)
+                        .forEach(log ->
+                                problems.removeAll(
+                                        log.getGapsList().stream().map(Gaps::describe).toList()));
+            }
             require(problems.isEmpty(), "a listed backup is damaged: %s", problems);
             for (var log : backup.logsOf(topic)) {
                 log.getPiecesList().forEach(piece -> needed.add(keys.piece(log, piece)));
@@ -112,7 +146,7 @@ final class ListedBackups {
     }
 
     private void checkComplete() {
-        for (var backup : cluster.latestImage().backups().complete()) {
+        for (var backup : cluster.latestImage().backups().published()) {
             require(
                     listed.contains(backup.getNumber()),
                     "backup %s is complete, but the store does not list it",

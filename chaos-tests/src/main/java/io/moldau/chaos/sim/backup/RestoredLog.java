@@ -143,11 +143,18 @@ record RestoredLog(
         for (var batch : batches) {
             long base = BatchLayout.baseOffset(batch, 0);
             long end = Math.min(sourceEnd, BatchLayout.lastOffset(batch, 0) + 1);
+            // A backup removes the deleted records from the first batch.
+            long first = BatchLayout.lastOffset(batch, 0) + 1 - SimBatches.count(batch, 0);
+            require(
+                    first <= Math.max(base, startOffset),
+                    "%s lacks the records below offset %s",
+                    subject,
+                    first);
             for (long offset = Math.max(base, startOffset); offset < end; offset++) {
                 expected.check(
                         subject,
                         offset,
-                        SimBatches.record(batch, 0, (int) (offset - base)),
+                        SimBatches.record(batch, 0, (int) (offset - first)),
                         BatchLayout.leaderEpoch(batch, 0));
             }
         }

@@ -73,8 +73,10 @@ public final class SimBackups {
         waiter.await(
                 "no backup completes",
                 () ->
-                        cluster.latestImage().backups().byNumber().keySet().stream()
-                                        .anyMatch(number -> number > lastNumber)
+                        cluster.latestImage().backups().byNumber().values().stream()
+                                        .anyMatch(backup ->
+                                                backup.getNumber() > lastNumber
+                                                        && backup.getGapCount() == 0)
                                 ? null
                                 : state(),
                 operator::create);
@@ -128,7 +130,7 @@ public final class SimBackups {
                 () ->
                         cluster.latestImage()
                                 .backups()
-                                .complete()
+                                .published()
                                 .forEach(backup -> operator.delete(backup.getNumber())));
         cluster.stepFaults().end();
     }

@@ -9,7 +9,7 @@ import java.util.regex.Pattern;
 
 /// The settings of backups that are drawn from one seed. A piece has a few dozen batches.
 public final class BackupScenario {
-    private static final Schedule NO_SCHEDULE = new Schedule(-1, -1, null);
+    private static final Schedule NO_SCHEDULE = Schedule.NONE;
 
     /// Keeps the records of a restored topic, so that they can be compared at any time.
     public static final Map<String, String> RESTORED_CONFIGS =
@@ -31,7 +31,9 @@ public final class BackupScenario {
                         : new Schedule(
                                 random.between(200, 1_200),
                                 random.chance(0.3) ? -1 : random.between(300, 2_500),
-                                random.chance(0.2) ? Pattern.compile(Scenario.TOPIC) : null);
+                                random.chance(0.2) ? Pattern.compile(Scenario.TOPIC) : null,
+                                300,
+                                500 << 20);
         long rate = random.chance(0.2) ? random.between(50_000, 500_000) : Long.MAX_VALUE;
         return new BackupOptions(
                 (int) random.between(300, 6_000),

@@ -17,7 +17,7 @@ import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Map;
-import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
@@ -42,6 +42,9 @@ public final class BackupKeeper {
 
     private final Map<Long, Unlisted> unlisted = new ConcurrentHashMap<>();
 
+    /// The backups that this node has deleted because of the retention.
+    private final Set<Long> expiring = ConcurrentHashMap.newKeySet();
+
     private volatile long sweepDueMs = Long.MIN_VALUE;
 
     public BackupKeeper(BackupContext context) {
@@ -58,6 +61,7 @@ public final class BackupKeeper {
         var backups = image.backups();
         if (context.store() == null || image.firstLiveBroker() != context.nodeId()) {
             activities().forEach(Activity::clearFailure);
+            expiring.clear();
             sweepDueMs = Long.MIN_VALUE;
         } else if (!context.access().isFound() && image.supports(FeatureLevel.STORE_CLAIMS)) {
             // The check of the store reports why.
@@ -173,8 +177,14 @@ public final class BackupKeeper {
         if (!deletion.isReady()) {
             return;
         }
-        var expired = expired(backups);
+        var expired =
+                Retention.next(
+                        backups,
+                        context.options().schedule().get().retentionMs(),
+                        2 * context.options().deletionDelayMs(),
+                        context.clock().wallMs());
         if (expired.isPresent()) {
+            expiring.add(expired.get().getNumber());
             deletion.start(
                     () ->
                             context.submit(
@@ -207,18 +217,26 @@ public final class BackupKeeper {
             deleting.stream()
                     .filter(this::hasNoWritesInFlight)
                     .findFirst()
-                    .ifPresent(backup ->
-                            deletion.start(
-                                    () ->
-                                            unlist(backup)
-                                                    .thenCompose(_ ->
-                                                            context.submit(
-                                                                    BackupChange.newBuilder()
-                                                                            .setForget(
-                                                                                    backup
-                                                                                            .getNumber()))),
-                                    () -> {}));
+                    .ifPresent(backup -> deletion.start(() -> forget(backup), () -> {}));
         }
+    }
+
+    /// The leaders' periodic sweeps delete the tiered objects of an expired backup.
+    private CompletableFuture<?> forget(Backup backup) {
+        return unlist(backup)
+                .thenCompose(_ ->
+                        expiring.contains(backup.getNumber())
+                                ? CompletableFuture.completedFuture(true)
+                                : context.call(() ->
+                                        BackupSweep.releasePins(
+                                                context.ownBackups(),
+                                                backup,
+                                                context.metadata().image())))
+                .thenCompose(isReleased ->
+                        isReleased
+                                ? context.submit(
+                                        BackupChange.newBuilder().setForget(backup.getNumber()))
+                                : CompletableFuture.completedFuture(null));
     }
 
     /// Returns true if a request has failed for good, and none has followed that reuses its pieces.
@@ -227,21 +245,6 @@ public final class BackupKeeper {
                 && state.getSettledNumber() < state.getLastNumber()
                 && Math.abs(context.clock().wallMs() - state.getFailure().getTimeMs())
                         >= context.options().sweepIntervalMs();
-    }
-
-    /// The newest scheduled backup never expires, nor does one that an operator has created.
-    private Optional<Backup> expired(Backups backups) {
-        long retentionMs = context.options().schedule().get().retentionMs();
-        var scheduled =
-                backups.complete().stream()
-                        .filter(backup -> backup.getRequest().getScheduled())
-                        .toList();
-        return scheduled.stream()
-                .limit(retentionMs < 0 ? 0 : Math.max(0, scheduled.size() - 1))
-                .filter(backup ->
-                        context.clock().wallMs() - backup.getBegunMs() > retentionMs
-                                && !backups.isBeingRead(backup))
-                .findFirst();
     }
 
     /// Until then, writes that timed out could list the backup again.
@@ -264,10 +267,7 @@ public final class BackupKeeper {
     /// A sweep reads the lists of all backups, so it does not follow each expiry.
     private void onForgotten(Backup backup) {
         unlisted.remove(backup.getNumber());
-        long retentionMs = context.options().schedule().get().retentionMs();
-        if (!backup.getRequest().getScheduled()
-                || retentionMs < 0
-                || context.clock().wallMs() - backup.getBegunMs() <= retentionMs) {
+        if (!expiring.remove(backup.getNumber())) {
             sweepDueMs = Long.MIN_VALUE;
         }
         LOGGER.atInfo().addKeyValue("id", BackupKeys.idOf(backup)).log("backup deleted");

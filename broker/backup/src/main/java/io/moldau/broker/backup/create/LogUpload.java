@@ -17,6 +17,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -25,6 +26,9 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Two logs that have the same batch at an offset are equal up to it, unless one was compacted. So
 /// an unchanged prefix is recognized by one batch header, and any other piece by its checksum.
+///
+/// No piece has a record below the log's start offset, so deleted records leave the store with the
+/// last backup that was made before their deletion.
 final class LogUpload {
     /// So many small pieces at the end of a log are uploaded again as one.
     private static final int SMALL_PIECES_MAX = 8;
@@ -35,7 +39,12 @@ final class LogUpload {
     /// What all partitions of an attempt share.
     ///
     /// @param settledNumber the pieces of the attempts after this one may be reused
-    record Shared(BackupStore store, ChunkBuffers buffers, long number, long settledNumber) {}
+    record Shared(
+            BackupStore store,
+            ChunkBuffers buffers,
+            long number,
+            long settledNumber,
+            Set<String> corruptKeys) {}
 
     /// The local records are unreadable or corrupt.
     static final class LocalFailure extends IOException {
@@ -61,8 +70,14 @@ final class LogUpload {
     /// The largest timestamp of each piece that has a known one, by end offset.
     private final Map<Long, Long> maxTimestampsMs = new TreeMap<>();
 
+    /// The pieces of an earlier backup that continue the log from a position on.
+    private record Run(
+            List<Piece> pieces, long position, long endPosition, long lastBatchPosition) {}
+
+    private @Nullable Run run;
     private @Nullable LogBackup base;
     private boolean hasStarted;
+    private boolean isAbandoned;
     private long position;
     private long lastBatchPosition = -1;
 
@@ -82,7 +97,12 @@ final class LogUpload {
     }
 
     boolean isDone() {
-        return hasStarted && position == reader.sizeBytes();
+        return isAbandoned || (hasStarted && position == reader.sizeBytes());
+    }
+
+    /// Ends the upload without a result.
+    void abandon() {
+        isAbandoned = true;
     }
 
     /// Adds the next pieces, and returns the bytes that it has uploaded.
@@ -92,14 +112,26 @@ final class LogUpload {
             start();
             return 0;
         }
+        if (run != null && position == run.position()) {
+            pieces.addAll(run.pieces());
+            position = run.endPosition();
+            lastBatchPosition = run.lastBatchPosition();
+            run = null;
+            return 0;
+        }
         var header = local(() -> reader.header(position));
+        long firstBatchBytes =
+                Math.clamp(BatchLayout.sizeBytes(header, 0), 0, Integer.MAX_VALUE - 8);
+        if (position == 0 && BatchLayout.baseOffset(header, 0) < description.getStartOffset()) {
+            return uploadTrimmed((int) Math.min(remaining(), firstBatchBytes));
+        }
         for (var candidate :
                 candidates.getOrDefault(BatchLayout.baseOffset(header, 0), List.of())) {
             if (candidate.getSizeBytes() <= remaining() && reuse(candidate)) {
                 return 0;
             }
         }
-        long firstBatchBytes = Math.min(BatchLayout.sizeBytes(header, 0), Integer.MAX_VALUE - 8);
+
         return upload(
                 (int)
                         Math.min(
@@ -107,8 +139,9 @@ final class LogUpload {
                                 Math.max(firstBatchBytes, shared.buffers().chunkBytes())));
     }
 
+    /// Returns the bytes up to the end, or up to the pieces that are known to follow.
     private long remaining() {
-        return reader.sizeBytes() - position;
+        return (run == null ? reader.sizeBytes() : run.position()) - position;
     }
 
     private long nextOffset() {
@@ -128,8 +161,10 @@ final class LogUpload {
                     || kept.isEmpty()
                     || !local(() -> reusePrefix(earlier, kept, mark))) {
                 kept.forEach(this::addCandidate);
+            } else {
+                addCandidate(kept.getFirst());
             }
-            for (var piece : pieces) {
+            for (var piece : run == null ? List.<Piece>of() : run.pieces()) {
                 var timeMs = base.getMaxTimestampsMsMap().get(piece.getEndOffset());
                 if (timeMs != null) {
                     maxTimestampsMs.put(piece.getEndOffset(), timeMs);
@@ -138,13 +173,15 @@ final class LogUpload {
             base = null;
         }
         if (shared.number() > shared.settledNumber() + 1
-                && remaining() >= shared.buffers().chunkBytes()) {
+                && reader.sizeBytes() - (run == null ? 0 : run.endPosition() - run.position())
+                        >= shared.buffers().chunkBytes()) {
             var store = shared.store();
             store.list(
                     store.keys().pieces(description),
                     object ->
                             BackupKeys.parsePiece(object)
                                     .filter(piece -> piece.getNumber() > shared.settledNumber())
+                                    .filter(_ -> !shared.corruptKeys().contains(object.key()))
                                     .ifPresent(this::addCandidate));
         }
     }
@@ -165,27 +202,67 @@ final class LogUpload {
     /// @param kept a prefix of `earlier`, whose last batch has the mark
     private boolean reusePrefix(List<Piece> earlier, List<Piece> kept, BatchMark mark)
             throws IOException {
-        long last =
-                earlier.getFirst().getStartOffset() <= cut.startOffset()
-                        ? reader.find(earlier.getLast().getEndOffset(), mark)
-                        : -1;
-        if (last < 0) {
+        long last = reader.find(earlier.getLast().getEndOffset(), mark);
+        // The first piece has deleted records, or is not equal to the local batch that has some.
+        boolean replacesFirst =
+                last >= 0
+                        && Math.min(
+                                        kept.getFirst().getStartOffset(),
+                                        BatchLayout.baseOffset(reader.header(0), 0))
+                                < description.getStartOffset();
+        var whole = kept.subList(replacesFirst ? 1 : 0, kept.size());
+        if (last < 0 || whole.isEmpty()) {
             return false;
         }
         long end = last + BatchLayout.sizeBytes(reader.header(last), 0);
-        long keptEnd =
-                end - earlier.stream().skip(kept.size()).mapToLong(Piece::getSizeBytes).sum();
+        long keptEnd = end - sizeOf(earlier.subList(kept.size(), earlier.size()));
+        long from = keptEnd - sizeOf(whole);
+        long fromOffset = whole.getFirst().getStartOffset();
         if (end > reader.sizeBytes()
                 || keptEnd < 0
-                || (keptEnd < end
-                        && BatchLayout.baseOffset(reader.header(keptEnd), 0)
-                                != kept.getLast().getEndOffset())) {
+                || (keptEnd < end && !startsAt(keptEnd, kept.getLast().getEndOffset()))
+                || (from < 0 ? fromOffset >= cut.startOffset() : !startsAt(from, fromOffset))) {
             return false;
         }
-        pieces.addAll(kept);
-        position = keptEnd;
-        lastBatchPosition = last;
+        run = new Run(whole, Math.max(0, from), keptEnd, last);
         return true;
+    }
+
+    private static long sizeOf(List<Piece> some) {
+        return some.stream().mapToLong(Piece::getSizeBytes).sum();
+    }
+
+    private boolean startsAt(long at, long offset) throws IOException {
+        return BatchLayout.baseOffset(reader.header(at), 0) == offset;
+    }
+
+    /// Stores the first batch by itself, without its records below the start offset.
+    private int uploadTrimmed(int batchBytes) throws IOException {
+        var batch = local(() -> reader.read(0, ByteBuffer.allocate(batchBytes)));
+        long endOffset = verify(batch, false);
+        var bytes = local(() -> TrimmedBatch.of(batch, description.getStartOffset()));
+        var piece = pieceOf(bytes, description.getStartOffset(), endOffset);
+        var stored =
+                candidates.getOrDefault(piece.getStartOffset(), List.of()).stream()
+                        .filter(each ->
+                                each.toBuilder().setNumber(shared.number()).build().equals(piece))
+                        .findFirst();
+        if (stored.isEmpty()) {
+            shared.store().write(shared.store().keys().piece(description, piece), bytes);
+        }
+        pieces.add(stored.orElse(piece));
+        position = batchBytes;
+        return stored.isEmpty() ? piece.getSizeBytes() : 0;
+    }
+
+    private Piece pieceOf(ByteBuffer bytes, long startOffset, long endOffset) {
+        return Piece.newBuilder()
+                .setStartOffset(startOffset)
+                .setEndOffset(endOffset)
+                .setNumber(shared.number())
+                .setSizeBytes(bytes.limit())
+                .setCrc(ChunkBuffers.crcOf(bytes))
+                .build();
     }
 
     private boolean reuse(Piece candidate) throws IOException {
@@ -207,14 +284,7 @@ final class LogUpload {
         var bytes = shared.buffers().acquire(readBytes);
         try {
             long endOffset = verify(local(() -> reader.read(position, bytes)), true);
-            var piece =
-                    Piece.newBuilder()
-                            .setStartOffset(BatchLayout.baseOffset(bytes, 0))
-                            .setEndOffset(endOffset)
-                            .setNumber(shared.number())
-                            .setSizeBytes(bytes.limit())
-                            .setCrc(ChunkBuffers.crcOf(bytes))
-                            .build();
+            var piece = pieceOf(bytes, BatchLayout.baseOffset(bytes, 0), endOffset);
             shared.store().write(shared.store().keys().piece(description, piece), bytes);
             add(piece);
             return piece.getSizeBytes();

@@ -3,6 +3,7 @@ package io.moldau.broker.backup.create;
 import io.moldau.broker.backup.format.BackupException;
 import io.moldau.broker.backup.format.BackupKeys;
 import io.moldau.broker.backup.format.BackupStore;
+import io.moldau.broker.backup.format.Gaps;
 import io.moldau.broker.backup.work.BackupContext;
 import io.moldau.broker.backup.work.Lanes;
 import io.moldau.broker.backup.work.NodeProgress;
@@ -10,6 +11,8 @@ import io.moldau.broker.tiering.Activity;
 import io.moldau.broker.tiering.UploadSlots;
 import io.moldau.broker.tiering.format.ChunkBuffers;
 import io.moldau.metadata.ClusterImage;
+import io.moldau.metadata.FeatureLevel;
+import io.moldau.metadata.backup.Backups;
 import io.moldau.proto.backup.Attempt;
 import io.moldau.proto.backup.Backup;
 import io.moldau.proto.backup.BackupChange;
@@ -25,12 +28,14 @@ import java.util.Comparator;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Future;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
@@ -41,7 +46,9 @@ final class NodeUpload {
 
     private final BackupContext context;
     private final UploadSlots slots;
+    private final ClusterImage image;
     private final BackupState state;
+    private final boolean acceptsGaps;
     private final List<Backup> bases;
     private final long nodeEpoch;
     private final long commitDeadlineMs;
@@ -57,28 +64,37 @@ final class NodeUpload {
         this.context = context;
         this.slots = slots;
         this.state = image.backups().state();
-        this.bases =
-                state.getRequest().getFull() ? List.of() : image.backups().complete().reversed();
+        this.image = image;
+        this.acceptsGaps = Selection.acceptsGaps(image);
+        // The state may not name all corrupt objects.
+        boolean isFull =
+                state.getRequest().getFull()
+                        || image.backups().corruptKeys().size() >= Backups.DAMAGE_MAX;
+        this.bases = isFull ? List.of() : image.backups().published().reversed();
         this.nodeEpoch = context.nodeEpoch(image);
         this.commitDeadlineMs = context.clock().monotonicMs() + context.options().commitTimeoutMs();
         this.progress = new NodeProgress(context);
         this.reporting = new Activity("report the progress of a backup", "backup", context.clock());
     }
 
-    /// Must be called by the thread that applies metadata. Returns null if the node leads none of
-    /// the partitions.
+    /// Must be called by the thread that applies metadata. Returns null if the node describes none
+    /// of the partitions.
     static @Nullable NodeUpload begin(
             BackupContext context, UploadSlots slots, ClusterImage image) {
         var upload = new NodeUpload(context, slots, image);
         for (var topic : Selection.topicsOf(image)) {
             for (int i = 0; i < topic.partitions().size(); i++) {
+                var assigned = topic.partitions().get(i);
                 var partition = context.replicas().partition(new TopicPartition(topic.name(), i));
-                if (partition != null && topic.partitions().get(i).leader() == context.nodeId()) {
+                if (partition != null && assigned.leader() == context.nodeId()) {
                     upload.cuts.add(new PartitionCut(partition, image, context));
+                } else if (upload.acceptsGaps
+                        && Selection.nodeOf(assigned, image) == context.nodeId()) {
+                    upload.uploaded.add(Gaps.omitted(topic, i, "The partition had no leader."));
                 }
             }
         }
-        if (upload.cuts.isEmpty()) {
+        if (upload.cuts.isEmpty() && upload.uploaded.isEmpty()) {
             return null;
         }
         upload.run();
@@ -86,30 +102,15 @@ final class NodeUpload {
     }
 
     private void run() {
-        var committed =
-                CompletableFuture.allOf(
-                        cuts.stream()
-                                .map(PartitionCut::committed)
-                                .toArray(CompletableFuture[]::new));
-        for (var cut : cuts) {
-            var _ =
-                    cut.committed()
-                            .exceptionally(cause -> {
-                                committed.completeExceptionally(cause);
-                                return cut;
-                            });
-        }
         var _ =
-                committed
+                awaitCommitted()
                         .thenCompose(_ -> {
-                            progress.update(report ->
-                                    report.setTotalBytes(
-                                            cuts.stream()
-                                                    .mapToLong(cut -> cut.records().sizeBytes())
-                                                    .sum()));
+                            reportTotal();
                             isCommitted = true;
-                            return context.call(this::plan);
+                            return context.call(this::findLostSegments);
                         })
+                        .thenCompose(this::takeFromDisk)
+                        .thenCompose(_ -> context.call(this::plan))
                         .thenCompose(jobs ->
                                 Lanes.run(
                                         jobs,
@@ -134,6 +135,77 @@ final class NodeUpload {
                         });
     }
 
+    /// Fails with the first partition that fails, unless gaps are accepted.
+    private CompletableFuture<?> awaitCommitted() {
+        var all = new CompletableFuture<Void>();
+        var ended = new ArrayList<CompletableFuture<?>>();
+        for (var cut : cuts) {
+            ended.add(
+                    cut.committed()
+                            .exceptionally(cause -> {
+                                if (acceptsGaps) {
+                                    uploaded.add(cut.omitted(BackupException.describe(cause)));
+                                } else {
+                                    all.completeExceptionally(cause);
+                                }
+                                return cut;
+                            }));
+        }
+        var _ =
+                CompletableFuture.allOf(ended.toArray(CompletableFuture[]::new))
+                        .thenAccept(all::complete);
+        return all;
+    }
+
+    private List<PartitionCut> committedCuts() {
+        return cuts.stream()
+                .filter(cut -> cut.committed().state() == Future.State.SUCCESS)
+                .toList();
+    }
+
+    private void reportTotal() {
+        long bytes = committedCuts().stream().mapToLong(cut -> cut.records().sizeBytes()).sum();
+        progress.update(report -> report.setTotalBytes(bytes));
+    }
+
+    private CompletableFuture<Void> takeFromDisk(Map<PartitionCut, LogBackup> shortened) {
+        return CompletableFuture.allOf(
+                        shortened.entrySet().stream()
+                                .map(each -> each.getKey().takeFromDisk(each.getValue()))
+                                .toArray(CompletableFuture[]::new))
+                .thenRun(this::reportTotal);
+    }
+
+    /// Returns the partitions whose lost tiered records are still local, without those records.
+    private Map<PartitionCut, LogBackup> findLostSegments() throws IOException {
+        var listing = context.listing(image);
+        var reader = context.ownBackups().segments();
+        var known =
+                state.getVerification().getDamageList().stream()
+                        .map(damage -> damage.getGap().getKey())
+                        .collect(Collectors.toSet());
+        var taken = new LinkedHashMap<PartitionCut, LogBackup>();
+        boolean isNew = false;
+        for (var cut : committedCuts()) {
+            var lost = listing.lostSegments(cut.name().topic(), cut.description());
+            isNew |= lost.stream().anyMatch(gap -> !known.contains(gap.getKey()));
+            var shortened =
+                    LostSegments.shorten(
+                            cut.description(),
+                            lost,
+                            cut.localStartOffset(),
+                            image.supports(FeatureLevel.BACKUP_CHECKS),
+                            reader);
+            if (shortened != null) {
+                taken.put(cut, shortened);
+            }
+        }
+        if (isNew && known.size() < Backups.DAMAGE_MAX && !image.backups().byNumber().isEmpty()) {
+            context.requestRecheck();
+        }
+        return taken;
+    }
+
     private Deque<Job> plan() throws IOException {
         var store = context.ownBackups();
         var shared =
@@ -141,10 +213,11 @@ final class NodeUpload {
                         store,
                         new ChunkBuffers(context.options().pieceBytes()),
                         number(),
-                        state.getSettledNumber());
+                        state.getSettledNumber(),
+                        image.backups().corruptKeys());
         var earlier = readBases(store);
         var jobs = new ArrayDeque<Job>();
-        for (var cut : cuts) {
+        for (var cut : committedCuts()) {
             var log = cut.description();
             jobs.add(
                     new Job(
@@ -162,11 +235,11 @@ final class NodeUpload {
     /// pieces.
     private Map<String, LogBackup> readBases(BackupStore store) throws IOException {
         var topics =
-                cuts.stream()
+                committedCuts().stream()
                         .map(cut -> cut.name().topic())
                         .collect(Collectors.toCollection(HashSet::new));
         var wanted =
-                cuts.stream()
+                committedCuts().stream()
                         .map(cut -> store.keys().pieces(cut.description()))
                         .collect(Collectors.toSet());
         var found = new HashMap<String, LogBackup>();
@@ -191,21 +264,23 @@ final class NodeUpload {
         return found.isEmpty() ? found : withoutLostPieces(found, store);
     }
 
-    /// Every later backup would lack a piece that the store has lost. Without the mark of its last
+    /// Every later backup would lack a piece that is lost or corrupt. Without the mark of its last
     /// batch, such a log is compared piece by piece.
-    private static Map<String, LogBackup> withoutLostPieces(
-            Map<String, LogBackup> logs, BackupStore store) throws IOException {
+    private Map<String, LogBackup> withoutLostPieces(Map<String, LogBackup> logs, BackupStore store)
+            throws IOException {
         var stored = new HashMap<String, Set<Piece>>();
+        var corrupt = context.metadata().image().backups().corruptKeys();
         store.list(
                 store.keys().of(BackupKeys.RECORDS),
                 object -> {
                     var prefix = BackupKeys.prefixOf(object);
-                    if (logs.containsKey(prefix)) {
+                    if (logs.containsKey(prefix) && !corrupt.contains(object.key())) {
                         BackupKeys.parsePiece(object)
                                 .ifPresent(
                                         stored.computeIfAbsent(prefix, _ -> new HashSet<>())::add);
                     }
                 });
+        var before = Map.copyOf(logs);
         logs.replaceAll((prefix, log) -> {
             var present =
                     log.getPiecesList().stream()
@@ -215,6 +290,9 @@ final class NodeUpload {
                     ? log
                     : log.toBuilder().clearPieces().addAllPieces(present).clearLastBatch().build();
         });
+        if (!logs.equals(before)) {
+            context.requestRecheck();
+        }
         return logs;
     }
 
@@ -241,11 +319,21 @@ final class NodeUpload {
             return bytes;
         } catch (LogUpload.LocalFailure e) {
             job.cut().onUnreadable(e.offset);
-            throw new IOException("In %s, %s".formatted(job.cut().name(), e.getMessage()), e);
+            var reason = "In %s, %s".formatted(job.cut().name(), e.getMessage());
+            if (!acceptsGaps) {
+                throw new IOException(reason, e);
+            }
+            uploaded.add(job.cut().omitted(reason + "."));
+            job.cut().release();
+            upload.abandon();
+            return 0;
         }
     }
 
     private ObjectRef writeList() throws IOException {
+        if (isCancelled) {
+            throw new IOException("the attempt has ended");
+        }
         var logs =
                 uploaded.stream()
                         .sorted(

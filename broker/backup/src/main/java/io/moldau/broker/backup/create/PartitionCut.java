@@ -1,6 +1,7 @@
 package io.moldau.broker.backup.create;
 
 import com.google.protobuf.ByteString;
+import io.moldau.broker.backup.format.Gaps;
 import io.moldau.broker.backup.work.BackupContext;
 import io.moldau.broker.partition.Partition;
 import io.moldau.broker.partition.PartitionTier;
@@ -14,6 +15,8 @@ import io.moldau.proto.backup.CommittedTransaction;
 import io.moldau.proto.backup.LogBackup;
 import io.moldau.proto.tiering.TieredLog;
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.TopicPartition;
@@ -32,6 +35,7 @@ final class PartitionCut {
     private final Runnable observer;
     private volatile @Nullable LogCut records;
     private volatile LogBackup description = LogBackup.getDefaultInstance();
+    private volatile long localStartOffset;
     private boolean isReleased;
 
     /// Must be called by the thread that applies metadata, before it applies the entry after
@@ -80,11 +84,8 @@ final class PartitionCut {
         } else {
             partition.addObserver(observer);
             var _ =
-                    committed.whenComplete(
-                            (_, _) ->
-                                    partition
-                                            .shard()
-                                            .offer(() -> partition.removeObserver(observer)));
+                    committed.whenComplete((_, _) ->
+                            partition.shard().offer(() -> partition.removeObserver(observer)));
             partition.shard().offer(this::check);
         }
     }
@@ -134,6 +135,7 @@ final class PartitionCut {
                                 .setMarkerEpoch(decided.markerEpoch()));
             }
         }
+        localStartOffset = log.logStartOffset();
         var cut = LogCut.of(log, from);
         description = described.setExpiredOffset(cut.expiredUpTo()).build();
         synchronized (this) {
@@ -143,6 +145,76 @@ final class PartitionCut {
             }
         }
         return true;
+    }
+
+    /// Returns the first offset that the local log had at the cut.
+    long localStartOffset() {
+        return localStartOffset;
+    }
+
+    /// Replaces tiered records by their local copies, if the log still has them. The records must
+    /// be committed.
+    ///
+    /// @param shortened the description with fewer tiered records, or none
+    CompletableFuture<?> takeFromDisk(LogBackup shortened) {
+        var done = new CompletableFuture<Boolean>();
+        if (!partition
+                .shard()
+                .offer(() ->
+                        done.complete(partition.query(log -> prepend(log, shortened), false)))) {
+            done.complete(false);
+        }
+        return done;
+    }
+
+    private synchronized boolean prepend(PartitionLog log, LogBackup shortened) {
+        long from =
+                shortened.hasTier()
+                        ? shortened.getTier().getEndOffset()
+                        : shortened.getStartOffset();
+        var later = records();
+        if (isReleased || from < log.logStartOffset() || log.logEndOffset() < later.endOffset()) {
+            return false;
+        }
+        var tiering = new LogTiering(log);
+        var producers = tiering.producerStateBelow(from, context.clock().wallMs());
+        long bytes = tiering.bytesFrom(from) - tiering.bytesFrom(later.startOffset());
+        var all = LogCut.of(log, from);
+        var parts = new ArrayList<LogCut.Part>();
+        for (var part : all.parts()) {
+            int size = (int) Math.min(bytes, part.sizeBytes());
+            bytes -= size;
+            if (size == 0) {
+                part.file().release();
+            } else {
+                parts.add(
+                        new LogCut.Part(
+                                part.file(),
+                                Math.min(part.endOffset(), later.startOffset()),
+                                part.position(),
+                                size));
+            }
+        }
+        parts.addAll(later.parts());
+        records =
+                new LogCut(
+                        from,
+                        later.endOffset(),
+                        List.copyOf(parts),
+                        later.gapless(),
+                        all.epochs(),
+                        later.expiredUpTo());
+        description =
+                shortened.toBuilder()
+                        .setProducers(from > 0 ? ByteString.copyFrom(producers) : ByteString.EMPTY)
+                        .build();
+        return true;
+    }
+
+    /// Returns the description of this partition as a gap.
+    LogBackup omitted(String reason) {
+        return Gaps.omitted(
+                Objects.requireNonNull(image.topic(name().topic())), name().partition(), reason);
     }
 
     private void check() {
@@ -166,20 +238,17 @@ final class PartitionCut {
     void onUnreadable(long offset) {
         partition
                 .shard()
-                .offer(
-                        () -> {
-                            var corruption =
-                                    partition.replica().isLeader()
-                                            ? partition.<@Nullable LogCorruption>query(
-                                                    log ->
-                                                            log.findCorruptionNear(
-                                                                    offset, VERIFY_BYTES),
-                                                    null)
-                                            : null;
-                            if (corruption != null) {
-                                partition.onCorruption(corruption);
-                            }
-                        });
+                .offer(() -> {
+                    var corruption =
+                            partition.replica().isLeader()
+                                    ? partition.<@Nullable LogCorruption>query(
+                                            log -> log.findCorruptionNear(offset, VERIFY_BYTES),
+                                            null)
+                                    : null;
+                    if (corruption != null) {
+                        partition.onCorruption(corruption);
+                    }
+                });
     }
 
     /// May block on the disk.

@@ -1,6 +1,8 @@
 package io.moldau.broker.backup.create;
 
+import io.moldau.broker.backup.format.Gaps;
 import io.moldau.metadata.ClusterImage;
+import io.moldau.metadata.FeatureLevel;
 import io.moldau.metadata.PartitionImage;
 import io.moldau.metadata.TopicImage;
 import java.util.Comparator;
@@ -10,7 +12,32 @@ import org.jspecify.annotations.Nullable;
 
 /// The topics of a backup.
 final class Selection {
+    /// After so many failed attempts, a backup leaves out the partitions that it cannot read.
+    private static final int FAILURES_BEFORE_GAPS = 5;
+
+    /// The same if the previous backup had to leave out a partition.
+    private static final int FAILURES_BEFORE_MORE_GAPS = 2;
+
     private Selection() {}
+
+    /// Returns true if the attempt in progress, or the next one, completes what it can.
+    static boolean acceptsGaps(ClusterImage image) {
+        var earlier = image.backups().published();
+        boolean hadGap =
+                !earlier.isEmpty()
+                        && earlier.getLast().getGapsList().stream()
+                                .anyMatch(Gaps::isWholePartition);
+        return image.supports(FeatureLevel.BACKUP_CHECKS)
+                && image.backups().state().getRequest().getFailures()
+                        >= (hadGap ? FAILURES_BEFORE_MORE_GAPS : FAILURES_BEFORE_GAPS);
+    }
+
+    /// Returns the node that describes the partition in the attempt in progress.
+    static int nodeOf(PartitionImage partition, ClusterImage image) {
+        return partition.leader() == PartitionImage.NO_LEADER
+                ? image.backups().state().getAttempt().getCoordinator()
+                : partition.leader();
+    }
 
     /// Returns the topics that the request in progress selects, sorted by name.
     static List<TopicImage> topicsOf(ClusterImage image) {
@@ -30,9 +57,13 @@ final class Selection {
                 && topics.size() < state.getRequest().getTopicsCount()) {
             return "One of the selected topics was deleted.";
         }
+        if (acceptsGaps(image)) {
+            return null;
+        }
         for (var topic : topics) {
-            if (state.getInheritancesList().stream()
-                    .anyMatch(each -> each.getTopicId().equals(topic.id().toString()))) {
+            if (!image.supports(FeatureLevel.BACKUP_CHECKS)
+                    && state.getInheritancesList().stream()
+                            .anyMatch(each -> each.getTopicId().equals(topic.id().toString()))) {
                 return "The tiered records of %s are still being copied from the backup that was restored. Try again when 'moldau backup list' no longer shows that."
                         .formatted(topic.name());
             }

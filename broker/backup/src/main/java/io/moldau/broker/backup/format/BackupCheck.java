@@ -64,13 +64,14 @@ public final class BackupCheck {
         return findGaps(topic).stream().map(Gaps::describe).toList();
     }
 
-    /// Reads all records of the topic, and returns a message for each object that is missing or
-    /// differs from its checksum.
+    /// Reads all records of the topic, and returns a message for each gap, and each object that is
+    /// missing or differs from its checksum.
     ///
     /// @param progress receives the size of each part that was checked
     public List<String> findDamage(TopicImage topic, LongConsumer progress) throws IOException {
         var problems = new ArrayList<String>();
         for (var log : backup.logsOf(topic)) {
+            log.getGapsList().forEach(gap -> problems.add(Gaps.describe(gap)));
             Consumer<IOException> onDamage = damage -> problems.add(describe(topic, log, damage));
             if (log.hasTier()) {
                 check(

@@ -11,17 +11,17 @@ public final class BackupException extends IOException {
     static final String REMEDY = "Put it back from a copy of the bucket, or use another backup.";
 
     private static final String UPLOAD_AGAIN =
-            " If the cluster still runs, 'moldau backup create --full' uploads its records again.";
+            " If the cluster still has its records, the background verification uploads it again; 'moldau backup create --full' does not depend on it.";
 
     public BackupException(String message) {
         super(message);
     }
 
-    static BackupException missing(String key) {
+    public static BackupException missing(String key) {
         return damaged(key, "is missing");
     }
 
-    static BackupException corrupt(String key) {
+    public static BackupException corrupt(String key) {
         return damaged(key, "does not match its checksum");
     }
 

@@ -48,6 +48,11 @@ public record BackupKeys(String clusterId) {
                 .toEpochMilli();
     }
 
+    /// Returns the number in a result of [#idOf], or empty for any other text.
+    public Optional<Long> numberOf(String backupId) {
+        return numberOf(new StoredObject(manifest(backupId), 0, 0));
+    }
+
     /// Returns the key of an [ObjectRef], or of one of the constants.
     public String of(String relative) {
         return KeyPrefixes.ofCluster(clusterId) + relative;

@@ -113,14 +113,14 @@ public record BackupStore(ObjectStore store, BackupKeys keys) {
     }
 
     /// Reads twice before it reports corruption, because the transfer may have been at fault.
-    private void readVerified(String key, ByteBuffer target, int crc) throws IOException {
+    public void readVerified(String key, ByteBuffer target, int crc) throws IOException {
         for (int attempt = 0; attempt < 2; attempt++) {
             readWhole(key, target);
             if (ChunkBuffers.crcOf(target) == crc) {
                 return;
             }
         }
-        throw BackupException.damaged(key, "does not match its checksum");
+        throw BackupException.corrupt(key);
     }
 
     private void readWhole(String key, ByteBuffer target) throws IOException {
@@ -149,7 +149,7 @@ public record BackupStore(ObjectStore store, BackupKeys keys) {
         write(keys.manifest(BackupKeys.idOf(backup)), bytes.flip());
     }
 
-    Backup readManifest(StoredObject object) throws IOException {
+    public Backup readManifest(StoredObject object) throws IOException {
         int length = Math.clamp(object.sizeBytes() - Integer.BYTES, 0, 1 << 26);
         var bytes = ByteBuffer.allocate(length + Integer.BYTES);
         for (int attempt = 0; attempt < 2; attempt++) {
@@ -163,7 +163,7 @@ public record BackupStore(ObjectStore store, BackupKeys keys) {
                 return backup;
             }
         }
-        throw BackupException.damaged(object.key(), "does not match its checksum");
+        throw BackupException.corrupt(object.key());
     }
 
     private static Backup parseManifest(String key, ByteBuffer content) throws BackupException {

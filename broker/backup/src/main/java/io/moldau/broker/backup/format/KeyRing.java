@@ -98,6 +98,11 @@ public final class KeyRing {
         return idOf(secrets.getFirst());
     }
 
+    /// Returns the fingerprints of all keys, in the order of the file.
+    public List<Long> keyIds() {
+        return secrets.stream().map(KeyRing::idOf).distinct().toList();
+    }
+
     private static long idOf(String secret) {
         return ByteBuffer.wrap(hmac(secret, "key id".getBytes(UTF_8))).getLong();
     }

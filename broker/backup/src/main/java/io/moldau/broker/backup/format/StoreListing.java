@@ -35,6 +35,7 @@ public final class StoreListing {
     private final Map<ObjectSource, SortedMap<String, Long>> listings = new HashMap<>();
 
     private String topicId = "";
+    private boolean keepsAllTopics;
 
     /// @param image has the inheritances of the cluster that was backed up
     /// @param corruptKeys the objects that count as lost although they are listed
@@ -47,6 +48,12 @@ public final class StoreListing {
         this.sources = ObjectSources.byPrefix(image);
         this.otherStores = otherStores;
         this.corruptKeys = corruptKeys;
+    }
+
+    /// Keeps the listings of all topics, for a caller that asks about many backups.
+    public StoreListing keepAllTopics() {
+        keepsAllTopics = true;
+        return this;
     }
 
     /// Returns the records of a partition that cannot be restored, in order.
@@ -126,11 +133,10 @@ public final class StoreListing {
         var reached = new TreeSet<>(List.of(tier.getOldest().getStartOffset()));
         var usable = new ArrayList<SegmentKey>();
         var gaps = new ArrayList<Gap>();
-        sizes.forEach(
-                (name, size) ->
-                        SegmentKey.parse(name)
-                                .filter(key -> mayBelongTo(tier, key, size))
-                                .ifPresent(usable::add));
+        sizes.forEach((name, size) ->
+                SegmentKey.parse(name)
+                        .filter(key -> mayBelongTo(tier, key, size))
+                        .ifPresent(usable::add));
         for (var key : usable) {
             if (key.startOffset() > reached.last()) {
                 gaps.add(missing(topic, log, reached.last(), key.startOffset()));
@@ -188,7 +194,7 @@ public final class StoreListing {
     }
 
     private SortedMap<String, Long> listing(LogBackup log, ObjectSource source) throws IOException {
-        if (!topicId.equals(log.getTopicId())) {
+        if (!keepsAllTopics && !topicId.equals(log.getTopicId())) {
             topicId = log.getTopicId();
             listings.clear();
         }

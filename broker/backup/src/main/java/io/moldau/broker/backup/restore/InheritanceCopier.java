@@ -8,6 +8,8 @@ import io.moldau.broker.tiering.UploadSlots;
 import io.moldau.broker.tiering.format.SegmentKey;
 import io.moldau.broker.tiering.format.SegmentReader;
 import io.moldau.metadata.ClusterImage;
+import io.moldau.metadata.tier.KeyPrefixes;
+import io.moldau.proto.backup.Backup;
 import io.moldau.proto.backup.BackupChange;
 import io.moldau.proto.backup.Inheritance;
 import io.moldau.proto.tiering.RemoteSegment;
@@ -18,10 +20,9 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashSet;
 import java.util.Map;
-import java.util.TreeSet;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.Uuid;
-import org.jspecify.annotations.Nullable;
 
 /// Copies the tiered segments of restored topics to the cluster's own prefix, so that it no longer
 /// depends on the backup. The first live broker does that, one segment at a time. Thread-safe.
@@ -54,38 +55,61 @@ public final class InheritanceCopier {
         // A topic whose copy fails must not hold up the others.
         var inheritance =
                 inheritances.get(Math.floorMod(context.random().getAsLong(), inheritances.size()));
-        if (logsOf(inheritance).isEmpty() || context.access().mayWrite()) {
-            copying.start(() -> copy(inheritance, store), () -> {});
+        // The pins of a running attempt are not known yet. A later one needs no earlier segments.
+        boolean isNeeded =
+                !logsOf(inheritance, image).isEmpty()
+                        || image.backups().pins(inheritance.getGeneration());
+        if (!image.backups().suspendsDeletion() && (!isNeeded || context.access().mayWrite())) {
+            copying.start(
+                    () ->
+                            context.call(() -> neededLogs(inheritance, image))
+                                    .thenCompose(logs -> copy(inheritance, logs, store)),
+                    () -> {});
         }
     }
 
+    /// Returns the states of the topic's partitions that lead to all needed segments: those in the
+    /// oldest backups that have them, and the current ones.
+    private Deque<TieredLog> neededLogs(Inheritance inheritance, ClusterImage image)
+            throws IOException {
+        var oldest = new TreeMap<Integer, TieredLog>();
+        for (var backup : image.backups().byNumber().values()) {
+            if (backup.getState() == Backup.State.DELETING
+                    || !backup.containsPins(inheritance.getGeneration())) {
+                continue;
+            }
+            for (var log : context.ownBackups().readLogs(backup)) {
+                if (log.hasTier() && log.getTier().getGeneration() == inheritance.getGeneration()) {
+                    oldest.putIfAbsent(log.getPartition(), log.getTier());
+                }
+            }
+        }
+        var logs = new ArrayDeque<>(oldest.values());
+        logs.addAll(new TreeMap<>(logsOf(inheritance, image)).values());
+        return logs;
+    }
+
     /// Returns none if the topic was deleted or is no longer tiered.
-    private Map<Integer, TieredLog> logsOf(Inheritance inheritance) {
-        var topic =
-                context.metadata()
-                        .image()
-                        .tieredLogs()
-                        .topics()
-                        .get(Uuid.fromString(inheritance.getTopicId()));
+    private static Map<Integer, TieredLog> logsOf(Inheritance inheritance, ClusterImage image) {
+        var topic = image.tieredLogs().topics().get(Uuid.fromString(inheritance.getTopicId()));
         return topic == null || topic.generation() != inheritance.getGeneration()
                 ? Map.of()
                 : topic.logs();
     }
 
-    private CompletableFuture<?> copy(Inheritance inheritance, ObjectStore own) {
+    private CompletableFuture<?> copy(
+            Inheritance inheritance, Deque<TieredLog> logs, ObjectStore own) {
         var clusterId = context.metadata().image().clusterId();
         var reader =
                 new SegmentReader(
                         new InheritingStore(own, context.metadata()::image, context.otherStores()),
                         clusterId,
                         INDEX_CACHE_BYTES);
-        var partitions = new ArrayDeque<>(new TreeSet<>(logsOf(inheritance).keySet()));
         return Lanes.run(
-                        partitions,
+                        logs,
                         1,
-                        partition ->
-                                context.call(() ->
-                                                missing(logsOf(inheritance).get(partition), reader))
+                        log ->
+                                context.call(() -> missing(inheritance, log, reader))
                                         .thenCompose(copies ->
                                                 Lanes.run(
                                                         copies,
@@ -100,9 +124,26 @@ public final class InheritanceCopier {
                                         .setEndInheritance(inheritance.getGeneration())));
     }
 
-    private Deque<Copy> missing(@Nullable TieredLog log, SegmentReader reader) throws IOException {
+    /// Returns true if the topic or a backup still has any of the records from `start` up to `end`.
+    private boolean isNeeded(Inheritance inheritance, TieredLog log, long start, long end) {
+        var image = context.metadata().image();
+        var current = logsOf(inheritance, image).get(log.getPartition());
+        var prefix =
+                KeyPrefixes.ofTopic(
+                        image.clusterId(), inheritance.getTopicId(), inheritance.getGeneration());
+        return (current != null && end > current.getStartOffset())
+                || (image.backups().pins(log, start, end)
+                        && (current != null
+                                || image.tieredLogs()
+                                        .state()
+                                        .getDroppedPrefixesList()
+                                        .contains(prefix)));
+    }
+
+    private Deque<Copy> missing(Inheritance inheritance, TieredLog log, SegmentReader reader)
+            throws IOException {
         var copies = new ArrayDeque<Copy>();
-        if (log == null) {
+        if (!isNeeded(inheritance, log, log.getStartOffset(), log.getEndOffset())) {
             return copies;
         }
         var present = new HashSet<SegmentKey>();
@@ -126,8 +167,9 @@ public final class InheritanceCopier {
     }
 
     private int copy(Inheritance inheritance, Copy copy, SegmentReader reader) throws IOException {
-        var current = logsOf(inheritance).get(copy.log().getPartition());
-        if (current == null || copy.segment().getEndOffset() <= current.getStartOffset()) {
+        long start = copy.segment().getStartOffset();
+        long end = copy.segment().getEndOffset();
+        if (!isNeeded(inheritance, copy.log(), start, end)) {
             return 0;
         }
         var key = reader.keyOf(copy.log(), copy.segment());
@@ -136,7 +178,7 @@ public final class InheritanceCopier {
             reader.readObject(copy.log(), copy.segment(), bytes);
             context.ownBackups().write(key, bytes);
         }
-        if (logsOf(inheritance).isEmpty()) { // The topic's objects may already have been deleted.
+        if (!isNeeded(inheritance, copy.log(), start, end)) { // A sweep may have missed it.
             reader.store().delete(key);
         }
         return copy.segment().getRecordsBytes();

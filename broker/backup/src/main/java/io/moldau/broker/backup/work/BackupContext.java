@@ -3,6 +3,7 @@ package io.moldau.broker.backup.work;
 import io.moldau.broker.backup.format.BackupException;
 import io.moldau.broker.backup.format.BackupStore;
 import io.moldau.broker.backup.format.KeyRing;
+import io.moldau.broker.backup.format.StoreListing;
 import io.moldau.broker.objectstore.ObjectStore;
 import io.moldau.broker.partition.ReplicaManager;
 import io.moldau.broker.tiering.Activity;
@@ -11,6 +12,7 @@ import io.moldau.broker.tiering.read.StoreCalls;
 import io.moldau.env.Clock;
 import io.moldau.log.LogConfig;
 import io.moldau.metadata.ClusterImage;
+import io.moldau.metadata.FeatureLevel;
 import io.moldau.metadata.MetadataCommand;
 import io.moldau.metadata.MetadataStore;
 import io.moldau.metadata.Outcome;
@@ -76,6 +78,19 @@ public record BackupContext(
                             .formatted(nodeId()));
         }
         return store;
+    }
+
+    /// Returns an empty listing of the cluster's own store, with the state in `image`.
+    public StoreListing listing(ClusterImage image) throws BackupException {
+        return new StoreListing(ownBackups(), image, otherStores, image.backups().corruptKeys());
+    }
+
+    /// Asks the verification to compare all backups with the store, if the feature level allows it.
+    /// If the request is lost, the next periodic comparison finds the same.
+    public void requestRecheck() {
+        if (metadata.image().supports(FeatureLevel.BACKUP_CHECKS)) {
+            var _ = submit(BackupChange.newBuilder().setRecheck(true));
+        }
     }
 
     /// Returns the defaults of the topic settings that delete records.

@@ -29,7 +29,16 @@ public record BackupOptions(
     /// @param intervalMs negative for no scheduled backups
     /// @param retentionMs negative to keep them all
     /// @param topics null for all topics
-    public record Schedule(long intervalMs, long retentionMs, @Nullable Pattern topics) {}
+    /// @param verifyIntervalMs how often all objects of the backups are read; negative for never
+    /// @param verifyRate the bytes per second of that reading
+    public record Schedule(
+            long intervalMs,
+            long retentionMs,
+            @Nullable Pattern topics,
+            long verifyIntervalMs,
+            long verifyRate) {
+        public static final Schedule NONE = new Schedule(-1, -1, null, -1, Long.MAX_VALUE);
+    }
 
     /// Returns how often an idle node checks for work, and a busy one reports its progress.
     public long slowTickMs() {

@@ -23,6 +23,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
@@ -114,7 +115,11 @@ public final class BackupFixture implements AutoCloseable {
         var upload =
                 new LogUpload(
                         new LogUpload.Shared(
-                                store, new ChunkBuffers(PIECE_BYTES), ++number, settledNumber),
+                                store,
+                                new ChunkBuffers(PIECE_BYTES),
+                                ++number,
+                                settledNumber,
+                                Set.of()),
                         cut,
                         description,
                         base);

@@ -106,7 +106,7 @@ class BackupKeeperTest {
                         1,
                         1,
                         () -> Long.MAX_VALUE,
-                        () -> new BackupOptions.Schedule(-1, -1, null));
+                        () -> BackupOptions.Schedule.NONE);
         var owner =
                 new StoreOwner(
                         new OwnerContext(

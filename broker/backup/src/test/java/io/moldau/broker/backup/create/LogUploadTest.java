@@ -8,6 +8,7 @@ import io.moldau.env.Clock;
 import io.moldau.log.LogConfig;
 import io.moldau.log.LogCut;
 import io.moldau.log.PartitionLog;
+import io.moldau.log.batch.TestBatches;
 import io.moldau.proto.backup.LogBackup;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -82,6 +83,24 @@ class LogUploadTest {
 
         assertThat(fixture.uploadedBytes).isBetween(1L, (long) BackupFixture.PIECE_BYTES);
         assertThat(fixture.values(backup)).hasSize(505).isEqualTo(BackupFixture.values(log));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void recordsBelowTheStartOffsetAreNotShared(boolean isWithinBatch) throws IOException {
+        var log = log(10, 100);
+        append(log, TestBatches.batch().record(1, "k", "deleted").record(1, "k", "kept"));
+        append(log, 300, UNIQUE);
+        var base = fixture.upload(log, null);
+        int start = isWithinBatch ? 11 : 12;
+        var expected = BackupFixture.values(log).subList(start, 312);
+        log.advanceLogStart(start);
+
+        var backup = fixture.upload(log, base);
+
+        assertThat(fixture.uploadedBytes).isBetween(1L, (long) BackupFixture.PIECE_BYTES);
+        assertThat(fixture.values(backup)).isEqualTo(expected);
+        assertThat(fixture.upload(log, backup)).isEqualTo(backup);
     }
 
     @Test

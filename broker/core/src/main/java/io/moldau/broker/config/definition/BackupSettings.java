@@ -36,7 +36,7 @@ public final class BackupSettings {
             ofLong(
                             "backup.retention.ms",
                             604_800_000,
-                            "How long a scheduled backup is kept; -1 means no limit. The newest one never expires, nor does one from moldau backup create.")
+                            "How long a scheduled backup is kept; -1 means no limit. The newest one never expires, nor does the newest complete one, or one from moldau backup create.")
                     .withValidator(Range.atLeast(-1))
                     .clusterWide();
     public static final Setting TOPICS =
@@ -55,8 +55,36 @@ public final class BackupSettings {
                     .withValidator(Range.atLeast(1))
                     .clusterWide();
 
+    public static final Setting VERIFY_INTERVAL_MS =
+            ofLong(
+                            "backup.verify.interval.ms",
+                            604_800_000,
+                            "How often one broker reads all objects of the retained backups and compares them with their checksums; -1 means never.")
+                    .withValidator(
+                            LambdaValidator.with(
+                                    BackupSettings::validateInterval,
+                                    () ->
+                                            "-1 or [%s,...,%s]"
+                                                    .formatted(INTERVAL_MS_MIN, INTERVAL_MS_MAX)))
+                    .clusterWide();
+
+    public static final Setting VERIFY_RATE =
+            ofLong(
+                            "backup.verify.max.bytes.per.second",
+                            10 << 20,
+                            "The limit on the average bytes per second that the verification of backups reads.")
+                    .withValidator(Range.atLeast(1))
+                    .clusterWide();
+
     public static final List<Setting> ALL =
-            List.of(KEY_FILE, INTERVAL_MS, RETENTION_MS, TOPICS, UPLOAD_RATE);
+            List.of(
+                    KEY_FILE,
+                    INTERVAL_MS,
+                    RETENTION_MS,
+                    TOPICS,
+                    UPLOAD_RATE,
+                    VERIFY_INTERVAL_MS,
+                    VERIFY_RATE);
 
     private BackupSettings() {}
 

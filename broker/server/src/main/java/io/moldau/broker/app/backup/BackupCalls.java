@@ -7,6 +7,7 @@ import io.moldau.broker.backup.BackupService;
 import io.moldau.broker.backup.format.BackupException;
 import io.moldau.broker.backup.format.BackupKeys;
 import io.moldau.broker.backup.format.BackupSelector;
+import io.moldau.broker.backup.format.BackupStore;
 import io.moldau.broker.backup.format.StoredBackup;
 import io.moldau.broker.backup.restore.RestoreChoices;
 import io.moldau.broker.backup.restore.RestorePlan;
@@ -120,9 +121,9 @@ public record BackupCalls(
     }
 
     private BackupReply.Builder describe(String id) throws IOException {
-        var complete = metadata().image().backups().complete();
+        var backups = metadata().image().backups();
         var found =
-                complete.reversed().stream()
+                backups.published().reversed().stream()
                         .filter(backup -> id.isEmpty() || BackupKeys.idOf(backup).equals(id))
                         .findFirst();
         if (found.isEmpty()) {
@@ -135,7 +136,8 @@ public record BackupCalls(
                 .setContents(
                         BackupReports.contents(
                                 StoredBackup.read(
-                                        context.storeAt(""), found.get(), context.keys().load())));
+                                        context.storeAt(""), found.get(), context.keys().load()),
+                                backups));
     }
 
     private static String unknown(String id) {
@@ -157,7 +159,18 @@ public record BackupCalls(
                 .setHasManifest(
                         find(id).isPresent()
                                 && backups.store().list(key, "", 1).objects().stream()
-                                        .anyMatch(object -> object.key().equals(key)));
+                                        .anyMatch(object -> object.key().equals(key)))
+                .setHasObjects(find(id).isPresent() || hasLogLists(backups, id));
+    }
+
+    /// The sweep deletes them after a backup's other objects.
+    private static boolean hasLogLists(BackupStore backups, String id) throws IOException {
+        var number = backups.keys().numberOf(id);
+        return number.isPresent()
+                && !backups.store()
+                        .list(backups.keys().of(BackupKeys.LOGS + number.get() + "-"), "", 1)
+                        .objects()
+                        .isEmpty();
     }
 
     private CompletableFuture<BackupReply.Builder> create(CreateBackup request) {

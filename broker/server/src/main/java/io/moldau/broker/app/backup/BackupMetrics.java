@@ -75,7 +75,17 @@ public final class BackupMetrics extends MetricSource {
                 health.overdue().isPresent() ? 1 : 0);
         sink.gauge(
                 "moldau_backup_failing",
-                "1 if backups are scheduled and the last one has failed, or this node's work for backups and restores keeps failing",
-                health.failing().isPresent() || failingTasks.getAsInt() > 0 ? 1 : 0);
+                "1 if backups are scheduled and the last one has failed; if the latest backup is incomplete, one is damaged or the brokers' keys differ; or if this node's work for backups and restores keeps failing",
+                health.failing().isPresent()
+                                || failingTasks.getAsInt() > 0
+                                || health.incomplete().isPresent()
+                                || health.damagedCount() > 0
+                                || !health.keyDifferences().isEmpty()
+                        ? 1
+                        : 0);
+        sink.gauge(
+                "moldau_backup_damaged",
+                "Backups that need missing or corrupt objects",
+                health.damagedCount());
     }
 }

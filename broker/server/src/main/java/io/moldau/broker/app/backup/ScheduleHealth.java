@@ -2,6 +2,8 @@ package io.moldau.broker.app.backup;
 
 import io.moldau.broker.admin.model.ProblemKind;
 import io.moldau.broker.admin.model.ProblemList;
+import io.moldau.broker.backup.format.BackupKeys;
+import io.moldau.broker.backup.format.BrokerKeys;
 import io.moldau.broker.config.BrokerConfig;
 import io.moldau.broker.config.NodeRole;
 import io.moldau.broker.config.definition.BackupSettings;
@@ -9,9 +11,10 @@ import io.moldau.log.explain.UnitFormat;
 import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.TopicImage;
 import io.moldau.proto.backup.Backup;
+import java.util.Map;
 import java.util.Optional;
 
-/// Decides from the metadata whether the scheduled backups of a cluster need attention.
+/// Decides from the metadata whether the backups of a cluster need attention.
 public record ScheduleHealth(ClusterImage image, BrokerConfig config, long nowMs) {
     /// A backup is overdue after two intervals and this time.
     private static final long GRACE_MS = 300_000;
@@ -22,6 +25,46 @@ public record ScheduleHealth(ClusterImage image, BrokerConfig config, long nowMs
     public void addTo(ProblemList problems) {
         overdue().ifPresent(message -> problems.add(ProblemKind.BACKUP_OVERDUE, null, message));
         failing().ifPresent(message -> problems.add(ProblemKind.BACKUP_FAILING, null, message));
+        incomplete()
+                .ifPresent(message -> problems.add(ProblemKind.BACKUP_INCOMPLETE, null, message));
+        damaged().ifPresent(message -> problems.add(ProblemKind.BACKUP_DAMAGED, null, message));
+        keyDifferences()
+                .forEach((node, message) ->
+                        problems.add(ProblemKind.BACKUP_KEYS_DIFFER, node, message));
+    }
+
+    /// The messages name no topics, because the user may not be allowed to describe them.
+    Optional<String> incomplete() {
+        return image.backups().published().stream()
+                .filter(backup ->
+                        backup.getRequest().getScheduled()
+                                || backup.getRequest().getTopicsCount() == 0)
+                .reduce((_, later) -> later)
+                .filter(backup -> backup.getGapCount() > 0)
+                .map(backup ->
+                        "The latest backup lacks records: run 'moldau backup describe %s'."
+                                .formatted(BackupKeys.idOf(backup)));
+    }
+
+    long damagedCount() {
+        return image.backups().published().stream().filter(image.backups()::isDamaged).count();
+    }
+
+    private Optional<String> damaged() {
+        long count = damagedCount();
+        return count == 0
+                ? Optional.empty()
+                : Optional.of(
+                        "%s objects that are missing or corrupt: run 'moldau backup list'."
+                                .formatted(
+                                        count == 1 ? "1 backup needs" : count + " backups need"));
+    }
+
+    /// Loads no class of the engine unless a broker has keys.
+    Map<Integer, String> keyDifferences() {
+        return image.backups().state().getKeysCount() == 0
+                ? Map.of()
+                : BrokerKeys.differences(image);
     }
 
     Optional<String> overdue() {
@@ -47,7 +90,7 @@ public record ScheduleHealth(ClusterImage image, BrokerConfig config, long nowMs
         }
         var state = image.backups().state();
         long sinceMs =
-                image.backups().complete().stream()
+                image.backups().published().stream()
                         .filter(backup -> backup.getRequest().getScheduled())
                         .map(Backup::getBegunMs)
                         .reduce(

@@ -26,7 +26,9 @@ public final class ScheduleReader implements Supplier<Schedule> {
         return new Schedule(
                 config.getLong(BackupSettings.INTERVAL_MS),
                 config.getLong(BackupSettings.RETENTION_MS),
-                BackupSetup.scheduledTopics(config));
+                BackupSetup.scheduledTopics(config),
+                config.getLong(BackupSettings.VERIFY_INTERVAL_MS),
+                config.getLong(BackupSettings.VERIFY_RATE));
     }
 
     @Override
