@@ -219,6 +219,55 @@ class RestoredProducersTest {
         }
     }
 
+    /// A recovery skips a range of producer IDs, so a restore must not have moved on to that range.
+    @Test
+    void aRecoveryFromMetadataThatPrecedesARestoreReusesNoProducerId() throws Exception {
+        var store = storeSettings();
+        var settings = settings(1);
+        settings.putAll(store);
+        var other = settings(2);
+        other.putAll(store);
+        nodes.start(2, other);
+        nodes.start(1, settings);
+        until(() -> nodes.areReady(1) && nodes.node(2).image().supports(FeatureLevel.BACKUPS));
+        try (var local = TieredClients.of(nodes.node(1));
+                var source = TieredClients.of(nodes.node(2))) {
+            for (var clients : List.of(local, source)) {
+                create(clients, "orders");
+                clients.produce("orders", 0, 1);
+            }
+            CommandResult.of("backup create -b " + source.bootstrap()).assertSuccess();
+        }
+        var data = Path.of(settings.get("log.dir"));
+        nodes.stop(1);
+        DataFixture.copy(data, directory.resolve("old"));
+        nodes.start(1, settings);
+        until(() -> nodes.areReady(1));
+        run(
+                "backup restore --topic orders --as copy --from %s --source-cluster %s"
+                        .formatted(
+                                store.get("remote.storage.url"),
+                                nodes.node(2).image().clusterId()));
+        long lostId = idOfNewProducer();
+        nodes.stop(1);
+        DataFixture.remove(data);
+        Files.move(directory.resolve("old"), data);
+        CommandResult.of("recover --yes --data " + data).assertSuccess();
+        nodes.start(1, settings);
+
+        assertThat(idOfNewProducer()).isGreaterThan(lostId);
+    }
+
+    private long idOfNewProducer() throws Exception {
+        try (var clients = TieredClients.of(nodes.node(1))) {
+            clients.produce("orders", 1, 2);
+            return producersOf(clients, "orders").stream()
+                    .mapToLong(ProducerState::producerId)
+                    .max()
+                    .orElseThrow();
+        }
+    }
+
     private static List<ProducerState> producersOf(TieredClients clients, String topic)
             throws Exception {
         var partition = new TopicPartition(topic, 0);

@@ -78,7 +78,11 @@ public final class RestorePlanner {
                         .setSource(source)
                         .setWholeCluster(request.isWholeCluster())
                         .setUntilMs(request.untilMs());
-        if (!source.getClusterId().equals(planner.image.clusterId())) {
+        // The producers of a single topic are foreign. Skipping their IDs protects only nodes of
+        // earlier releases, and may lead to the IDs with which a recovery continues.
+        if (!source.getClusterId().equals(planner.image.clusterId())
+                && (request.isWholeCluster()
+                        || !planner.image.supports(FeatureLevel.FOREIGN_EPOCHS))) {
             restore.setNextProducerId(
                     backup.metadata().image().parts().nextProducerId()
                             + ClusterRecovery.PRODUCER_ID_INCREMENT);
