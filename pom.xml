@@ -33,6 +33,7 @@
     <netty.version>4.2.18.Final</netty.version>
     <grpc.version>1.85.1</grpc.version>
     <protobuf.version>4.36.2</protobuf.version>
+    <aws.version>2.61.7</aws.version>
     <slf4j.version>2.0.20</slf4j.version>
     <junit.version>5.14.4</junit.version>
     <errorprone.version>2.50.0</errorprone.version>
@@ -114,6 +115,9 @@
       <dependency><groupId>io.prometheus</groupId><artifactId>prometheus-metrics-exposition-textformats</artifactId><version>1.7.0</version></dependency>
       <!-- OTLP messages, for the metrics exporter and client telemetry. Every release has the suffix "alpha"; the metrics schema is stable. -->
       <dependency><groupId>io.opentelemetry.proto</groupId><artifactId>opentelemetry-proto</artifactId><version>1.11.0-alpha</version></dependency>
+      <!-- Requests to S3, and their credentials. The JDK's HTTP client replaces those of the SDK. -->
+      <dependency><groupId>software.amazon.awssdk</groupId><artifactId>s3</artifactId><version>${aws.version}</version><exclusions><exclusion><groupId>software.amazon.awssdk</groupId><artifactId>apache5-client</artifactId></exclusion><exclusion><groupId>software.amazon.awssdk</groupId><artifactId>netty-nio-client</artifactId></exclusion></exclusions></dependency>
+      <dependency><groupId>software.amazon.awssdk</groupId><artifactId>sts</artifactId><version>${aws.version}</version><exclusions><exclusion><groupId>software.amazon.awssdk</groupId><artifactId>apache5-client</artifactId></exclusion><exclusion><groupId>software.amazon.awssdk</groupId><artifactId>netty-nio-client</artifactId></exclusion></exclusions></dependency>
       <!-- Structured logging. -->
       <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId><version>${slf4j.version}</version></dependency>
       <!-- Annotations of Error Prone, used by several libraries. -->

@@ -25,7 +25,7 @@ class CollectLicenses {
     private static final Pattern PERMISSIVE =
             Pattern.compile(
                     "(?i)(The )?(Apache( Software)?( License,?)?( Version)?[ -]2\\.0"
-                            + "|(MIT|BSD[ -][23]-Clause|Go)( License)?"
+                            + "|(MIT(-0)?|BSD[ -][23]-Clause|Go)( License)?"
                             + "|Public Domain, per Creative Commons CC0)");
 
     /// Kafka's notice names the license of Jersey, which is not bundled.

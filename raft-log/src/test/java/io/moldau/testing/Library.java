@@ -17,6 +17,7 @@ enum Library {
     /// The rest of Kafka, which any of its releases may change.
     KAFKA_INTERNAL("org.apache.kafka"),
     RATIS("org.apache.ratis"),
+    AWS("software.amazon.awssdk"),
     NETTY("io.netty"),
     GRPC("io.grpc"),
     PROTOBUF("com.google.protobuf", "com.google.type"),

@@ -2,6 +2,9 @@ package io.moldau.chaos.store;
 
 import java.io.File;
 import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -9,7 +12,8 @@ import java.util.stream.Stream;
 
 /// An installed S3 server.
 ///
-/// @param path MinIO's executable, or the directory with the jars of S3Proxy
+/// @param path MinIO's executable, SeaweedFS's executable `weed`, or the directory with the jars of
+///   S3Proxy
 public record S3Program(Path path) {
     /// Returns empty if `path` is neither an executable file nor a directory with S3Proxy's jar.
     public static Optional<S3Program> at(Path path) {
@@ -41,13 +45,28 @@ public record S3Program(Path path) {
     }
 
     public String name() {
-        return Files.isDirectory(path) ? "S3Proxy" : "MinIO";
+        return Files.isDirectory(path) ? "S3Proxy" : isSeaweed() ? "SeaweedFS" : "MinIO";
+    }
+
+    private boolean isSeaweed() {
+        return path.endsWith("weed");
     }
 
     /// Returns a server that is not started yet.
     public S3Server server(Path directory, int port) {
-        return Files.isDirectory(path)
-                ? S3Server.s3Proxy(path, directory, port)
+        if (Files.isDirectory(path)) {
+            return S3Server.s3Proxy(path, directory, port);
+        }
+        return isSeaweed()
+                ? S3Server.seaweed(path, directory, port, S3Program::freePort)
                 : S3Server.minio(path, directory, port);
+    }
+
+    private static int freePort() {
+        try (var socket = new ServerSocket(0, 0, InetAddress.getLoopbackAddress())) {
+            return socket.getLocalPort();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 }

@@ -3,19 +3,24 @@ package io.moldau.chaos.store;
 import io.moldau.broker.objectstore.ObjectStore;
 import io.moldau.broker.objectstore.ObjectStores;
 import io.moldau.broker.objectstore.StoreConfig;
+import io.moldau.broker.objectstore.StoreRole;
 import io.moldau.broker.objectstore.StoreStats;
-import io.moldau.broker.objectstore.s3.S3Client;
+import io.moldau.broker.objectstore.s3.BucketClient;
 import io.moldau.broker.objectstore.s3.S3Config;
 import io.moldau.broker.objectstore.s3.S3Exception;
+import io.moldau.broker.objectstore.s3.S3Settings;
 import io.moldau.chaos.run.OrphanKiller;
 import io.moldau.env.Clock;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// An S3 server on 127.0.0.1 with one bucket. It keeps its port and its objects when it is stopped
@@ -118,6 +123,54 @@ public final class S3Server implements AutoCloseable {
         }
     }
 
+    /// Returns a SeaweedFS that is not started yet. It calls no other server.
+    ///
+    /// @param freePorts supplies the ports between its parts
+    public static S3Server seaweed(
+            Path executable, Path directory, int port, IntSupplier freePorts) {
+        try {
+            var home = directory.toAbsolutePath();
+            var data = Files.createDirectories(home.resolve("data"));
+            var users =
+                    Files.writeString(
+                            home.resolve("users.json"),
+                            """
+                            {"identities": [{"name": "test", "actions": ["Admin", "Read", "Write", "List"],
+                              "credentials": [{"accessKey": "%s", "secretKey": "%s"}]}]}
+                            """
+                                    .formatted(ACCESS_KEY, SECRET_KEY));
+            var arguments =
+                    new ArrayList<>(
+                            List.of(
+                                    executable.toAbsolutePath().toString(),
+                                    "server",
+                                    "-ip=127.0.0.1",
+                                    "-dir=" + data,
+                                    "-master.telemetry=false",
+                                    "-master.electionTimeout=500ms",
+                                    "-master.volumeSizeLimitMB=256",
+                                    "-volume.max=200",
+                                    "-volume.minFreeSpace=0",
+                                    "-filer.localSocket=filer.sock",
+                                    "-s3",
+                                    "-s3.config=" + users,
+                                    "-s3.localSocket=s3.sock",
+                                    "-s3.port=" + port,
+                                    "-s3.port.grpc=" + freePorts.getAsInt(),
+                                    "-s3.port.iceberg=0"));
+            for (var part : List.of("master", "volume", "filer")) {
+                arguments.add("-%s.port=%s".formatted(part, freePorts.getAsInt()));
+                arguments.add("-%s.port.grpc=%s".formatted(part, freePorts.getAsInt()));
+            }
+            var command = new ProcessBuilder(arguments);
+            command.environment().clear();
+            command.environment().put("HOME", home.toString());
+            return new S3Server(command, directory, port);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
     /// Sets an environment variable for the following starts.
     public synchronized S3Server withVariable(String name, String value) {
         command.environment().put(name, value);
@@ -197,7 +250,13 @@ public final class S3Server implements AutoCloseable {
     private void awaitBucket(Process started) throws IOException, InterruptedException {
         long deadlineMs = Clock.system().monotonicMs() + START_TIMEOUT_MS;
         try (var client =
-                new S3Client(new S3Config(BUCKET, settings(""), Map.of()), Clock.system())) {
+                new BucketClient(
+                        S3Config.of(
+                                BUCKET,
+                                new S3Settings(
+                                        StoreRole.OWN.prefix(), StoreConfig.URL, settings("")),
+                                Map.of()),
+                        Clock.system())) {
             while (true) {
                 try {
                     client.createBucket();

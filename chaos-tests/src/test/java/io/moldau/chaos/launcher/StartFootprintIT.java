@@ -35,7 +35,8 @@ class StartFootprintIT {
                     "io.opentelemetry.",
                     "org.apache.avro.",
                     "org.apache.kafka.clients.consumer.internals.",
-                    "org.apache.kafka.clients.producer.internals.");
+                    "org.apache.kafka.clients.producer.internals.",
+                    "software.amazon.");
 
     @Test
     void anIdleNodeStaysWithinItsClassesAndThreads() throws IOException {

@@ -22,6 +22,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.Callable;
 import java.util.concurrent.Executors;
@@ -115,6 +116,18 @@ abstract class ObjectStoreContract {
     }
 
     @Test
+    void severalObjectsAreDeletedTogetherEvenIfOneIsMissing() throws IOException {
+        for (var key : List.of("a/b", "c &<d>", "e")) {
+            store.put(key, ObjectContent.of(bytes(1)));
+        }
+
+        store.deleteAll(List.of("a/b", "missing", "c &<d>"));
+
+        assertThat(keys("", "", 10)).containsExactly("e");
+        assertThat(stats.errors(Operation.DELETE)).isZero();
+    }
+
+    @Test
     void secondWriteReplacesTheObject() throws IOException {
         store.put("a", ObjectContent.of(bytes(20)));
 
@@ -126,7 +139,8 @@ abstract class ObjectStoreContract {
     @ParameterizedTest
     @ValueSource(ints = {1, 2, 5_000})
     void pagesHaveEveryKeyInAscendingOrder(int limit) throws IOException {
-        var keys = List.of("t-1/a", "t.x", "t/0/a", "t/0/b", "t/1", "t0", "u/a");
+        var keys = new ArrayList<>(keysThatContinueADirectory());
+        keys.addAll(List.of("t/0/a", "t/0/b", "t/1", "t0", "u/a"));
         for (var key : keys.reversed()) {
             store.put(key, ObjectContent.of(bytes(1)));
         }
@@ -136,6 +150,39 @@ abstract class ObjectStoreContract {
         assertThat(keys("t/0/b", "", limit)).containsExactly("t/0/b");
         assertThat(keys("t", "t/0/aa", limit)).containsExactly("t/0/b", "t/1", "t0");
         assertThat(keys("v/", "", limit)).isEmpty();
+    }
+
+    List<String> keysThatContinueADirectory() {
+        return List.of("t-1/a", "t.x");
+    }
+
+    @Test
+    void listingOfAClusterContinuesAfterEveryKeyAndEveryPartition() throws IOException {
+        var keys = new TreeSet<String>();
+        for (var log : List.of("-A/1/0", "-A/1/1", "-A/1/10", "-A/1/2", "-A/12/0", "_b/3/0")) {
+            keys.add("c/topics/" + log + "/0-9.segment");
+            keys.add("c/topics/" + log + "/9-10.segment");
+        }
+        for (var key : keys) {
+            store.put(key, ObjectContent.of(bytes(1)));
+        }
+
+        for (var key : keys) {
+            for (var after : List.of(key, key.replaceFirst("[^/]*$", "~"))) {
+                assertThat(keys("c/topics/", after, 1_000))
+                        .as(after)
+                        .containsExactlyElementsOf(keys.tailSet(after, false));
+            }
+        }
+    }
+
+    @Test
+    void directoriesAreFoundEvenIfOneNameBeginsWithAnother() throws IOException {
+        for (var key : List.of("prod/a/b", "prod/c", "prod-2/a", "prod=2e=/a", "file")) {
+            store.put(key, ObjectContent.of(bytes(1)));
+        }
+
+        assertThat(store.directories()).containsExactly("prod", "prod-2", "prod=2e=");
     }
 
     @Test

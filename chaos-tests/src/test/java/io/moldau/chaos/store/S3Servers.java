@@ -24,6 +24,18 @@ public final class S3Servers {
         return S3Server.minio(executable, directory(name), AcceptanceSupport.freePort());
     }
 
+    /// For the full tier.
+    public static S3Server seaweed(String name) {
+        var executable = AcceptanceSupport.client("weed").resolve("bin/weed");
+        Prerequisites.require(
+                Files.isExecutable(executable), "SeaweedFS is missing; run .ci/install -Pfull");
+        return S3Server.seaweed(
+                executable,
+                directory(name),
+                AcceptanceSupport.freePort(),
+                AcceptanceSupport::freePort);
+    }
+
     private static Path directory(String name) {
         return AcceptanceSupport.cleanDirectory(AcceptanceSupport.workDirectory().resolve(name));
     }

@@ -46,12 +46,19 @@ abstract class S3StoreContract extends ObjectStoreContract {
 
     @ParameterizedTest
     @CsvSource({
-        "remote.storage.url, s3://missing, MISCONFIGURED, the bucket missing does not exist",
         "remote.storage.s3.access.key.id, other, DENIED, does not know the access key",
         "remote.storage.s3.secret.access.key, other, DENIED, the secret does not match"
     })
     void probeNamesAWrongSetting(String name, String value, Kind kind, String text) {
         assertFails(() -> probe(Map.of(name, value), Clock.system()), kind, text);
+    }
+
+    @Test
+    void probeNamesAMissingBucket() {
+        assertFails(
+                () -> probe(Map.of(StoreConfig.URL, "s3://missing"), Clock.system()),
+                Kind.MISCONFIGURED,
+                "the bucket missing does not exist");
     }
 
     @Test

@@ -5,7 +5,6 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.reflect.InvocationTargetException;
 import java.net.URL;
-import java.net.URLClassLoader;
 import java.nio.file.FileVisitOption;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -45,7 +44,7 @@ public final class Plugins {
         }
         List<URL> urls = new ArrayList<>();
         path.forEach(entry -> urls.addAll(urlsIn(Path.of(entry))));
-        return new Plugins(new URLClassLoader("plugins", urls.toArray(URL[]::new), parent));
+        return new Plugins(new PluginLoader(urls, parent));
     }
 
     private static List<URL> urlsIn(Path entry) {

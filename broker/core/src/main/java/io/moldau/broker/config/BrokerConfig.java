@@ -5,6 +5,7 @@ import io.moldau.broker.config.definition.ClusterSettings;
 import io.moldau.broker.config.definition.GroupSettings;
 import io.moldau.broker.config.definition.NetworkSettings;
 import io.moldau.broker.config.definition.NodeSettings;
+import io.moldau.broker.config.definition.ObjectStoreSettings;
 import io.moldau.broker.config.definition.Setting;
 import io.moldau.broker.config.definition.SettingTable;
 import io.moldau.broker.config.definition.SettingValidators;
@@ -128,6 +129,13 @@ public final class BrokerConfig {
         Map<String, String> settings = new HashMap<>(layers.staticConfig());
         settings.remove(ControllerAddresses.VOTERS);
         settings.remove(ControllerAddresses.BOOTSTRAP_SERVERS);
+        return withStaticConfig(settings);
+    }
+
+    /// Returns a copy in which `remote.storage.s3.aws.conventions.enable` is false.
+    public BrokerConfig withoutAwsConventions() {
+        Map<String, String> settings = new HashMap<>(layers.staticConfig());
+        settings.put(ObjectStoreSettings.AWS_CONVENTIONS.name(), "false");
         return withStaticConfig(settings);
     }
 

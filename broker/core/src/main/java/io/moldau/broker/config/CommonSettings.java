@@ -119,6 +119,12 @@ public final class CommonSettings {
     /// Reported by each node that has `remote.storage.url`. The URL may differ between nodes.
     private static final String HAS_STORE = "has.object.store";
 
+    /// The value of [#HAS_STORE] of a node that ignores AWS's conventions, as every node up to
+    /// feature level 11 does. Those only test whether there is a value.
+    private static final String STORE_WITHOUT_CONVENTIONS = "true";
+
+    private static final String STORE_WITH_CONVENTIONS = "aws-conventions";
+
     static final ConfigResource ALL_NODES = new ConfigResource(ConfigResource.Type.BROKER, "");
 
     private CommonSettings() {}
@@ -311,6 +317,27 @@ public final class CommonSettings {
         return !staticConfig.getOrDefault(ObjectStoreSettings.URL.name(), "").isBlank();
     }
 
+    private static String storeReport(Map<String, String> staticConfig) {
+        return staticConfig
+                        .getOrDefault(ObjectStoreSettings.AWS_CONVENTIONS.name(), "")
+                        .strip()
+                        .equalsIgnoreCase("false")
+                ? STORE_WITHOUT_CONVENTIONS
+                : STORE_WITH_CONVENTIONS;
+    }
+
+    /// Returns true if the node used its store without AWS's conventions at its last start. If it
+    /// had no store, returns true if another node did.
+    public static boolean ignoredAwsConventions(int self, ClusterImage image) {
+        var nodes =
+                reportOf(self, image).containsKey(HAS_STORE)
+                        ? Set.of(self)
+                        : image.nodes().keySet();
+        return nodes.stream()
+                .anyMatch(
+                        id -> STORE_WITHOUT_CONVENTIONS.equals(reportOf(id, image).get(HAS_STORE)));
+    }
+
     /// Returns the running brokers that have not reported an object store, in order.
     public static List<Integer> brokersWithoutStore(ClusterImage image) {
         return image.nodes().values().stream()
@@ -388,7 +415,7 @@ public final class CommonSettings {
                         .toList()) {
             String local =
                     name.equals(HAS_STORE)
-                            ? (hasStore(staticConfig) ? "true" : null)
+                            ? (hasStore(staticConfig) ? storeReport(staticConfig) : null)
                             : staticConfig.get(name);
             if (local != null && !local.equals(reported.get(name))) {
                 changes.add(ConfigChange.set(REPORT_PREFIX + name, local));

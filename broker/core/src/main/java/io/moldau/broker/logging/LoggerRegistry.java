@@ -34,6 +34,8 @@ final class LoggerRegistry {
         configured.put("org.apache.kafka", LogThreshold.WARN);
         configured.put("io.netty", LogThreshold.WARN);
         configured.put("io.grpc", LogThreshold.WARN);
+        // Its debug output has session tokens, and its warnings quote the responses with keys.
+        configured.put("software.amazon.awssdk", LogThreshold.OFF);
         // Logs an invalid JSON Schema with a stack trace, and then throws what the user is told.
         configured.put("com.networknt", LogThreshold.OFF);
     }

@@ -1,5 +1,6 @@
 package io.moldau.broker.objectstore;
 
+import io.moldau.broker.objectstore.deadline.BlockingCalls.Call;
 import java.io.IOException;
 import java.nio.file.DirectoryIteratorException;
 import java.nio.file.Files;
@@ -15,22 +16,24 @@ import java.util.TreeSet;
 /// Lists the files below a directory in the order of their keys. It opens only the directories that
 /// can contain a key of the page.
 final class FileListing {
+    private final Call call;
     private final Path root;
     private final String prefix;
     private final String afterKey;
     private final int limit;
     private final List<StoredObject> found = new ArrayList<>();
 
-    private FileListing(Path root, String prefix, String afterKey, int limit) {
+    private FileListing(Call call, Path root, String prefix, String afterKey, int limit) {
+        this.call = call;
         this.root = root;
         this.prefix = prefix;
         this.afterKey = afterKey;
         this.limit = limit;
     }
 
-    static ObjectPage page(Path root, String prefix, String afterKey, int limit)
+    static ObjectPage page(Call call, Path root, String prefix, String afterKey, int limit)
             throws IOException {
-        var listing = new FileListing(root, prefix, afterKey, limit);
+        var listing = new FileListing(call, root, prefix, afterKey, limit);
         listing.visit(prefix.substring(0, prefix.lastIndexOf('/') + 1));
         var found = listing.found;
         return new ObjectPage(
@@ -41,6 +44,7 @@ final class FileListing {
     private void visit(String directoryKey) throws IOException {
         var keys = keysIn(directoryKey);
         while (found.size() <= limit && !keys.isEmpty()) {
+            call.progress();
             var key = keys.removeFirst();
             if (key.endsWith("/")) {
                 visit(key);
@@ -61,6 +65,7 @@ final class FileListing {
         var keys = new TreeSet<String>();
         try (var paths = Files.newDirectoryStream(root.resolve(directoryKey))) {
             for (var path : paths) {
+                call.progress();
                 var key = directoryKey + path.getFileName();
                 if (key.startsWith(prefix) && mayFollowAfterKey(key) && ObjectKeys.isValid(key)) {
                     keys.add(key);

@@ -2,6 +2,10 @@ package io.moldau.broker.objectstore;
 
 import io.moldau.broker.objectstore.StoreException.Kind;
 import io.moldau.broker.objectstore.StoreStats.Operation;
+import io.moldau.broker.objectstore.deadline.BlockingCalls;
+import io.moldau.broker.objectstore.deadline.BlockingCalls.Action;
+import io.moldau.broker.objectstore.deadline.BlockingCalls.Call;
+import io.moldau.broker.objectstore.deadline.BlockingCalls.StalledException;
 import io.moldau.env.FailureCauses;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -14,19 +18,21 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 
 /// Stores each object as a file, in a directory that several nodes may use at once.
+///
+/// Every call to the file system runs in [BlockingCalls], because one to a hung mount never
+// returns.
 final class FileStore implements ObjectStore {
     private static final int CHUNK_BYTES = 256 * 1024;
+    private static final long SYNC_BYTES_PER_TIMEOUT = 4 * 1024 * 1024;
     private static final int RENAME_ATTEMPTS = 16;
 
     private final Path root;
     private final StoreDirectory directory;
     private final StoreStats stats;
+    private final BlockingCalls calls;
 
-    private interface Action<T> {
-        T run() throws IOException;
-    }
-
-    FileStore(Path root, StoreStats stats) {
+    FileStore(Path root, long timeoutMs, StoreStats stats) {
+        this.calls = new BlockingCalls("file-store", timeoutMs);
         this.root = root;
         this.directory = new StoreDirectory(root);
         this.stats = stats;
@@ -36,7 +42,7 @@ final class FileStore implements ObjectStore {
     public void put(String key, ObjectContent content) throws IOException {
         var file = fileOf(key);
         try {
-            run(Operation.PUT, file, content.sizeBytes(), () -> replace(file, content));
+            run(Operation.PUT, file, content.sizeBytes(), call -> replace(call, file, content));
         } catch (ContentException e) {
             throw e.getCause();
         }
@@ -45,15 +51,23 @@ final class FileStore implements ObjectStore {
     @Override
     public void read(String key, long position, ByteBuffer target) throws IOException {
         var file = fileOf(key);
-        run(Operation.GET, file, target.remaining(), () -> fill(file, position, target.slice()));
+        var slice = target.slice();
+        run(Operation.GET, file, slice.remaining(), call -> fill(call, file, position, slice));
         target.position(target.limit());
     }
 
     @Override
     public void delete(String key) throws IOException {
         var file = fileOf(key);
-        run(Operation.DELETE, file, 0, () -> Files.deleteIfExists(file));
-        directory.deleteEmptyParents(file);
+        run(
+                Operation.DELETE,
+                file,
+                0,
+                _ -> {
+                    boolean existed = Files.deleteIfExists(file);
+                    directory.deleteEmptyParents(file);
+                    return existed;
+                });
     }
 
     @Override
@@ -63,11 +77,13 @@ final class FileStore implements ObjectStore {
                 Operation.LIST,
                 root.resolve(prefix),
                 0,
-                () -> FileListing.page(root, prefix, afterKey, limit));
+                call -> FileListing.page(call, root, prefix, afterKey, limit));
     }
 
     @Override
-    public void close() {}
+    public void close() {
+        calls.close();
+    }
 
     private Path fileOf(String key) {
         ObjectKeys.check(key);
@@ -77,14 +93,28 @@ final class FileStore implements ObjectStore {
     private <T> T run(Operation operation, Path path, long sizeBytes, Action<T> action)
             throws StoreException {
         try {
-            directory.checkPresent();
-            var result = action.run();
+            var result =
+                    calls.run(call -> {
+                        directory.checkPresent();
+                        call.progress();
+                        return action.run(call);
+                    });
             stats.recordSuccess(operation, sizeBytes);
             return result;
         } catch (IOException e) {
             stats.recordError(operation);
             throw switch (e) {
                 case StoreException classified -> classified;
+                case StalledException stalled ->
+                        new StoreException(
+                                Kind.UNAVAILABLE,
+                                "%s of %s failed: %s. Check that its file system responds, or raise %s"
+                                        .formatted(
+                                                operation,
+                                                path,
+                                                stalled.getMessage(),
+                                                StoreConfig.FILE_TIMEOUT_MS),
+                                e);
                 case AccessDeniedException denied ->
                         new StoreException(
                                 Kind.DENIED,
@@ -101,30 +131,34 @@ final class FileStore implements ObjectStore {
         }
     }
 
-    private Path replace(Path file, ObjectContent content) throws IOException {
+    private Path replace(Call call, Path file, ObjectContent content) throws IOException {
         var temporary = directory.newTemporaryFile();
         try {
-            write(temporary, content);
+            write(call, temporary, content);
+            call.progress();
             rename(temporary, file);
         } finally {
             Files.deleteIfExists(temporary);
         }
+        call.progress();
         directory.syncParents(file);
         return file;
     }
 
-    private static void write(Path file, ObjectContent content) throws IOException {
+    private static void write(Call call, Path file, ObjectContent content) throws IOException {
         long size = content.sizeBytes();
         var chunk = ByteBuffer.allocate((int) Math.min(size, CHUNK_BYTES));
         try (var channel =
                 FileChannel.open(file, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
             for (long position = 0; position < size; position += chunk.limit()) {
                 chunk.clear().limit((int) Math.min(size - position, CHUNK_BYTES));
-                ContentException.read(content, position, chunk.slice());
+                long start = position;
+                call.withCaller(() -> ContentException.read(content, start, chunk.slice()));
                 while (chunk.hasRemaining()) {
                     channel.write(chunk);
                 }
             }
+            call.allow(1 + size / SYNC_BYTES_PER_TIMEOUT);
             channel.force(true);
         }
     }
@@ -144,15 +178,20 @@ final class FileStore implements ObjectStore {
         }
     }
 
-    private ByteBuffer fill(Path file, long position, ByteBuffer target) throws IOException {
+    /// Reads through its own buffer, because a hung read may complete after the caller has left.
+    private ByteBuffer fill(Call call, Path file, long position, ByteBuffer target)
+            throws IOException {
+        var chunk = ByteBuffer.allocate(Math.min(target.remaining(), CHUNK_BYTES));
         try (var channel = FileChannel.open(file, StandardOpenOption.READ)) {
             while (target.hasRemaining()) {
-                if (channel.read(target, position + target.position()) < 0) {
+                chunk.clear().limit(Math.min(target.remaining(), CHUNK_BYTES));
+                if (channel.read(chunk, position + target.position()) < 0) {
                     throw new StoreException(
                             Kind.OUT_OF_RANGE,
                             "The object %s ends before byte %s"
                                     .formatted(file, position + target.limit()));
                 }
+                call.withCaller(() -> target.put(chunk.flip()));
             }
             return target;
         } catch (NoSuchFileException e) {

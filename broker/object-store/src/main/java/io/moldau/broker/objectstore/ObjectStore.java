@@ -3,6 +3,7 @@ package io.moldau.broker.objectstore;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.TreeSet;
 
 /// Objects by key. Calls block, and several threads may call at once.
 ///
@@ -49,6 +50,27 @@ public interface ObjectStore extends AutoCloseable {
     ///
     /// @param afterKey the last key of the previous page, or "" for the first page
     ObjectPage list(String prefix, String afterKey, int limit) throws IOException;
+
+    /// Returns the first parts of the keys that have several, in ascending order. Use it instead of
+    /// listing all keys: some servers sort `a/` before `a-b/`, and operators choose those names. A
+    /// store that wraps another must forward this method.
+    default List<String> directories() throws IOException {
+        var names = new TreeSet<String>();
+        var after = "";
+        while (true) {
+            var page = list("", after, 1);
+            if (page.objects().isEmpty()) {
+                return List.copyOf(names);
+            }
+            var key = page.objects().getFirst().key();
+            int slash = key.indexOf('/');
+            var skip = key.substring(0, slash + 1) + "~";
+            after = slash > 0 && skip.compareTo(key) > 0 ? skip : key;
+            if (slash > 0) {
+                names.add(key.substring(0, slash));
+            }
+        }
+    }
 
     /// Visits the objects whose keys start with `prefix`, in ascending order.
     default void forEach(String prefix, Visitor visitor) throws IOException {

@@ -15,7 +15,7 @@ public final class ObjectStores {
     /// @param clock dates the signatures and the access keys; deadlines use the system's clock
     public static ObjectStore open(StoreConfig config, StoreStats stats, Clock clock) {
         return switch (config.url()) {
-            case StoreUrl.Directory(var root) -> new FileStore(root, stats);
+            case StoreUrl.Directory(var root) -> new FileStore(root, config.fileTimeoutMs(), stats);
             case StoreUrl.Bucket bucket -> new S3Store(config.s3(), bucket.prefix(), stats, clock);
         };
     }

@@ -69,7 +69,7 @@ final class S3Failures {
             case "NoSuchBucket" ->
                     misconfigured(
                             "the bucket %s does not exist".formatted(config.bucket()),
-                            "Create it, or correct remote.storage.url");
+                            "Create it, or correct " + config.settings().urlName());
             case "RequestTimeTooSkewed" ->
                     misconfigured(clockDifference(error), "Synchronize the clocks");
             case "InvalidAccessKeyId" ->
@@ -108,6 +108,11 @@ final class S3Failures {
                     "the server did not complete it",
                     "If this persists, check the server");
         }
+        if (error.status() == 407) {
+            return denied(
+                    "the proxy requires a login",
+                    "Add the right one to its URL in HTTPS_PROXY or HTTP_PROXY");
+        }
         if (error.status() == 416) {
             return new Diagnosis(
                     Kind.OUT_OF_RANGE, "the object ends before the requested range", "");
@@ -117,12 +122,13 @@ final class S3Failures {
                     ? wrongRegion(error)
                     : misconfigured(
                             "the server does not respond as S3 does",
-                            "Check the scheme, host and port of remote.storage.s3.endpoint");
+                            "Check the scheme, host and port of %s".formatted(setting("endpoint")));
         }
         if (error.code().startsWith("KMS.")) {
             return misconfigured(
                     "the server cannot use the KMS key",
-                    "Check that the key exists in the bucket's region and is enabled, its policy, and remote.storage.s3.sse.kms.key.id");
+                    "Check that the key exists in the bucket's region and is enabled, its policy, and %s"
+                            .formatted(setting("sse.kms.key.id")));
         }
         if (error.status() == 401 || error.status() == 403) {
             return denied(
@@ -134,8 +140,8 @@ final class S3Failures {
         return misconfigured(
                 "the server rejected the request",
                 operation == Operation.PUT
-                        ? "Check remote.storage.s3.endpoint and remote.storage.s3.sse.type"
-                        : "Check remote.storage.s3.endpoint");
+                        ? "Check %s and %s".formatted(setting("endpoint"), setting("sse.type"))
+                        : "Check %s".formatted(setting("endpoint")));
     }
 
     private boolean namesOtherRegion(S3Exception error) {
@@ -147,10 +153,10 @@ final class S3Failures {
                 ? misconfigured(
                         "the bucket is in the region %s, not in %s"
                                 .formatted(error.region(), config.region()),
-                        "Set remote.storage.s3.region=" + error.region())
+                        "Set %s=%s".formatted(setting("region"), error.region()))
                 : misconfigured(
                         "the server does not serve the bucket for the region " + config.region(),
-                        "Check remote.storage.s3.region and remote.storage.s3.endpoint");
+                        "Check %s and %s".formatted(setting("region"), setting("endpoint")));
     }
 
     private String clockDifference(S3Exception error) {
@@ -162,27 +168,33 @@ final class S3Failures {
                 .orElse("this machine's clock differs from the server's");
     }
 
-    private static Diagnosis ofNetwork(IOException failure) {
+    private Diagnosis ofNetwork(IOException failure) {
         if (isCausedBy(failure, CertificateException.class)) {
             return misconfigured(
                     "the server's certificate is not accepted (%s)"
                             .formatted(FailureCauses.rootCause(failure).getMessage()),
-                    "Set remote.storage.s3.ssl.ca.location to its CA, and use a host name that the certificate has");
+                    "Set %s to its CA, and use a host name that the certificate has"
+                            .formatted(setting("ssl.ca.location")));
         }
         if (isCausedBy(failure, UnresolvedAddressException.class)) {
             return unavailable(
                     "the host name is not known",
-                    "Check remote.storage.s3.endpoint, remote.storage.s3.region and remote.storage.s3.path.style.access");
+                    "Check %s, %s and %s"
+                            .formatted(
+                                    setting("endpoint"),
+                                    setting("region"),
+                                    setting("path.style.access")));
         }
         return switch (failure) {
             case HttpTimeoutException timeout ->
                     unavailable(
                             timeout.getMessage(),
-                            "Check the server and the network, or raise remote.storage.s3.request.timeout.ms");
+                            "Check the server and the network, or raise %s"
+                                    .formatted(setting("request.timeout.ms")));
             case ConnectException _ ->
                     unavailable(
                             "no connection could be opened",
-                            "Check that the server runs, and remote.storage.s3.endpoint");
+                            "Check that the server runs, and %s".formatted(setting("endpoint")));
             case InterruptedIOException interrupted -> unavailable(interrupted.getMessage(), "");
             // A server that rejects a large upload may close the connection before its response is
             // read.
@@ -191,6 +203,10 @@ final class S3Failures {
                             FailureCauses.describe(failure),
                             "If this persists, check the scheme of the endpoint, and run `moldau check`");
         };
+    }
+
+    private String setting(String name) {
+        return config.settings().name(name);
     }
 
     private static boolean isCausedBy(@Nullable Throwable failure, Class<?> type) {

@@ -1,7 +1,7 @@
 package io.moldau.broker.objectstore;
 
 import io.moldau.broker.objectstore.s3.S3Config;
-import java.util.HashMap;
+import io.moldau.broker.objectstore.s3.S3Settings;
 import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -10,16 +10,20 @@ import org.jspecify.annotations.Nullable;
 public final class StoreConfig {
     public static final String URL = "remote.storage.url";
 
+    static final String FILE_TIMEOUT_MS = "remote.storage.file.timeout.ms";
+
     private final StoreUrl url;
     private final @Nullable S3Config s3;
+    private final int fileTimeoutMs;
 
-    private StoreConfig(StoreUrl url, @Nullable S3Config s3) {
+    private StoreConfig(StoreUrl url, @Nullable S3Config s3, int fileTimeoutMs) {
         this.url = url;
         this.s3 = s3;
+        this.fileTimeoutMs = fileTimeoutMs;
     }
 
     /// Reads `remote.storage.url` and `remote.storage.s3.*`, and ignores other settings. The
-    /// process's `AWS_…` variables supply a region and credentials that are not set.
+    /// process's `AWS_…` variables and profile files supply what is not set.
     ///
     /// @throws IllegalArgumentException if a setting is invalid; the message is for the operator
     public static StoreConfig of(Map<String, String> settings) {
@@ -38,21 +42,34 @@ public final class StoreConfig {
             Map<String, String> settings,
             Map<String, String> environment) {
         var url = StoreUrl.parse(urlText.strip(), role);
-        if (!(url instanceof StoreUrl.Bucket bucket)) {
-            return new StoreConfig(url, null);
+        int fileTimeoutMs =
+                Integer.parseInt(settings.getOrDefault(FILE_TIMEOUT_MS, "30000").strip());
+        return new StoreConfig(
+                url,
+                url instanceof StoreUrl.Bucket bucket
+                        ? bucket(role, bucket.name(), settings, environment)
+                        : null,
+                fileTimeoutMs);
+    }
+
+    private static S3Config bucket(
+            StoreRole role,
+            String name,
+            Map<String, String> settings,
+            Map<String, String> environment) {
+        var own = new S3Settings(StoreRole.OWN.prefix(), role.urlName(), settings);
+        var family = new S3Settings(role.prefix(), role.urlName(), settings);
+        if (role == StoreRole.OWN || !family.isSet()) {
+            return S3Config.of(name, own, environment);
         }
-        var own = new HashMap<>(settings);
-        if (role != StoreRole.OWN
-                && settings.keySet().stream().anyMatch(name -> name.startsWith(role.prefix()))) {
-            own.clear();
-            settings.forEach(
-                    (name, value) -> {
-                        if (name.startsWith(role.prefix())) {
-                            own.put(name.replace(role.prefix(), StoreRole.OWN.prefix()), value);
-                        }
-                    });
-        }
-        return new StoreConfig(url, new S3Config(bucket.name(), own, environment));
+        boolean hasOwnBucket = settings.getOrDefault(URL, "").strip().startsWith("s3:");
+        return S3Config.separate(name, family, environment, hasOwnBucket ? own : null);
+    }
+
+    /// Says where the requests go and under which identity. It has no secret, but is only for
+    /// operators.
+    public String access() {
+        return s3 == null ? url.toString() : s3.access();
     }
 
     /// Returns the URL and, for a bucket, its server. Two stores with one URL can be on different
@@ -63,6 +80,10 @@ public final class StoreConfig {
 
     public StoreUrl url() {
         return url;
+    }
+
+    int fileTimeoutMs() {
+        return fileTimeoutMs;
     }
 
     /// Only for the URL of a bucket.

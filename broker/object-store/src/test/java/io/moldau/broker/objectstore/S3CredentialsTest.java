@@ -74,6 +74,15 @@ class S3CredentialsTest {
     }
 
     @Test
+    void fileMayHaveTheSyntaxThatOtherToolsAccept() throws IOException {
+        var text =
+                "keys\n[profile default]\n  AWS_ACCESS_KEY_ID = first\n  stray\n  aws_secret_access_key=hunter2";
+        open("credentials.file=" + Files.writeString(directory.resolve("keys"), text));
+
+        assertThat(keyAtMinute(0)).isEqualTo("first");
+    }
+
+    @Test
     void missingProfileIsNamed() throws IOException {
         open(
                 "credentials.file="
@@ -92,9 +101,13 @@ class S3CredentialsTest {
 
         assertThat(keyAtMinute(29)).isEqualTo("first");
         assertThat(keyAtMinute(30)).isEqualTo("second");
-        assertThat(issuer.requests.getLast().body())
-                .isEqualTo(
-                        "Action=AssumeRoleWithWebIdentity&RoleArn=arn%3Arole%2Flogs&RoleSessionName=moldau&Version=2011-06-15&WebIdentityToken=new%2Btoken");
+        assertThat(issuer.requests.getLast().body().split("&", -1))
+                .containsExactlyInAnyOrder(
+                        "Action=AssumeRoleWithWebIdentity",
+                        "RoleArn=arn%3Arole%2Flogs",
+                        "RoleSessionName=moldau",
+                        "Version=2011-06-15",
+                        "WebIdentityToken=new%2Btoken");
         assertThat(s3.requests.getLast().headers().getFirst("x-amz-security-token"))
                 .isEqualTo("session");
     }

@@ -83,6 +83,42 @@ class S3StoreTest {
     }
 
     @Test
+    void throttlingDoesNotUseUpTheRetries() throws IOException {
+        server.fail(503, "SlowDown").respond(429, "").fail(503, "SlowDown").respond(204, "");
+        open("retries=1");
+
+        store.delete("a");
+
+        assertThat(stats.errors(Operation.DELETE)).isEqualTo(3);
+    }
+
+    @Test
+    void throttlingEndsACallAfterTheTimeout() {
+        for (int i = 0; i < 9; i++) {
+            server.fail(503, "SlowDown");
+        }
+        open("request.timeout.ms=500 retries=1");
+
+        assertFails(() -> store.delete("a"), Kind.UNAVAILABLE, "DELETE");
+
+        assertThat(stats.errors(Operation.DELETE)).isLessThan(7);
+    }
+
+    @Test
+    void keyThatABatchDidNotDeleteIsDeletedSingly() {
+        server.respond(
+                200,
+                "<DeleteResult><Deleted><Key>p/a</Key></Deleted><Error><Key>p/b</Key><Code>AccessDenied</Code></Error></DeleteResult>");
+        server.fail(403, "AccessDenied");
+
+        assertFails(() -> store.deleteAll(List.of("a", "b")), Kind.DENIED, "/logs/p/b failed");
+
+        assertThat(server.requests.getFirst().headers().keySet())
+                .contains("Content-md5")
+                .noneMatch(name -> name.contains("checksum"));
+    }
+
+    @Test
     void retriesAreLimited() {
         server.fail(500, "InternalError").fail(500, "InternalError").respond(204, "");
         open("retries=1");
@@ -272,6 +308,10 @@ class S3StoreTest {
 
         assertThat(server.requests.getFirst().headers().getFirst("content-md5"))
                 .isEqualTo("kAFQmDzST7DWlj99KOF/cg==");
+        assertThat(server.requests.getFirst().headers().getFirst("x-amz-content-sha256"))
+                .isEqualTo("UNSIGNED-PAYLOAD");
+        assertThat(server.requests.getFirst().headers().keySet())
+                .noneMatch(name -> name.matches("(?i).*(checksum|trailer|encoding).*"));
         assertThat(server.requests.getFirst().headers().getFirst("authorization"))
                 .contains(
                         "content-md5;",

@@ -10,6 +10,7 @@ import io.moldau.broker.app.backup.ClusterRestore;
 import io.moldau.broker.app.backup.OtherStores;
 import io.moldau.broker.app.backup.RestoreProgress;
 import io.moldau.broker.app.backup.RestoreStage;
+import io.moldau.broker.app.remote.AwsConventions;
 import io.moldau.broker.app.remote.ObjectStoreSetup;
 import io.moldau.broker.config.BrokerConfig;
 import io.moldau.broker.config.ConfigService;
@@ -268,6 +269,9 @@ public final class BrokerNode implements AutoCloseable {
         RoleEnforcement.checkReplicas(nodeId(), config.role(), quorum.image());
         if (expectsRestore && RestoreStage.of(quorum.image()) == RestoreStage.IN_USE) {
             throw StartupException.dataDirectory(RestoreStage.rejection(clusterId()));
+        }
+        if (BackupSetup.isConfigured(config)) {
+            config = AwsConventions.decide(config, quorum.image());
         }
         var settings = new ConfigService(config);
         quorum.follow(settings::start, settings);

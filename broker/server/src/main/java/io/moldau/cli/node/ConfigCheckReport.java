@@ -6,6 +6,7 @@ import io.moldau.broker.app.PortAccess;
 import io.moldau.broker.app.StartPlan;
 import io.moldau.broker.app.StartupException;
 import io.moldau.broker.app.backup.BackupSetup;
+import io.moldau.broker.app.remote.AwsConventions;
 import io.moldau.broker.app.remote.ObjectStoreSetup;
 import io.moldau.broker.config.BrokerConfig;
 import io.moldau.broker.config.ClassifiedSetting;
@@ -57,6 +58,7 @@ record ConfigCheckReport(
             cluster.addAll(plan.cluster().describe());
             ports.addAll(PortAccess.ofNode(plan));
             AuditSubsystem.check(config);
+            AwsConventions.note(config).ifPresent(cluster::add);
             objectStore = ObjectStoreSetup.probe(config);
             nextObjectStore = ObjectStoreSetup.probeNext(config);
         } catch (IOException unusable) {
@@ -84,11 +86,9 @@ record ConfigCheckReport(
             return;
         }
         var effect = new SettingEffect(SettingEffect.Status.IGNORED, String.join(" ", failures));
-        settings.replaceAll(
-                line ->
-                        line.name().equals(MetricsSettings.METRIC_REPORTERS.name())
-                                ? new ClassifiedSetting(
-                                        line.name(), line.value(), line.source(), effect)
-                                : line);
+        settings.replaceAll(line ->
+                line.name().equals(MetricsSettings.METRIC_REPORTERS.name())
+                        ? new ClassifiedSetting(line.name(), line.value(), line.source(), effect)
+                        : line);
     }
 }

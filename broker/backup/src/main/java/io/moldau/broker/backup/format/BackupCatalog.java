@@ -85,24 +85,9 @@ public final class BackupCatalog {
         return entries;
     }
 
-    /// Needs one request for each cluster, because it skips the rest of a cluster's keys.
     private static List<String> clusters(ObjectStore store) throws IOException {
-        var clusters = new ArrayList<String>();
-        var after = "";
-        while (true) {
-            var page = store.list("", after, 1);
-            if (page.objects().isEmpty()) {
-                return clusters;
-            }
-            var key = page.objects().getFirst().key();
-            int slash = key.indexOf('/');
-            var skip = key.substring(0, slash + 1) + "~";
-            if (slash > 0 && skip.compareTo(key) > 0) {
-                KeyPrefixes.clusterOf(key.substring(0, slash)).ifPresent(clusters::add);
-                after = skip;
-            } else {
-                after = key;
-            }
-        }
+        return store.directories().stream()
+                .flatMap(name -> KeyPrefixes.clusterOf(name).stream())
+                .toList();
     }
 }

@@ -79,6 +79,11 @@ public class FallbackStore implements ObjectStore {
     }
 
     @Override
+    public List<String> directories() throws IOException {
+        return own.directories();
+    }
+
+    @Override
     public void deleteAll(List<String> keys) throws IOException {
         own.deleteAll(keys);
     }

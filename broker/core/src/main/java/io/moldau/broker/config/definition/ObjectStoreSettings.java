@@ -38,23 +38,37 @@ public final class ObjectStoreSettings {
                                     (_, value) -> validateUrl(value, true),
                                     () -> "s3://BUCKET/PREFIX or file:///DIRECTORY"));
 
+    public static final Setting AWS_CONVENTIONS =
+            withoutDefault(
+                    "remote.storage.s3.aws.conventions.enable",
+                    ConfigDef.Type.BOOLEAN,
+                    "Whether all of AWS's variables and profile files, and the proxy variables, supply what is not set. If false, only the variables for the region, a key and a web identity do. If not set, it is true, unless that would change the endpoint or the identity of a cluster that has used its store without them.");
+
+    private static final Setting FILE_TIMEOUT_MS =
+            ofInt(
+                            "remote.storage.file.timeout.ms",
+                            30_000,
+                            "How long a call to the file system of a file:// store may make no progress before it fails. A sync may take this long, plus the same time for each 4 MiB of the object.")
+                    .withValidator(Range.between(100, 3_600_000));
+
     private static final String S3_PREFIX = "remote.storage.s3.";
 
     private static final List<Setting> S3 =
             List.of(
+                    AWS_CONVENTIONS,
                     optionalString(
                             "remote.storage.s3.endpoint",
-                            "The URL of the S3 server, such as https://minio.example:9000. If not set, it is that of Amazon S3 in the region."),
+                            "The URL of the S3 server, such as https://minio.example:9000. If not set, it is that of AWS_ENDPOINT_URL_S3, AWS_ENDPOINT_URL or the profile, or else that of Amazon S3 in the region."),
                     optionalString(
                             "remote.storage.s3.region",
-                            "The region of the bucket. If not set, it is AWS_REGION, AWS_DEFAULT_REGION or us-east-1."),
+                            "The region of the bucket. If not set, it is AWS_REGION, AWS_DEFAULT_REGION, the profile's region or us-east-1."),
                     withoutDefault(
                             "remote.storage.s3.path.style.access",
                             ConfigDef.Type.BOOLEAN,
                             "Whether requests name the bucket in the path instead of the host name. If not set, they do if the endpoint is set or the bucket's name has a dot or an underscore."),
                     optionalString(
                             "remote.storage.s3.ssl.ca.location",
-                            "A PEM file with the certificates that sign the server's. They are trusted in addition to the JVM's."),
+                            "A PEM file with the certificates that sign the server's. They are trusted in addition to the JVM's. If not set, it is AWS_CA_BUNDLE."),
                     password("remote.storage.s3.access.key.id", "The id of a static access key."),
                     password("remote.storage.s3.secret.access.key", "The secret of that key."),
                     password(
@@ -62,11 +76,11 @@ public final class ObjectStoreSettings {
                             "The session token of that key, if it is temporary."),
                     optionalString(
                             "remote.storage.s3.credentials.file",
-                            "A file with an access key, in the format of ~/.aws/credentials. Changes take effect without a restart."),
+                            "A file with profiles, in the format of ~/.aws/credentials. Changes take effect without a restart."),
                     ofString(
                             "remote.storage.s3.credentials.profile",
                             "default",
-                            "The section of that file."),
+                            "The profile in that file. If it is set without a file, it is a profile in ~/.aws."),
                     optionalString(
                             "remote.storage.s3.web.identity.token.file",
                             "A file with an OpenID Connect token, which the node exchanges for temporary keys."),
@@ -75,7 +89,7 @@ public final class ObjectStoreSettings {
                             "The role that the node assumes with that token."),
                     optionalString(
                             "remote.storage.s3.sts.endpoint",
-                            "The URL of the service that exchanges the token. If not set, it is the S3 endpoint if that is set and not Amazon's, and otherwise Amazon's STS in the region."),
+                            "The URL of the service that issues the keys of roles. If not set, it is AWS_ENDPOINT_URL_STS, or the S3 endpoint if that is not Amazon's, or else Amazon's STS in the region."),
                     ofBoolean(
                             "remote.storage.s3.instance.metadata.enable",
                             false,
@@ -97,26 +111,21 @@ public final class ObjectStoreSettings {
                     ofInt(
                                     "remote.storage.s3.retries",
                                     3,
-                                    "How often a request is repeated after a timeout, a network error or a temporary error of the server.")
+                                    "How often a request is repeated after a timeout, a network error or a temporary error of the server. If not set, AWS_MAX_ATTEMPTS can change it. Unless it is 0, a throttled request is repeated for as long as the request timeout.")
                             .withValidator(Range.between(0, 100)));
 
     /// The settings that `docs/settings.md` lists.
     public static final List<Setting> DOCUMENTED =
-            Stream.concat(Stream.of(URL, NEXT_URL), S3.stream()).toList();
+            Stream.concat(Stream.of(URL, NEXT_URL, FILE_TIMEOUT_MS), S3.stream()).toList();
 
     /// The same settings for the target of a move, and for the source of a restore.
     public static final List<Setting> OTHER_STORES =
             Stream.of("remote.storage.next.s3.", "backup.source.s3.")
-                    .flatMap(
-                            prefix ->
-                                    S3.stream()
-                                            .map(
-                                                    setting ->
-                                                            setting.withName(
-                                                                    setting.name()
-                                                                            .replace(
-                                                                                    S3_PREFIX,
-                                                                                    prefix))))
+                    .flatMap(prefix ->
+                            S3.stream()
+                                    .map(setting ->
+                                            setting.withName(
+                                                    setting.name().replace(S3_PREFIX, prefix))))
                     .toList();
 
     public static final List<Setting> ALL =

@@ -1,10 +1,12 @@
 package io.moldau.broker.objectstore.s3;
 
 import io.moldau.env.Clock;
+import java.time.Instant;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import software.amazon.awssdk.auth.credentials.AwsCredentials;
 
 /// Keeps the current key, and renews it after half of its lifetime. One request renews it while the
 /// others use the old key, which also stays in use if the renewal fails. Thread-safe.
@@ -13,26 +15,26 @@ final class CredentialCache {
     private static final long RENEWAL_DELAY_MIN_MS = 10_000;
     private static final long REREAD_DELAY_MS = 60_000;
 
-    private record Entry(Credentials credentials, long renewAtMs) {}
+    private record Entry(AwsCredentials credentials, long renewAtMs) {}
 
     private final CredentialSource source;
-    private final HttpTransport http;
+    private final KeyIssuers issuers;
     private final Clock clock;
     private final AtomicBoolean isRenewing = new AtomicBoolean();
     private volatile @Nullable Entry entry;
 
-    CredentialCache(CredentialSource source, HttpTransport http, Clock clock) {
+    CredentialCache(CredentialSource source, KeyIssuers issuers, Clock clock) {
         this.source = source;
-        this.http = http;
+        this.issuers = issuers;
         this.clock = clock;
     }
 
-    Credentials get() throws CredentialsException {
+    AwsCredentials get() throws CredentialsException {
         var current = entry;
         long nowMs = clock.wallMs();
         // During an outage of EC2, the metadata service returns an expired key that S3 accepts.
         if (current == null
-                || nowMs >= Math.max(current.credentials().expiresAtMs(), current.renewAtMs())) {
+                || nowMs >= Math.max(expiresAtMs(current.credentials()), current.renewAtMs())) {
             return fetch();
         }
         if (nowMs < current.renewAtMs() || !isRenewing.compareAndSet(false, true)) {
@@ -61,14 +63,18 @@ final class CredentialCache {
         return !(source instanceof CredentialSource.Fixed);
     }
 
-    private Credentials fetch() throws CredentialsException {
-        var credentials = source.fetch(http);
+    private AwsCredentials fetch() throws CredentialsException {
+        var credentials = source.fetch(issuers);
         long nowMs = clock.wallMs();
         long delayMs =
-                credentials.expiresAtMs() == Credentials.NEVER
+                credentials.expirationTime().isEmpty()
                         ? REREAD_DELAY_MS
-                        : Math.max(RENEWAL_DELAY_MIN_MS, (credentials.expiresAtMs() - nowMs) / 2);
+                        : Math.max(RENEWAL_DELAY_MIN_MS, (expiresAtMs(credentials) - nowMs) / 2);
         entry = new Entry(credentials, nowMs + delayMs);
         return credentials;
+    }
+
+    private static long expiresAtMs(AwsCredentials credentials) {
+        return credentials.expirationTime().map(Instant::toEpochMilli).orElse(Long.MAX_VALUE);
     }
 }

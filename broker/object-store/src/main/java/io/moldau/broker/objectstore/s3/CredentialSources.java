@@ -1,24 +1,38 @@
 package io.moldau.broker.objectstore.s3;
 
+import io.moldau.broker.objectstore.s3.CredentialSource.Container;
+import io.moldau.broker.objectstore.s3.CredentialSource.Fixed;
+import io.moldau.broker.objectstore.s3.CredentialSource.Instance;
+import io.moldau.broker.objectstore.s3.CredentialSource.WebIdentity;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
-/// Selects the one source of access keys. Sources are never tried in turn, so a mistake cannot make
-/// a node act under another identity.
+/// Selects the one source of access keys, in the order of the SDK's default chain. Unlike that
+/// chain, it never tries another source after a failure, so a mistake cannot make a node act under
+/// another identity, and it does not end at the instance metadata service.
 final class CredentialSources {
     private static final String KEY_ID = "access.key.id";
     private static final String SECRET = "secret.access.key";
     private static final String FILE = "credentials.file";
+    private static final String PROFILE = "credentials.profile";
     private static final String TOKEN_FILE = "web.identity.token.file";
     private static final String ROLE = "role.arn";
     private static final String METADATA = "instance.metadata.enable";
+    private static final URI EC2_METADATA = URI.create("http://169.254.169.254");
 
-    private CredentialSources() {}
+    private final S3Settings settings;
+    private final AwsEnvironment environment;
 
-    static CredentialSource select(S3Settings settings, String region) {
+    CredentialSources(S3Settings settings, AwsEnvironment environment) {
+        this.settings = settings;
+        this.environment = environment;
+    }
+
+    /// Returns the source that the settings name.
+    Optional<CredentialSource> fromSettings() {
         var sources = new LinkedHashMap<String, CredentialSource>();
         settings.text(SECRET).ifPresent(_ -> settings.required(KEY_ID, SECRET));
         settings.text(ROLE).ifPresent(_ -> settings.required(TOKEN_FILE, ROLE));
@@ -26,84 +40,152 @@ final class CredentialSources {
                 .ifPresent(id ->
                         sources.put(
                                 KEY_ID,
-                                fixed(
+                                Fixed.of(
                                         id,
                                         settings.required(SECRET, KEY_ID),
-                                        settings.text("session.token"),
-                                        S3Settings.PREFIX + KEY_ID)));
-        settings.text(FILE)
-                .ifPresent(file ->
-                        sources.put(
-                                FILE,
-                                new CredentialsFile(
-                                        Path.of(file),
-                                        settings.text("credentials.profile").orElse("default"))));
+                                        settings.text("session.token").orElse(null),
+                                        settings.name(KEY_ID))));
         settings.text(TOKEN_FILE)
                 .ifPresent(file ->
                         sources.put(
                                 TOKEN_FILE,
                                 new WebIdentity(
-                                        stsEndpoint(settings, region),
-                                        settings.required(ROLE, TOKEN_FILE),
-                                        Path.of(file))));
-        if (settings.flag(METADATA).orElse(false)) {
-            sources.put(
-                    METADATA,
-                    new InstanceMetadata(
-                            settings.endpoint("instance.metadata.endpoint")
-                                    .orElse(InstanceMetadata.EC2_ENDPOINT)));
+                                        new Role(
+                                                settings.required(ROLE, TOKEN_FILE),
+                                                Role.SESSION_NAME_DEFAULT),
+                                        Path.of(file),
+                                        settings.name(TOKEN_FILE))));
+        boolean namesProfile =
+                followsConventions() && settings.text(PROFILE).isPresent() && sources.isEmpty();
+        if (settings.text(FILE).isPresent() || namesProfile) {
+            sources.put(settings.text(FILE).isPresent() ? FILE : PROFILE, profile());
+        }
+        // A profile's role may be assumed with the instance's key.
+        boolean isForProfile =
+                (sources.containsKey(FILE) || namesProfile)
+                        && environment.property("credential_source").isPresent();
+        if (settings.flag(METADATA).orElse(false) && !isForProfile) {
+            sources.put(METADATA, instance());
         }
         if (sources.size() > 1) {
             throw new IllegalArgumentException(
                     "Set only one source of credentials, not "
                             + sources.keySet().stream()
-                                    .map(name -> S3Settings.PREFIX + name)
+                                    .map(settings::name)
                                     .collect(Collectors.joining(" and ")));
         }
-        return sources.isEmpty()
-                ? fromEnvironment(settings, region)
-                : sources.firstEntry().getValue();
+        return sources.values().stream().findFirst();
     }
 
-    private static CredentialSource fromEnvironment(S3Settings settings, String region) {
-        var keyId = settings.variable("AWS_ACCESS_KEY_ID");
-        var secret = settings.variable("AWS_SECRET_ACCESS_KEY");
-        if (keyId.isPresent() && secret.isPresent()) {
-            return fixed(
-                    keyId.get(),
-                    secret.get(),
-                    settings.variable("AWS_SESSION_TOKEN"),
-                    "AWS_ACCESS_KEY_ID");
-        }
-        var tokenFile = settings.variable("AWS_WEB_IDENTITY_TOKEN_FILE");
-        var role = settings.variable("AWS_ROLE_ARN");
-        if (tokenFile.isPresent() && role.isPresent()) {
-            return new WebIdentity(
-                    stsEndpoint(settings, region), role.get(), Path.of(tokenFile.get()));
-        }
-        throw new IllegalArgumentException(
-                "The bucket of remote.storage.url needs credentials. Set %1$s%2$s and %1$s%3$s, or %1$s%4$s, or %1$s%5$s, or %1$s%6$s"
-                        .formatted(S3Settings.PREFIX, KEY_ID, SECRET, FILE, TOKEN_FILE, METADATA));
-    }
-
-    private static CredentialSource fixed(
-            String keyId, String secret, Optional<String> token, String origin) {
-        var credentials = new Credentials(keyId, secret, token.orElse(""), Credentials.NEVER);
-        if (!credentials.isWellFormed()) {
-            throw new IllegalArgumentException(
-                    origin
-                            + " and its session token must consist of ASCII characters without spaces");
-        }
-        return new CredentialSource.Fixed(credentials, origin);
-    }
-
-    /// A token for another vendor's server is not sent to Amazon.
-    private static URI stsEndpoint(S3Settings settings, String region) {
-        return settings.endpoint("sts.endpoint")
+    /// Returns the source that the variables or the shared files name.
+    Optional<CredentialSource> fromEnvironment() {
+        return keyVariables()
+                .or(this::tokenVariables)
                 .or(() ->
-                        settings.endpoint("endpoint")
-                                .filter(url ->
-                                        !url.getHost().matches(".*\\.amazonaws\\.com(\\.cn)?")))
-                .orElseGet(() -> S3Config.amazonEndpoint("sts", region));
+                        environment.variable("AWS_PROFILE").isPresent()
+                                        || environment.hasProfileWith(ProfileSource.IDENTITY)
+                                ? Optional.of(profile())
+                                : Optional.empty())
+                .or(this::container);
+    }
+
+    /// @param reason empty, or a sentence that says why the environment's key is not used
+    IllegalArgumentException missing(String reason) {
+        return new IllegalArgumentException(
+                "The bucket of %s needs credentials. %sSet %s and %s, or %s, or %s, or %s"
+                        .formatted(
+                                settings.urlName(),
+                                reason,
+                                settings.name(KEY_ID),
+                                settings.name(SECRET),
+                                settings.name(FILE),
+                                settings.name(TOKEN_FILE),
+                                settings.name(METADATA)));
+    }
+
+    /// Returns the source that a profile's `credential_source` names.
+    CredentialSource named(NamedValue source) {
+        return switch (source.text()) {
+            case "Environment" ->
+                    keyVariables()
+                            .orElseThrow(() ->
+                                    source.invalid(
+                                            "needs AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY"));
+            case "EcsContainer" ->
+                    container()
+                            .orElseThrow(() ->
+                                    source.invalid(
+                                            "needs AWS_CONTAINER_CREDENTIALS_RELATIVE_URI or AWS_CONTAINER_CREDENTIALS_FULL_URI"));
+            case "Ec2InstanceMetadata" -> {
+                if (!settings.flag(METADATA).orElse(false)) {
+                    throw source.invalid(
+                            "needs %s=true and %s"
+                                    .formatted(settings.name(METADATA), profileSetting()));
+                }
+                yield instance();
+            }
+            default ->
+                    throw source.invalid(
+                            "must be Environment, EcsContainer or Ec2InstanceMetadata");
+        };
+    }
+
+    boolean followsConventions() {
+        return environment.followsConventions();
+    }
+
+    String profileSetting() {
+        return settings.name(PROFILE);
+    }
+
+    private CredentialSource profile() {
+        return new ProfileSource(environment.sharedProfile(), this);
+    }
+
+    private CredentialSource instance() {
+        return new Instance(
+                settings.value("instance.metadata.endpoint")
+                        .or(() ->
+                                environment.value(
+                                        "AWS_EC2_METADATA_SERVICE_ENDPOINT",
+                                        "ec2_metadata_service_endpoint"))
+                        .map(NamedValue::endpoint)
+                        .orElse(EC2_METADATA));
+    }
+
+    private Optional<CredentialSource> keyVariables() {
+        var token = environment.variable("AWS_SESSION_TOKEN").map(NamedValue::text).orElse(null);
+        return environment
+                .variable("AWS_ACCESS_KEY_ID")
+                .flatMap(id ->
+                        environment
+                                .variable("AWS_SECRET_ACCESS_KEY")
+                                .map(secret ->
+                                        Fixed.of(id.text(), secret.text(), token, id.name())));
+    }
+
+    private Optional<CredentialSource> tokenVariables() {
+        var session =
+                environment
+                        .variable("AWS_ROLE_SESSION_NAME")
+                        .map(NamedValue::text)
+                        .orElse(Role.SESSION_NAME_DEFAULT);
+        return environment
+                .variable("AWS_WEB_IDENTITY_TOKEN_FILE")
+                .flatMap(file ->
+                        environment
+                                .variable("AWS_ROLE_ARN")
+                                .map(arn ->
+                                        new WebIdentity(
+                                                new Role(arn.text(), session),
+                                                Path.of(file.text()),
+                                                file.name())));
+    }
+
+    private Optional<CredentialSource> container() {
+        return environment
+                .variable("AWS_CONTAINER_CREDENTIALS_RELATIVE_URI")
+                .or(() -> environment.variable("AWS_CONTAINER_CREDENTIALS_FULL_URI"))
+                .map(_ -> new Container());
     }
 }

@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.net.http.HttpTimeoutException;
 import java.nio.ByteBuffer;
 import java.util.Optional;
@@ -28,31 +29,24 @@ final class HttpTransport implements AutoCloseable {
         if (Runtime.getRuntime().maxMemory() >= 256 << 20) {
             System.getProperties().putIfAbsent("jdk.httpclient.bufsize", "262144");
         }
+        // Otherwise the JDK drops the login of a proxy from its CONNECT request.
+        System.getProperties().putIfAbsent("jdk.http.auth.tunneling.disabledSchemes", "");
     }
 
     private final HttpClient client;
+    private final Proxies proxies;
     private final long timeoutMs;
 
-    HttpTransport(Optional<SSLContext> tls, long timeoutMs) {
-        this(
-                tls.map(context -> HttpClient.newBuilder().sslContext(context))
-                        .orElseGet(HttpClient::newBuilder),
-                timeoutMs);
-    }
-
-    private HttpTransport(HttpClient.Builder builder, long timeoutMs) {
-        this.client = builder.version(HttpClient.Version.HTTP_1_1).build();
+    HttpTransport(Optional<SSLContext> tls, Proxies proxies, long timeoutMs) {
+        var builder = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).proxy(proxies);
+        tls.ifPresent(builder::sslContext);
+        this.client = builder.build();
+        this.proxies = proxies;
         this.timeoutMs = timeoutMs;
     }
 
-    /// Returns a new transport that ignores the JVM's proxy settings.
-    HttpTransport withoutProxy() {
-        return new HttpTransport(
-                HttpClient.newBuilder().proxy(HttpClient.Builder.NO_PROXY), timeoutMs);
-    }
-
     /// @param target receives the body of a successful response
-    Response send(
+    HttpResponse<byte[]> send(
             HttpRequest.Builder request,
             String method,
             Payload payload,
@@ -67,6 +61,8 @@ final class HttpTransport implements AutoCloseable {
                 method,
                 payload.sizeBytes() == 0 ? HttpRequest.BodyPublishers.noBody() : requestBody);
 
+        proxies.authorization(request.build().uri())
+                .ifPresent(login -> request.header("Proxy-Authorization", login));
         var exchange =
                 client.sendAsync(
                         request.build(), info -> responseBody.forStatus(info.statusCode()));
@@ -80,8 +76,7 @@ final class HttpTransport implements AutoCloseable {
                     var _ = wakeUps.tryAcquire(remainingMs, TimeUnit.MILLISECONDS);
                 }
             }
-            var response = exchange.get();
-            return new Response(response.statusCode(), response.headers(), response.body());
+            return exchange.get();
         } catch (ExecutionException e) {
             throw e.getCause() instanceof IOException failure
                     ? failure

@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
 final class PrivateCa {
     private PrivateCa() {}
 
-    static SSLContext sslContext(String file) {
-        try (var in = Files.newInputStream(Path.of(file))) {
+    static SSLContext sslContext(NamedValue file) {
+        try (var in = Files.newInputStream(Path.of(file.text()))) {
             var certificates =
                     new ArrayList<Certificate>(
                             CertificateFactory.getInstance("X.509").generateCertificates(in));
@@ -42,10 +42,9 @@ final class PrivateCa {
             context.init(null, trustManagers(store), null);
             return context;
         } catch (IOException | GeneralSecurityException e) {
-            throw S3Settings.invalid(
-                    "ssl.ca.location",
+            throw file.invalid(
                     "must be a PEM file with certificates, but reading %s failed: %s"
-                            .formatted(file, FailureCauses.describe(e)));
+                            .formatted(file.text(), FailureCauses.describe(e)));
         }
     }
 

@@ -1,7 +1,5 @@
 package io.moldau.broker.objectstore.s3;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import java.io.ByteArrayOutputStream;
 import java.net.http.HttpResponse;
 import java.nio.ByteBuffer;
@@ -15,13 +13,13 @@ import org.jspecify.annotations.Nullable;
 /// Receives a body: into the caller's buffer if there is one and the request succeeded, and
 /// otherwise as text. It stops at the end of the buffer or the limit of the text, and the caller
 /// finds that out from the headers or by parsing.
-final class ResponseBody implements HttpResponse.BodySubscriber<String> {
+final class ResponseBody implements HttpResponse.BodySubscriber<byte[]> {
     /// A listing of 1,000 keys of the greatest length, all escaped, is smaller.
     private static final int TEXT_BYTES_MAX = 4 * 1024 * 1024;
 
     private final Runnable onProgress;
     private final ByteArrayOutputStream text = new ByteArrayOutputStream();
-    private final CompletableFuture<String> result = new CompletableFuture<>();
+    private final CompletableFuture<byte[]> result = new CompletableFuture<>();
     private @Nullable ByteBuffer target;
     private Flow.@Nullable Subscription subscription;
 
@@ -31,7 +29,7 @@ final class ResponseBody implements HttpResponse.BodySubscriber<String> {
     }
 
     synchronized ResponseBody forStatus(int status) {
-        if (!Response.isSuccess(status)) {
+        if (status / 100 != 2) {
             target = null;
         }
         onProgress.run();
@@ -44,7 +42,7 @@ final class ResponseBody implements HttpResponse.BodySubscriber<String> {
     }
 
     @Override
-    public CompletionStage<String> getBody() {
+    public CompletionStage<byte[]> getBody() {
         return result;
     }
 
@@ -73,7 +71,7 @@ final class ResponseBody implements HttpResponse.BodySubscriber<String> {
 
     @Override
     public void onComplete() {
-        result.complete(text.toString(UTF_8));
+        result.complete(text.toByteArray());
     }
 
     private synchronized boolean accept(ByteBuffer buffer) {

@@ -1,42 +1,41 @@
 package io.moldau.broker.objectstore.s3;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
-import java.net.URLDecoder;
-import java.time.DateTimeException;
-import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import software.amazon.awssdk.services.s3.model.CommonPrefix;
+import software.amazon.awssdk.services.s3.model.ListObjectsV2Response;
 
 /// A response of `ListObjectsV2`.
 ///
+/// @param directories the common prefixes, if the request had a delimiter
 /// @param continuationToken empty on the last page
-public record S3Listing(List<Entry> entries, String continuationToken) {
+public record S3Listing(List<Entry> entries, List<String> directories, String continuationToken) {
     public record Entry(String key, long sizeBytes, long modifiedMs) {}
 
-    static S3Listing of(Response response) throws S3Exception {
-        var root = XmlElement.parse(response.text());
-        boolean isTruncated = root.textOf("IsTruncated").equals("true");
-        var token = isTruncated ? root.textOf("NextContinuationToken") : "";
-        if (!root.name().equals("ListBucketResult") || (isTruncated && token.isEmpty())) {
-            throw S3Exception.of(
-                    response, S3Exception.NOT_S3, "the response is not a listing of version 2");
+    static S3Listing of(ListObjectsV2Response response) throws S3Exception {
+        boolean isTruncated = Boolean.TRUE.equals(response.isTruncated());
+        var token =
+                isTruncated ? Objects.requireNonNullElse(response.nextContinuationToken(), "") : "";
+        // The SDK takes any XML document for an empty listing.
+        if ((response.isTruncated() == null && response.name() == null)
+                || (isTruncated && token.isEmpty())) {
+            throw S3Exception.notS3("the response is not a listing of version 2");
         }
-        boolean isEncoded = root.textOf("EncodingType").equals("url");
-        try {
-            return new S3Listing(
-                    root.all("Contents").stream().map(object -> entry(object, isEncoded)).toList(),
-                    token);
-        } catch (IllegalArgumentException | DateTimeException malformed) {
-            throw S3Exception.of(
-                    response, S3Exception.NOT_S3, "the listing has a malformed key, size or time");
+        var entries = new ArrayList<Entry>();
+        for (var object : response.contents()) {
+            if (object.key() == null || object.size() == null || object.lastModified() == null) {
+                throw S3Exception.notS3("the listing has a malformed key, size or time");
+            }
+            entries.add(
+                    new Entry(object.key(), object.size(), object.lastModified().toEpochMilli()));
         }
-    }
-
-    private static Entry entry(XmlElement object, boolean isEncoded) {
-        var key = object.textOf("Key");
-        return new Entry(
-                isEncoded ? URLDecoder.decode(key, UTF_8) : key,
-                Long.parseLong(object.textOf("Size")),
-                Instant.parse(object.textOf("LastModified")).toEpochMilli());
+        return new S3Listing(
+                entries,
+                response.commonPrefixes().stream()
+                        .map(CommonPrefix::prefix)
+                        .filter(Objects::nonNull)
+                        .toList(),
+                token);
     }
 }

@@ -1,38 +1,54 @@
 package io.moldau.broker.objectstore.s3;
 
-import java.net.URI;
-import java.net.URISyntaxException;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import org.jspecify.annotations.Nullable;
 
-/// Reads the settings under `remote.storage.s3`, by the rest of their names. An empty value counts
-/// as not set.
-final class S3Settings {
-    static final String PREFIX = "remote.storage.s3.";
+/// Reads one family of settings, by the rest of their names. An empty value counts as not set.
+public final class S3Settings {
+    static final String CONVENTIONS = "aws.conventions.enable";
 
+    private final String prefix;
+    private final String urlName;
     private final Map<String, String> settings;
-    private final Map<String, String> environment;
 
-    S3Settings(Map<String, String> settings, Map<String, String> environment) {
+    /// @param prefix such as `remote.storage.s3.`
+    /// @param urlName the setting or option that names the bucket
+    public S3Settings(String prefix, String urlName, Map<String, String> settings) {
+        this.prefix = prefix;
+        this.urlName = urlName;
         this.settings = settings;
-        this.environment = environment;
+    }
+
+    /// Returns true if any setting of the family is set.
+    public boolean isSet() {
+        return settings.entrySet().stream()
+                .anyMatch(
+                        entry -> entry.getKey().startsWith(prefix) && !entry.getValue().isBlank());
+    }
+
+    /// Returns the full name of a setting.
+    public String name(String rest) {
+        return prefix + rest;
+    }
+
+    public String urlName() {
+        return urlName;
+    }
+
+    Optional<NamedValue> value(String name) {
+        return NamedValue.of(name(name), settings.get(name(name)));
     }
 
     Optional<String> text(String name) {
-        return nonBlank(settings.get(PREFIX + name));
-    }
-
-    Optional<String> variable(String name) {
-        return nonBlank(environment.get(name));
+        return value(name).map(NamedValue::text);
     }
 
     /// Returns a setting that the setting `requiredBy` makes mandatory.
     String required(String name, String requiredBy) {
         return text(name)
                 .orElseThrow(
-                        () -> invalid(name, "must be set, because " + PREFIX + requiredBy + " is"));
+                        () -> invalid(name, "must be set, because " + name(requiredBy) + " is"));
     }
 
     Optional<Boolean> flag(String name) {
@@ -45,40 +61,7 @@ final class S3Settings {
                         });
     }
 
-    int number(String name, int defaultValue) {
-        var value = text(name).orElse(Integer.toString(defaultValue));
-        if (!value.matches("\\d{1,9}")) {
-            throw invalid(name, "must be a number");
-        }
-        return Integer.parseInt(value);
-    }
-
-    /// Returns a URL in the form that is signed: in lower case, and without a default port.
-    Optional<URI> endpoint(String name) {
-        return text(name)
-                .map(value -> {
-                    try {
-                        var url = new URI(value.toLowerCase(Locale.ROOT).replaceFirst("/$", ""));
-                        if (url.toString().matches("https?://[^/@?#]+")
-                                && url.getHost() != null
-                                && url.getPort() <= 65_535) {
-                            var defaultPort = url.getScheme().equals("https") ? ":443$" : ":80$";
-                            return URI.create(url.toString().replaceFirst(defaultPort, ""));
-                        }
-                    } catch (URISyntaxException malformed) {
-                        // Its message has the value, which may contain a password.
-                    }
-                    throw invalid(
-                            name,
-                            "must be an HTTP or HTTPS URL without a login or a path, such as https://storage.example:9000");
-                });
-    }
-
-    static IllegalArgumentException invalid(String name, String rule) {
-        return new IllegalArgumentException(PREFIX + name + " " + rule);
-    }
-
-    private static Optional<String> nonBlank(@Nullable String value) {
-        return Optional.ofNullable(value).map(String::strip).filter(text -> !text.isEmpty());
+    IllegalArgumentException invalid(String name, String rule) {
+        return new IllegalArgumentException(name(name) + " " + rule);
     }
 }

@@ -2,6 +2,8 @@ package io.moldau.broker.objectstore.s3;
 
 import java.nio.ByteBuffer;
 import java.util.Base64;
+import software.amazon.awssdk.checksums.DefaultChecksumAlgorithm;
+import software.amazon.awssdk.checksums.SdkChecksum;
 
 /// A payload with its checksum, which is computed once for all attempts.
 ///
@@ -13,13 +15,13 @@ public final class Upload {
 
     /// Reads the whole payload.
     public Upload(Payload payload) {
-        var digest = Signer.digest("MD5");
+        var digest = SdkChecksum.forAlgorithm(DefaultChecksumAlgorithm.MD5);
         var buffer = ByteBuffer.allocate(Payload.CHUNK_BYTES);
         for (long position = 0; position < payload.sizeBytes(); position += buffer.limit()) {
-            digest.update(payload.chunk(position, buffer));
+            digest.update(buffer.array(), 0, payload.chunk(position, buffer).limit());
         }
         this.payload = payload;
-        md5 = Base64.getEncoder().encodeToString(digest.digest());
+        md5 = Base64.getEncoder().encodeToString(digest.getChecksumBytes());
     }
 
     Payload payload() {

@@ -1,7 +1,8 @@
-/// A client for the four S3 requests that tiered storage needs, on the JDK's HTTP client.
+/// Single S3 requests with the AWS SDK, and the choice of their endpoint and credentials.
 ///
-/// [S3Client] makes one attempt of a request, within a deadline. Its caller classifies failures and
-/// retries. See `docs/decisions/0033-own-s3-client.md`.
+/// [BucketClient] makes one attempt of a request, within a deadline. Its caller classifies failures
+/// and retries. No class of the SDK is loaded without a bucket. See
+/// `docs/decisions/0033-aws-sdk.md`.
 @NullMarked
 package io.moldau.broker.objectstore.s3;
 

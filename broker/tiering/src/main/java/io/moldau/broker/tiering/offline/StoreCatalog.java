@@ -40,14 +40,15 @@ public final class StoreCatalog {
     public static List<StoredLog> list(ObjectStore store, @Nullable String clusterId)
             throws IOException {
         var catalog = new StoreCatalog(store);
-        var prefix = clusterId == null ? "" : KeyPrefixes.ofTopics(clusterId);
-        var after = "";
-        for (boolean more = true; more; ) {
-            var page = store.list(prefix, after, ObjectStore.PAGE_OBJECTS);
-            for (var object : page.objects()) {
-                after = catalog.add(object);
+        if (clusterId != null) {
+            catalog.addCluster(clusterId);
+        } else {
+            for (var name : store.directories()) {
+                var cluster = KeyPrefixes.clusterOf(name);
+                if (cluster.isPresent()) {
+                    catalog.addCluster(cluster.get());
+                }
             }
-            more = page.more();
         }
         return catalog.byPrefix.values().stream()
                 .map(log ->
@@ -61,6 +62,17 @@ public final class StoreCatalog {
                                 .thenComparingLong(log -> log.id().getGeneration())
                                 .thenComparingInt(log -> log.id().getPartition()))
                 .toList();
+    }
+
+    private void addCluster(String clusterId) throws IOException {
+        var after = "";
+        for (boolean more = true; more; ) {
+            var page = store.list(KeyPrefixes.ofTopics(clusterId), after, ObjectStore.PAGE_OBJECTS);
+            for (var object : page.objects()) {
+                after = add(object);
+            }
+            more = page.more();
+        }
     }
 
     /// Returns the key after which the listing continues.
