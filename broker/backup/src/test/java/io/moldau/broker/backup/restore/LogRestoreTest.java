@@ -97,6 +97,17 @@ class LogRestoreTest {
                 .toList();
     }
 
+    /// A leader sends this offset to its followers with every update.
+    @Test
+    void theExpiredOffsetOfCompactionIsKept() throws IOException {
+        append(source, 30, 30);
+        var backup = fixture.upload(source, null).toBuilder().setExpiredOffset(12);
+
+        var log = restore(backup.build(), 0, false);
+
+        assertThat(log.cleaning().expiredUpTo()).isEqualTo(12);
+    }
+
     @Test
     void theRecordsKeepTheirOffsetsAndAreCommitted() throws IOException {
         append(source, 300, 300);
