@@ -220,7 +220,7 @@ class TieredFaultsTest {
                                     ByteBuffer.wrap(bytes, trailerAt - indexBytes, indexBytes))
                             .getPendingPredecessors());
         }
-        assertThat(pending).hasSize(8).startsWith(0, 1).endsWith(0).allMatch(count -> count < 4);
+        assertThat(pending).hasSize(8).contains(1).endsWith(0).allMatch(count -> count < 4);
         assertThat(clients.readAll(NAME)).isEqualTo(numbers(0, 85));
     }
 }

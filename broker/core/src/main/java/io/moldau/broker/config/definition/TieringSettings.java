@@ -41,7 +41,7 @@ public final class TieringSettings {
             ofInt(
                             "remote.log.manager.copier.thread.pool.size",
                             4,
-                            "The most uploads that this node runs at once. Each partition uploads one object at a time.")
+                            "The most uploads that this node runs at once. A partition uses up to four, and some are reserved for each data directory.")
                     .withValidator(Range.atLeast(1));
     public static final Setting EXPIRATION_THREADS =
             ofInt(
