@@ -26,7 +26,13 @@ class LicensesIT {
         assertThat(run.exitStatus()).isZero();
         assertThat(run.output())
                 .contains("END OF TERMS AND CONDITIONS", "Apache Kafka\nCopyright", "QOS.ch")
-                .contains("Apache Ratis Thirdparty", "Coda Hale", "Yann Collet", "Jason Miller");
+                .contains("Apache Ratis Thirdparty", "Coda Hale", "Yann Collet", "Jason Miller")
+                .contains("AWS SDK for Java 2.0", "MIT No Attribution");
+    }
+
+    @Test
+    void librariesKeepTheExecutableWithinItsSize() throws IOException {
+        assertThat(Files.size(AcceptanceSupport.executable())).isLessThanOrEqualTo(85_000_000);
     }
 
     @Test

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
+/// In this module because it has the AWS SDK.
 class PluginLoaderTest {
     @Test
     void pluginUsesItsOwnAwsSdkAndTheBrokersOtherClasses() throws Exception {

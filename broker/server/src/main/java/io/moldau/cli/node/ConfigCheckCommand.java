@@ -17,7 +17,7 @@ import picocli.CommandLine.Mixin;
         description = {
             "Show what start would do with the same options, without starting a node or changing its data:",
             "the effect of each setting, the cluster that the node joins, and access to each port.",
-            "With remote.storage.url, also write, read, list and delete one small object, and check the cache directory."
+            "With remote.storage.url, also write, read, list and delete a few small objects, and check the cache directory."
         })
 public final class ConfigCheckCommand extends FormattedCommand {
     @Mixin private SettingsOptions settings;
@@ -71,12 +71,11 @@ public final class ConfigCheckCommand extends FormattedCommand {
         }
         report.cluster().forEach(out::println);
         Stream.concat(report.objectStore().stream(), report.nextObjectStore().stream())
-                .forEach(
-                        url ->
-                                out.println(
-                                        "The node can write, read, list and delete objects in "
-                                                + url
-                                                + "."));
+                .forEach(url ->
+                        out.println(
+                                "The node can write, read, list and delete objects in "
+                                        + url
+                                        + "."));
     }
 
     private static String detail(ClassifiedSetting line) {

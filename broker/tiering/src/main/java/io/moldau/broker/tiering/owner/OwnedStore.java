@@ -133,6 +133,11 @@ final class OwnedStore implements ObjectStore {
                 .list(prefix, afterKey, limit);
     }
 
+    @Override
+    public List<String> directories() throws IOException {
+        return locator.current().store().directories();
+    }
+
     /// Returns the store that the last move has led to.
     private NamedStore located() throws IOException {
         var claims = context.claims();
