@@ -182,6 +182,9 @@ class RestoreFailureIT {
                                     1,
                                     "The restore has failed",
                                     piece.getFileName().toString()));
+            for (var node : cluster.nodes()) {
+                Files.delete(node.data().resolve("restore.pending"));
+            }
             cluster.start();
             assertThat(run(cluster.node(1), "topics list")).doesNotContain("orders");
             cluster.kill();
@@ -189,7 +192,83 @@ class RestoreFailureIT {
             Files.write(piece, intact);
             cluster.restore(options().toArray(String[]::new));
             assertHasAllRecords(cluster.node(1));
+            assertThat(run(cluster.node(1), "cluster health")).doesNotContain("stray");
             cluster.kill();
+        }
+    }
+
+    @Test
+    void restoreThatWasKilledBeforeItBeganDoesNotStartEmpty() {
+        try (var node = BrokerProcess.of(AcceptanceSupport.launch("restore-interrupted"))) {
+            node.launchRestore(options("--brokers", "2"), Map.of());
+            await().atMost(TIMEOUT).until(() -> node.logText().contains("1 of 2 are running"));
+            node.kill();
+
+            node.launch();
+
+            await().atMost(TIMEOUT)
+                    .until(() -> !node.isAlive() || node.logText().contains(" serving"));
+            assertThat(node.logText()).doesNotContain(" serving");
+            assertExits(node, 5, "has not finished", "restore.pending");
+            node.launchRestore(options(), Map.of());
+            node.awaitServing();
+            node.kill();
+            node.start();
+            assertHasAllRecords(node);
+        }
+    }
+
+    @Test
+    void newNodeJoinsARestoredClusterWhoseBackupIsGone() throws IOException {
+        try (var cluster = AcceptanceSupport.cluster("restore-joined", 2)) {
+            cluster.restore(options().toArray(String[]::new));
+            AcceptanceSupport.cleanDirectory(store.resolve(oldClusterId));
+            var node = cluster.addNode();
+
+            node.launchRestore(options(), Map.of());
+
+            node.awaitServing();
+            assertHasAllRecords(node);
+            cluster.kill();
+        }
+    }
+
+    @Test
+    void aclsNeedAnAuthorizerAndADamagedTopicCanBeLeftOut(@TempDir Path other) throws IOException {
+        try (var source =
+                AcceptanceSupport.startBroker(
+                        "restore-secured",
+                        "remote.storage.url=" + other.toUri(),
+                        "backup.key.file=" + key,
+                        "authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer",
+                        "super.users=User:ANONYMOUS")) {
+            run(source, "acls allow --principal kim --operation Read --topic orders");
+            run(source, "topics create lost -p 1");
+            run(source, "produce lost -i " + directory.resolve("input"));
+            run(source, "backup create");
+            var lost =
+                    StoreFiles.list(other).stream()
+                            .filter(file -> file.toString().endsWith(".records"))
+                            .toList();
+            run(source, "topics create orders -p 1");
+            run(source, "produce orders -K : -i " + directory.resolve("input"));
+            run(source, "backup create");
+            source.kill();
+            Files.delete(lost.getFirst());
+        }
+        var options =
+                new ArrayList<>(List.of("--from", other.toUri().toString(), "--key-file", key));
+        assertRejected(options, 1, "--skip-range lost-0:0-29", "--skip-topic lost");
+        options.addAll(List.of("--skip-topic", "lost"));
+        assertRejected(options, 1, "would not enforce them", "--allow-unenforced-acls");
+        options.add("--allow-unenforced-acls");
+
+        try (var node = BrokerProcess.of(AcceptanceSupport.launch("restore-skipped"))) {
+            node.launchRestore(options, Map.of());
+            node.awaitServing();
+
+            assertHasAllRecords(node);
+            assertThat(run(node, "topics list")).doesNotContain("lost");
         }
     }
 

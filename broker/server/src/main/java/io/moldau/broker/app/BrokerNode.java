@@ -130,10 +130,15 @@ public final class BrokerNode implements AutoCloseable {
         var plan = StartPlan.of(config);
         var directories = components.add(DataDirectories.open(config, plan.data(), clock));
         isFirstStart = directories.identity().isEmpty();
+        var intent = new RestoreIntent(config);
+        boolean continuesRestore = options.restore() == null && intent.isContinued();
+        if (options.restore() != null) {
+            intent.write();
+        }
         audit = components.add(new AuditSubsystem(config));
         admin = components.add(AdminEndpoint.open(config, authentication));
 
-        var node = joinCluster(plan, directories, options.restore() != null);
+        var node = joinCluster(plan, directories, options.restore() != null || continuesRestore);
         authentication.subscribe(node.settings());
 
         // The subsystems, in the order in which they are opened, connected and started.
@@ -177,6 +182,9 @@ public final class BrokerNode implements AutoCloseable {
         add(JmxSubsystem.open(cluster, coordinators, shareGroups, network, remoteStats));
         register(node, directories, replicas.logManager());
         subsystems.forEach(Subsystem::start);
+        if (continuesRestore) {
+            continueRestore(intent);
+        }
 
         var monitoring = new Monitoring(List.copyOf(subsystems));
         var adminApi =
@@ -195,6 +203,16 @@ public final class BrokerNode implements AutoCloseable {
         monitoring.start(node, admin, adminApi);
         if (membership.link().isEmpty() && options.acceptsNewNodes()) {
             openInterNodePortAsync(adminApi);
+        }
+    }
+
+    /// Takes part in a restore that an earlier process has compared with its options.
+    private void continueRestore(RestoreIntent intent) {
+        quorum.follow(
+                image -> intent.failureIn(image).ifPresent(failure::complete),
+                (_, image) -> intent.failureIn(image).ifPresent(failure::complete));
+        if (backups != null) {
+            backups.service().start();
         }
     }
 
@@ -268,6 +286,7 @@ public final class BrokerNode implements AutoCloseable {
         directories.checkAgainst(quorum.image(), nodeId());
         RoleEnforcement.checkReplicas(nodeId(), config.role(), quorum.image());
         if (expectsRestore && RestoreStage.of(quorum.image()) == RestoreStage.IN_USE) {
+            new RestoreIntent(config).clear();
             throw StartupException.dataDirectory(RestoreStage.rejection(clusterId()));
         }
         if (BackupSetup.isConfigured(config)) {
@@ -415,6 +434,7 @@ public final class BrokerNode implements AutoCloseable {
             Thread.currentThread().interrupt();
             throw new StartupException(ExitReason.FAILURE, "The restore was interrupted.", e);
         }
+        new RestoreIntent(config).clear();
         // Groups are listed only by their coordinators, which are the leaders of this topic.
         if (quorum.image().groupCount() > 0 || !quorum.offsets().groups().isEmpty()) {
             groupsTopic.ensureExists().join();
