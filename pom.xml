@@ -389,6 +389,8 @@
                   <fuzz.seed>${night.seed}</fuzz.seed>
                   <moldau.quorum.durability.seed>${night.seed}</moldau.quorum.durability.seed>
                   <moldau.quorum.random.seed>${night.seed}</moldau.quorum.random.seed>
+                  <moldau.operator.seed>${night.seed}</moldau.operator.seed>
+                  <moldau.operator.sequences>100</moldau.operator.sequences>
                   <moldau.quorum.random.seconds>1200</moldau.quorum.random.seconds>
                 </systemPropertyVariables>
               </configuration>
