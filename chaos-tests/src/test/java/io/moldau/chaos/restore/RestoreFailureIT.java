@@ -318,6 +318,32 @@ class RestoreFailureIT {
         }
     }
 
+    @Test
+    void startContinuesARestoreThatHasBegun() {
+        try (var cluster = AcceptanceSupport.cluster("restore-continued", 2)) {
+            // given node 2 has no key, so that it downloads nothing
+            var first = cluster.node(1);
+            first.addArguments("--override", "backup.key.file=" + key);
+            first.launchRestore(options(), Map.of());
+            cluster.node(2).launch();
+            await().atMost(TIMEOUT)
+                    .until(() ->
+                            CommandResult.of("backup list -b " + first.bootstrap())
+                                    .text()
+                                    .contains(", waiting for node 2."));
+            cluster.kill();
+
+            // when
+            first.launch();
+            cluster.node(2).launchRestore(options(), Map.of());
+
+            // then
+            cluster.nodes().forEach(BrokerProcess::awaitServing);
+            assertHasAllRecords(first);
+            cluster.kill();
+        }
+    }
+
     private static void assertRefusesClients(ClusterProcess cluster, int id) {
         await().atMost(TIMEOUT)
                 .ignoreExceptions()
