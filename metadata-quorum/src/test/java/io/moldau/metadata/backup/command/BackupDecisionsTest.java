@@ -27,6 +27,7 @@ import io.moldau.proto.backup.Restore;
 import io.moldau.proto.backup.RestoredPartition;
 import io.moldau.proto.backup.RestoredTopic;
 import io.moldau.proto.backup.Source;
+import io.moldau.proto.backup.Verification;
 import io.moldau.proto.tiering.TieredLog;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -254,5 +255,26 @@ class BackupDecisionsTest {
         SnapshotCodec.read(read, new ByteArrayInputStream(bytes.toByteArray()));
 
         assertThat(read.image().backups()).isEqualTo(backups());
+    }
+
+    @Test
+    void onlyRetainedBackupsAreDamagedAndAnOutdatedVerificationIsRejected() {
+        long deleted = complete();
+        long damaged = complete();
+        long intact = complete();
+        List.of(deleted, damaged, intact).forEach(number -> apply(change().setPublish(number)));
+        apply(change().setDelete(deleted));
+        var result =
+                Verification.newBuilder()
+                        .setVersion(1)
+                        .addDamagedNumbers(deleted)
+                        .addDamagedNumbers(damaged);
+
+        apply(change().setVerify(result));
+
+        assertThat(backups().state().getVerification().getDamagedNumbersList())
+                .containsExactly(damaged);
+        assertThat(backups().complete()).extracting(Backup::getNumber).containsExactly(intact);
+        assertThat(accepts(change().setVerify(result.clearDamagedNumbers()))).isFalse();
     }
 }
