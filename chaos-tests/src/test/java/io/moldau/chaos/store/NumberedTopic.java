@@ -31,10 +31,10 @@ record NumberedTopic(String bootstrap) {
     private static final TopicPartition PARTITION = new TopicPartition(NAME, 0);
     private static final int RECORD_BYTES = 100_000;
 
-    void create(List<Integer> replicas) {
+    void create(int replicas) {
         TopicFixtures.create(
                 bootstrap,
-                new NewTopic(NAME, Map.of(0, replicas))
+                new NewTopic(NAME, 1, (short) replicas)
                         .configs(
                                 Map.of(
                                         "remote.storage.enable",

@@ -7,7 +7,6 @@ import static io.moldau.metadata.decision.StoreDecisions.stale;
 import io.moldau.metadata.StoreClaims;
 import io.moldau.proto.backup.Backup;
 import io.moldau.proto.tiering.MoveChange;
-import io.moldau.proto.tiering.MoveProgress;
 import io.moldau.proto.tiering.StoreMove;
 
 /// Applies the commands of a move to another store; see `store.proto`.
@@ -22,11 +21,7 @@ final class StoreMoveDecisions {
         boolean isOfPause = move.getPaused() && move.getPause() == change.getPause();
         return switch (change.getKindCase()) {
             case BEGIN -> begin(change, claims);
-            case PROGRESS ->
-                    with(
-                            move.toBuilder()
-                                    .setProgress(sum(move.getProgress(), change.getProgress())),
-                            claims);
+            case PROGRESS -> with(move.toBuilder().setProgress(change.getProgress()), claims);
             case PAUSED ->
                     change.getPaused()
                             ? pause(change.getPause(), claims)
@@ -93,12 +88,6 @@ final class StoreMoveDecisions {
                                 .setWritten(claim.get())
                                 .setFirstSequence(claim.get().getSequence()),
                         claims.image());
-    }
-
-    private static MoveProgress.Builder sum(MoveProgress before, MoveProgress added) {
-        return added.toBuilder()
-                .setCopiedObjects(before.getCopiedObjects() + added.getCopiedObjects())
-                .setCopiedBytes(before.getCopiedBytes() + added.getCopiedBytes());
     }
 
     private static StoreMove.Builder ended(StoreMove move) {

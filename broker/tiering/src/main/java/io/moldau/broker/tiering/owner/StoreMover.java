@@ -42,8 +42,8 @@ final class StoreMover {
     private final Activity check;
     private final Activity copying;
     private final Activity reporting;
-    private final AtomicLong unreportedObjects = new AtomicLong();
-    private final AtomicLong unreportedBytes = new AtomicLong();
+    private final AtomicLong copiedObjects = new AtomicLong();
+    private final AtomicLong copiedBytes = new AtomicLong();
     private volatile long checkedId;
     private volatile long previousPassBytes = Long.MAX_VALUE;
     private volatile boolean hasCaughtUp;
@@ -93,7 +93,14 @@ final class StoreMover {
             report(move);
         } else {
             copying.clearFailure();
+            continueFrom(move);
         }
+    }
+
+    /// Takes the counts of the node that has copied so far.
+    private void continueFrom(StoreMove move) {
+        copiedObjects.set(move.getProgress().getCopiedObjects());
+        copiedBytes.set(move.getProgress().getCopiedBytes());
     }
 
     private static MoveChange.Builder change(StoreMove move) {
@@ -108,6 +115,7 @@ final class StoreMover {
                     }
                     previousPassBytes = Long.MAX_VALUE;
                     hasCaughtUp = false;
+                    continueFrom(move);
                     checkedId = move.getId();
                     return CompletableFuture.completedFuture(null);
                 });
@@ -199,8 +207,8 @@ final class StoreMover {
                             || claims.oldestBroker() != context.nodeId()) {
                         throw new RejectedExecutionException("this node no longer copies");
                     }
-                    unreportedObjects.addAndGet(objects);
-                    unreportedBytes.addAndGet(bytes);
+                    copiedObjects.addAndGet(objects);
+                    copiedBytes.addAndGet(bytes);
                 };
         return new StoreCopy(context, store, context.next().store(), slots, buffers, listener)
                 .run();
@@ -210,18 +218,17 @@ final class StoreMover {
         var failure = copying.failure();
         var problem = failure == null ? "" : failure.reason();
         if (!move.getPaused()
-                && (unreportedObjects.get() > 0
+                && (copiedObjects.get() > move.getProgress().getCopiedObjects()
                         || problem.isEmpty() != move.getProgress().getProblem().isEmpty())) {
             reporting.start(
                     () -> context.submit(change(move).setProgress(progress(problem))), () -> {});
         }
     }
 
-    /// Returns what was copied since the last call.
     private MoveProgress progress(String problem) {
         return MoveProgress.newBuilder()
-                .setCopiedObjects(unreportedObjects.getAndSet(0))
-                .setCopiedBytes(unreportedBytes.getAndSet(0))
+                .setCopiedObjects(copiedObjects.get())
+                .setCopiedBytes(copiedBytes.get())
                 .setProblem(problem)
                 .build();
     }
