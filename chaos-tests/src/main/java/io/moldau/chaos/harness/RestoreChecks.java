@@ -1,6 +1,7 @@
 package io.moldau.chaos.harness;
 
 import io.moldau.broker.backup.format.BackupKeys;
+import io.moldau.broker.backup.format.Gaps;
 import io.moldau.chaos.check.RestoreChecker;
 import io.moldau.chaos.check.RestoredState;
 import io.moldau.chaos.report.BackupTotals;
@@ -78,8 +79,16 @@ final class RestoreChecks {
             for (var entry : backups.list()) {
                 if (entry.backup() == null) {
                     problems.add("backup %s: %s".formatted(entry.id(), entry.problem()));
-                } else {
+                } else if (entry.backup().getGapCount() == 0) {
                     complete.add(entry.backup());
+                } else {
+                    // The faults can make a partition unavailable, but lose no object.
+                    entry.backup().getGapsList().stream()
+                            .filter(gap -> !Gaps.isWholePartition(gap))
+                            .forEach(gap ->
+                                    problems.add(
+                                            "backup %s: %s"
+                                                    .formatted(entry.id(), Gaps.describe(gap))));
                 }
             }
         } catch (IOException e) {
