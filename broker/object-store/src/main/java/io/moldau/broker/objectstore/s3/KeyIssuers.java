@@ -105,7 +105,9 @@ final class KeyIssuers implements AutoCloseable {
         var onlyVersion2 =
                 ProfileFile.builder()
                         .type(ProfileFile.Type.CONFIGURATION)
-                        .content("[default]\nec2_metadata_v1_disabled=true\n")
+                        .content(
+                                "[default]\nec2_metadata_v1_disabled=true\nmetadata_service_timeout=%s\n"
+                                        .formatted(Math.ceilDiv(config.timeoutMs(), 1_000)))
                         .build();
         return resolve(
                 () ->
