@@ -135,7 +135,8 @@ class RestorePlanTest {
         var restore = "backup restore --topic aging --as ";
 
         assertRejected(run(restore + "aged"), "would delete restored records", "--expired keep");
-        assertRejected(rehearse("--backup " + id), "would delete restored records", "aging");
+        assertThat(rehearse("--backup " + id).assertSuccess())
+                .contains("Warning: The oldest records of aging");
         run(restore + "kept --expired keep").assertSuccess();
 
         assertThat(NODES.node(1).image().topic("aged")).isNull();
@@ -145,6 +146,15 @@ class RestorePlanTest {
                 .contains("Warning: The oldest records of aged");
         assertThat(rehearse("--expired keep --backup " + id).assertSuccess())
                 .contains("aging gets retention.ms=-1");
+    }
+
+    @Test
+    void clusterWithATopicThatHasExpiredIsRestoredOnlyWithAChoice() throws Exception {
+        run("topics create expired -p 1 -c retention.ms=10h").assertSuccess();
+        produce("expired", 0, System.currentTimeMillis() - 11 * HOUR_MS);
+        var id = backUp("expired");
+
+        assertRejected(rehearse("--backup " + id), "would delete restored records", "expired");
     }
 
     @Test

@@ -1,5 +1,6 @@
 package io.moldau.broker.backup.restore;
 
+import io.moldau.broker.backup.format.BackupException;
 import io.moldau.broker.backup.restore.PartSummary.Event;
 import io.moldau.broker.backup.restore.PartSummary.Kind;
 import io.moldau.broker.backup.restore.TransactionSplit.Marker;
@@ -173,6 +174,21 @@ final class LogSpan {
     /// Returns the timestamp of the first batch with records, or -1 if there is none.
     long firstTimeMs() throws IOException {
         return isFirstTimeRecorded() ? log.getFirstTimestampMs() : first().timeMs();
+    }
+
+    /// Returns the largest timestamp. For a piece without a recorded one, that is the time of the
+    /// backup. Reads nothing.
+    long lastTimeMs() throws BackupException {
+        long lastMs = log.hasTier() ? log.getTier().getMaxTimestampMs() : -1;
+        for (var piece : objects.pieces()) {
+            lastMs =
+                    Math.max(
+                            lastMs,
+                            piece.maxTimestampMs() == LogObjects.UNKNOWN_TIME
+                                    ? backupBegunMs
+                                    : piece.maxTimestampMs());
+        }
+        return lastMs;
     }
 
     private First first() throws IOException {

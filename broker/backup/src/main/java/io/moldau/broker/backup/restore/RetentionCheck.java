@@ -12,6 +12,9 @@ import org.apache.kafka.common.config.TopicConfig;
 
 /// Finds the topics whose retention would delete records soon after their restore, and applies the
 /// operator's choice. A limit that the request itself sets counts as the choice to delete.
+///
+/// Nearly every cluster has a topic whose oldest records are about to expire, and its restore may
+/// be unattended. That restore therefore needs a choice only for a topic that would become empty.
 final class RetentionCheck {
     private static final int TOPICS_SHOWN = 5;
 
@@ -45,6 +48,7 @@ final class RetentionCheck {
         }
         var configs = topic.configs();
         long oldestMs = Long.MAX_VALUE;
+        long newestMs = Long.MIN_VALUE;
         long largestBytes = 0;
         for (int i = 0; i < topic.logs().size(); i++) {
             var span = topic.content().spans().get(i);
@@ -58,6 +62,7 @@ final class RetentionCheck {
                                     ? partition.getTier().getOldest().getMaxTimestampMs()
                                     : span.firstTimeMs();
                     oldestMs = timeMs < 0 ? oldestMs : Math.min(oldestMs, timeMs);
+                    newestMs = Math.max(newestMs, span.lastTimeMs());
                 }
             }
         }
@@ -67,6 +72,7 @@ final class RetentionCheck {
                     name,
                     TopicConfig.RETENTION_MS_CONFIG,
                     configs,
+                    newestMs <= horizonMs - MARGIN_MS - config.retentionMs(),
                     "The oldest records of %s are %s old, so its retention.ms of %s deletes them %s."
                             .formatted(
                                     name,
@@ -81,6 +87,7 @@ final class RetentionCheck {
                     name,
                     TopicConfig.RETENTION_BYTES_CONFIG,
                     configs,
+                    false,
                     "A partition of %s has %s, so its retention.bytes of %s deletes the oldest records."
                             .formatted(
                                     name,
@@ -89,7 +96,12 @@ final class RetentionCheck {
         }
     }
 
-    private void decide(String name, String setting, Map<String, String> configs, String effect) {
+    private void decide(
+            String name,
+            String setting,
+            Map<String, String> configs,
+            boolean deletesAll,
+            String effect) {
         var choice = request.choices().expired();
         if (choice == ExpiredRecords.EXPIRED_KEEP) {
             configs.put(setting, "-1");
@@ -97,7 +109,8 @@ final class RetentionCheck {
                     "%s gets %s=-1, which keeps its restored records. It grows without that limit until you set one with 'moldau configs set topic %s %s=VALUE'."
                             .formatted(name, setting, name, setting));
         } else if (choice == ExpiredRecords.EXPIRED_DELETE
-                || request.configs().containsKey(setting)) {
+                || request.configs().containsKey(setting)
+                || (request.isWholeCluster() && !deletesAll)) {
             warnings.add(effect + " To keep them, restore with --expired keep.");
         } else {
             objections.add(effect);
