@@ -118,6 +118,11 @@ public record Backups(PSortedMap<Long, Backup> byNumber, BackupState state) {
                 || byNumber.values().stream().anyMatch(backup -> backup.containsPins(generation));
     }
 
+    /// Returns how many backups have objects of the tiered topic with this generation.
+    public long countPinning(long generation) {
+        return byNumber.values().stream().filter(backup -> backup.containsPins(generation)).count();
+    }
+
     /// Returns true if a backup needs any of the log's tiered records from `start` up to `end`.
     public boolean pins(TieredLog log, long start, long end) {
         int partition = log.getPartition();
@@ -139,9 +144,8 @@ public record Backups(PSortedMap<Long, Backup> byNumber, BackupState state) {
                 Stream.concat(
                         Stream.ofNullable(restore()).map(Restore::getSource),
                         state.getInheritancesList().stream().map(Inheritance::getSource));
-        return sources.anyMatch(
-                source ->
-                        source.getClusterId().equals(backup.getClusterId())
-                                && source.getNumber() == backup.getNumber());
+        return sources.anyMatch(source ->
+                source.getClusterId().equals(backup.getClusterId())
+                        && source.getNumber() == backup.getNumber());
     }
 }

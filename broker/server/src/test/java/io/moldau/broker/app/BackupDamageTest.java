@@ -255,6 +255,28 @@ class BackupDamageTest {
     }
 
     @Test
+    void deletedTopicKeepsOnlyTheObjectsThatABackupHas() throws Exception {
+        start(1);
+        createTiered("archive");
+        var first = create();
+        clients.produce("archive", 35, 45);
+        clients.awaitLocalStart("archive", 40);
+        var second = create();
+        clients.produce("archive", 45, 55);
+        clients.awaitLocalStart("archive", 50);
+        var segments = objects(".segment");
+
+        run("topics delete archive").assertSuccess();
+        until(() -> objects(".segment").equals(segments.subList(0, 4)));
+        run("backup delete " + second).assertSuccess();
+
+        until(() -> objects(".segment").equals(segments.subList(0, 3)));
+        verify(first).assertSuccess();
+        run("backup delete " + first).assertSuccess();
+        until(() -> objects(".segment").isEmpty());
+    }
+
+    @Test
     void restoredTopicIsBackedUpWhileItsObjectsAreCopied() throws Exception {
         start(1);
         var segments = createTiered("archive");
