@@ -78,10 +78,15 @@ public record StoreClaims(ClusterImage image) {
     /// Returns the live broker that has been registered longest, or -1. It has the first turn to
     /// write a claim, because a node that has just started may have been given another store.
     public int oldestBroker() {
+        return oldestBrokers(1).stream().findFirst().orElse(-1);
+    }
+
+    public List<Integer> oldestBrokers(int count) {
         return liveBrokers().stream()
-                .min(Comparator.comparingLong(NodeImage::nodeEpoch))
+                .sorted(Comparator.comparingLong(NodeImage::nodeEpoch))
+                .limit(count)
                 .map(NodeImage::id)
-                .orElse(-1);
+                .toList();
     }
 
     /// Returns the live brokers that are not ready in the current pause of a move.

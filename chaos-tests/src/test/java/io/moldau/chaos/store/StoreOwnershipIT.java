@@ -225,7 +225,9 @@ class StoreOwnershipIT {
             original.stop();
         }
 
+        // After the second start, its leader epoch is above those of the original's uploads.
         clone.start();
+        restart(clone, Map.of());
         await().atMost(TIMEOUT)
                 .until(() ->
                         run("cluster health", clone.bootstrap()).text().contains("remote take-over")

@@ -4,6 +4,7 @@ import static io.moldau.broker.app.TieredClients.until;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.cli.CommandResult;
+import io.moldau.metadata.FeatureLevel;
 import io.moldau.testing.Tier;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -109,6 +110,11 @@ class StoreOwnershipTest {
 
         assertThat(run("remote move").text()).contains("nothing to move");
         DataFixture.remove(store);
+        assertThat(
+                        run("backup restore --topic orders --as x --dry-run --from "
+                                        + store.toUri())
+                                .text())
+                .contains("does not exist");
         clients.produce("orders", 25, 45);
         clients.awaitLocalStart("orders", 40);
         stop();
@@ -248,5 +254,53 @@ class StoreOwnershipTest {
         assertRecords("orders", 45);
         Files.move(directory.resolve("lost"), lost);
         clients.awaitLocalStart("orders", 40);
+    }
+
+    @Test
+    @Tag(Tier.FULL)
+    void incompleteBackupCountsAsLostInAnEmptyStore() throws Exception {
+        Files.delete(segments(store).getFirst());
+        assertThat(run("backup create").status()).isOne();
+        stop();
+        start(directory.resolve("empty"));
+
+        assertThat(run("remote take-over --dry-run").assertSuccess()).contains("lacks 1 backup");
+    }
+
+    @Test
+    @Tag(Tier.FULL)
+    void moveFailsIfAnotherBrokerCannotUseTheTarget() throws Exception {
+        var target = Files.createDirectory(directory.resolve("target"));
+        var shared = TieredClients.settings(store);
+        try (var nodes = new InProcessNodes()) {
+            nodes.startAll(
+                    2,
+                    id -> {
+                        var settings = new HashMap<>(shared);
+                        settings.put("node.id", Integer.toString(id));
+                        settings.put(
+                                "remote.storage.next.url",
+                                (id == 1 ? target : directory.resolve("absent"))
+                                        .toUri()
+                                        .toString());
+                        settings.putAll(nodes.joinSettings(id, 2));
+                        return DataFixture.settings(settings, directory.resolve("data" + id));
+                    });
+            try (var other = TieredClients.of(nodes.node(1))) {
+                until(() ->
+                        nodes.node(1).image().supports(FeatureLevel.STORE_CLAIMS)
+                                && other.admin().describeCluster().nodes().get().size() == 2);
+                other.create("orders", List.of(1, 2));
+                other.produce("orders", 0, 15);
+                other.awaitLocalStart("orders", 10);
+
+                var result = CommandResult.of("remote move -b " + other.bootstrap());
+
+                assertThat(result.status()).isOne();
+                assertThat(result.text()).contains("absent does not exist");
+                other.produce("orders", 15, 25);
+                other.awaitLocalStart("orders", 20);
+            }
+        }
     }
 }

@@ -187,7 +187,7 @@ class TieredOperationsTest {
         var recovery = CommandResult.of("recover --yes --data " + directory.resolve("data"));
         recovery.assertSuccess();
         assertThat(recovery.text())
-                .contains("1 tiered topic(s)", "store: orders", "moldau remote list");
+                .contains("1 tiered topic(s)", "store: orders", "moldau remote strays");
         var settings = TieredClients.settings(directory.resolve("store"));
         Files.move(directory.resolve("store"), directory.resolve("unmounted"));
 

@@ -3,6 +3,7 @@ package io.moldau.metadata.backup.command;
 import static io.moldau.metadata.decision.Decision.rejected;
 
 import io.moldau.metadata.ClusterImage;
+import io.moldau.metadata.FeatureLevel;
 import io.moldau.metadata.ImageEdit;
 import io.moldau.metadata.backup.Backups;
 import io.moldau.metadata.decision.Decision;
@@ -62,7 +63,18 @@ public final class BackupDecisions {
         if (backups.isRestoringCluster()) {
             return invalid("The cluster is being restored. Wait until that has ended.", image);
         }
-        if (backups.byNumber().size() >= Backups.BACKUPS_MAX) {
+        // Deleted backups stay in the list during a move, and while the store is contested.
+        boolean omitsDeleted = image.supports(FeatureLevel.STORE_CLAIMS);
+        if (omitsDeleted
+                && backups.byNumber().size() - backups.published().size() >= Backups.BACKUPS_MAX) {
+            return rejected(
+                    image,
+                    Errors.POLICY_VIOLATION,
+                    "%s deleted backups are still in the store, which is the limit. See 'moldau remote status' and 'moldau cluster health'."
+                            .formatted(Backups.BACKUPS_MAX));
+        }
+        if ((omitsDeleted ? backups.published().size() : backups.byNumber().size())
+                >= Backups.BACKUPS_MAX) {
             return rejected(
                     image,
                     Errors.POLICY_VIOLATION,

@@ -4,6 +4,7 @@ import static io.moldau.metadata.Images.id;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.metadata.FeatureLevel;
+import io.moldau.metadata.ImageEdit;
 import io.moldau.metadata.Images;
 import io.moldau.metadata.MetadataCommand;
 import io.moldau.metadata.Outcome;
@@ -276,5 +277,20 @@ class BackupDecisionsTest {
                 .containsExactly(damaged);
         assertThat(backups().complete()).extracting(Backup::getNumber).containsExactly(intact);
         assertThat(accepts(change().setVerify(result.clearDamagedNumbers()))).isFalse();
+    }
+
+    @Test
+    void backupsThatAwaitTheirDeletionDoNotCountTowardsTheLimit() {
+        var full = backups();
+        for (int number = 1; number <= Backups.BACKUPS_MAX; number++) {
+            full = full.with(Backup.newBuilder().setNumber(number).build());
+        }
+        state.restoreImage(new ImageEdit(state.image()).backups(full).build());
+        var request = change().setRequest(BackupRequest.newBuilder().setId(REQUEST));
+        assertThat(accepts(request)).isFalse();
+
+        apply(change().setDelete(1));
+
+        assertThat(accepts(request)).isTrue();
     }
 }

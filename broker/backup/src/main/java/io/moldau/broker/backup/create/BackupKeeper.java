@@ -85,6 +85,7 @@ public final class BackupKeeper {
                 }
             }
             publish(backups);
+            expire(backups);
             if (!context.access().mayDelete()) {
                 return;
             }
@@ -173,7 +174,8 @@ public final class BackupKeeper {
         return backups.byNumber().values().stream().filter(backup -> backup.getState() == state);
     }
 
-    private void delete(Backups backups) {
+    /// Changes only the metadata, so that backups continue while nothing may be deleted.
+    private void expire(Backups backups) {
         if (!deletion.isReady()) {
             return;
         }
@@ -190,6 +192,11 @@ public final class BackupKeeper {
                             context.submit(
                                     BackupChange.newBuilder().setDelete(expired.get().getNumber())),
                     () -> {});
+        }
+    }
+
+    private void delete(Backups backups) {
+        if (!deletion.isReady()) {
             return;
         }
         if (hasAbandonedAttempts(backups.state())) {

@@ -15,7 +15,6 @@ import software.amazon.awssdk.auth.credentials.AwsCredentialsProvider;
 import software.amazon.awssdk.auth.credentials.AwsSessionCredentials;
 import software.amazon.awssdk.auth.credentials.ContainerCredentialsProvider;
 import software.amazon.awssdk.auth.credentials.InstanceProfileCredentialsProvider;
-import software.amazon.awssdk.auth.credentials.ProcessCredentialsProvider;
 import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
 import software.amazon.awssdk.awscore.exception.AwsServiceException;
 import software.amazon.awssdk.core.SdkSystemSetting;
@@ -79,14 +78,8 @@ final class KeyIssuers implements AutoCloseable {
                                 .credentials());
     }
 
-    @SuppressWarnings(
-            "deprecation") // Only this form leaves the quoting to the shell, as the AWS CLI's users
-    // expect.
     AwsCredentials run(String command, String origin) throws CredentialsException {
-        return resolve(
-                () -> ProcessCredentialsProvider.builder().command(command).build(),
-                origin,
-                "Run the command as the node's user, and check its exit status and output");
+        return CredentialProcess.run(command, origin, calls);
     }
 
     AwsCredentials askContainer(String origin) throws CredentialsException {

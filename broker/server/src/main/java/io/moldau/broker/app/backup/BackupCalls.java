@@ -235,7 +235,9 @@ public record BackupCalls(
         }
         String url;
         try {
-            url = OtherStores.relative(request.getUrl(), config());
+            url =
+                    OtherStores.relative(
+                            request.getUrl(), config(), stores != null && stores.usesNext());
         } catch (IllegalArgumentException invalid) {
             return rejected("The URL of --from is invalid: %s.".formatted(invalid.getMessage()));
         }

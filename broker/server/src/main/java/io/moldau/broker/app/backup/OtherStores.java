@@ -34,19 +34,23 @@ public final class OtherStores implements AutoCloseable {
     ///
     /// @throws IllegalArgumentException if it is invalid
     static String relative(String url, BrokerConfig config) {
+        return relative(url, config, false);
+    }
+
+    /// @param usesNext true if the node has moved to `remote.storage.next.url`
+    static String relative(String url, BrokerConfig config, boolean usesNext) {
         if (url.isEmpty()) {
             return "";
         }
         var parsed = StoreUrl.parse(url.strip(), StoreRole.SOURCE);
         boolean isOwn =
-                ObjectStoreSetup.storeConfig(config)
+                (usesNext
+                                ? ObjectStoreSetup.nextStoreConfig(config)
+                                : ObjectStoreSetup.storeConfig(config))
                         .filter(own -> own.url().equals(parsed))
-                        .filter(
-                                own ->
-                                        own.location()
-                                                .equals(
-                                                        ObjectStoreSetup.storeAt(url, config)
-                                                                .location()))
+                        .filter(own ->
+                                own.location()
+                                        .equals(ObjectStoreSetup.storeAt(url, config).location()))
                         .isPresent();
         return isOwn ? "" : parsed.toString();
     }

@@ -12,17 +12,20 @@ import java.util.concurrent.CompletableFuture;
 /// Writes and deletes claims. Each name is committed before its object is written, so that a node
 /// with current metadata knows every claim of its own cluster. Thread-safe.
 record ClaimWriter(OwnerContext context) {
-    /// Writes the next claim to a store that has the written one. The one before stays, for the
-    /// nodes whose metadata is older.
+    /// Writes the next claim to a store that has the written one. That one stays, for the nodes
+    /// whose metadata is older. The earlier ones are deleted first, which makes room in a file
+    /// system that is full.
     CompletableFuture<?> advance(Finding finding) {
         long written = finding.claim().getSequence();
         var proposal =
                 ProposeClaim.newBuilder()
                         .setClaim(claimAfter(context.claims().lastSequence()))
                         .setWrittenSequence(written);
-        return write(proposal, finding.store())
+        var deletion = deleteBelow(written, finding);
+        return deletion.handle((_, _) -> proposal)
+                .thenCompose(each -> write(each, finding.store()))
                 .thenCompose(claim -> confirm(claim, written))
-                .thenCompose(_ -> deleteBelow(written, finding));
+                .thenCompose(_ -> deletion);
     }
 
     /// Writes a claim that makes all listed ones obsolete, and deletes those and the objection.

@@ -64,7 +64,7 @@ final class StoreComparison {
 
     private void compareBackups(NavigableSet<Long> manifests) {
         var takeover = survey.getTakeoverBuilder();
-        image.backups().complete().stream()
+        image.backups().published().stream()
                 .map(Backup::getNumber)
                 .filter(number -> !manifests.contains(number))
                 .forEach(takeover::addLostBackups);

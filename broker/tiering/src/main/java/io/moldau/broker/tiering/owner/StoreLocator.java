@@ -82,7 +82,7 @@ final class StoreLocator {
     private static boolean hasEarlierObjects(
             ObjectStore store, ClusterImage image, Set<Long> manifests) throws IOException {
         var marker = image.tieredLogs().state().getMarker();
-        var backups = image.backups().complete();
+        var backups = image.backups().published();
         return marker.isEmpty()
                 ? backups.isEmpty()
                         || backups.stream().anyMatch(each -> manifests.contains(each.getNumber()))

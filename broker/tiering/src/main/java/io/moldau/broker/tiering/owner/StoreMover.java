@@ -1,5 +1,6 @@
 package io.moldau.broker.tiering.owner;
 
+import io.moldau.broker.objectstore.StoreException;
 import io.moldau.broker.objectstore.StoreProbe;
 import io.moldau.broker.replica.ReplicationThrottle;
 import io.moldau.broker.tiering.Activity;
@@ -27,8 +28,9 @@ import org.slf4j.LoggerFactory;
 final class StoreMover {
     private static final Logger LOGGER = LoggerFactory.getLogger(StoreMover.class);
 
-    /// A pause ends after this time if a broker has not ended its writes.
-    private static final long READY_TIMEOUT_MS = 120_000;
+    /// The move fails after this time if a broker has not reached the target, or has not ended its
+    /// writes in the pause.
+    private static final long TIMEOUT_MS = 120_000;
 
     /// The copy leaves some of the threads for retention.
     private static final int COPIES = 3;
@@ -80,16 +82,23 @@ final class StoreMover {
             copying.clearFailure();
             return;
         }
+        var awaited = claims.awaitedBrokers();
+        if (!awaited.isEmpty() && context.nowMs() - unpausedAtMs > TIMEOUT_MS) {
+            var reason =
+                    "The nodes %s have not reached the target, or have not ended their uploads. See 'moldau cluster health'."
+                            .formatted(awaited);
+            reporting.start(() -> context.submit(change(move).setFail(reason)), () -> {});
+        }
         if (checkedId != move.getId()) {
             check.start(() -> check(move), () -> {});
             return;
         }
-        if (claims.awaitedBrokers().contains(context.nodeId()) && store.isIdle()) {
+        if (awaited.contains(context.nodeId()) && store.isIdle()) {
             long epoch = claims.image().node(context.nodeId()).nodeEpoch();
             check.start(() -> context.submit(change(move).setReadyNodeEpoch(epoch)), () -> {});
         }
         if (claims.oldestBroker() == context.nodeId()) {
-            copy(move, claims.awaitedBrokers());
+            copy(move, awaited);
             report(move);
         } else {
             copying.clearFailure();
@@ -108,7 +117,16 @@ final class StoreMover {
     }
 
     private CompletableFuture<?> check(StoreMove move) {
-        return context.call(() -> obstacle(move.getId()))
+        return context.call(
+                        () -> {
+                            try {
+                                return obstacle(move.getId());
+                            } catch (StoreException e) {
+                                return Optional.of(
+                                        "Node %s cannot use both stores: %s."
+                                                .formatted(context.nodeId(), e.getMessage()));
+                            }
+                        })
                 .thenCompose(obstacle -> {
                     if (obstacle.isPresent()) {
                         return context.submit(change(move).setFail(obstacle.get()));
@@ -154,11 +172,6 @@ final class StoreMover {
             copying.start(() -> hasCaughtUp ? pause(move) : catchUp(move), () -> {});
         } else if (awaited.isEmpty()) {
             copying.start(() -> resumeOnFailure(move, complete(move)), () -> {});
-        } else if (context.nowMs() - unpausedAtMs > READY_TIMEOUT_MS) {
-            var reason =
-                    "The nodes %s have not reached the target, or have not ended their uploads. See 'moldau cluster health'."
-                            .formatted(awaited);
-            copying.start(() -> context.submit(change(move).setFail(reason)), () -> {});
         }
     }
 

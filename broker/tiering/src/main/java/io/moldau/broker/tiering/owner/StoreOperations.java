@@ -64,6 +64,11 @@ public final class StoreOperations {
         return reply.thenApply(result -> result.setStatus(status()).build());
     }
 
+    /// Returns true if a move has led this node to `remote.storage.next.url`.
+    public boolean usesNext() {
+        return locator.current().equals(context.next());
+    }
+
     private StoreStatus status() {
         var claims = context.claims();
         var problem = ownership.problem();
@@ -73,7 +78,7 @@ public final class StoreOperations {
                         .setNodeId(context.nodeId())
                         .setUrl(locator.current().url())
                         .setNextUrl(context.next() == null ? "" : context.next().url())
-                        .setUsesNext(locator.current().equals(context.next()))
+                        .setUsesNext(usesNext())
                         .setPeriodMs(context.periodMs())
                         .setMetadata(claims.state().toBuilder().clearProposed())
                         .addAllAwaitedNodes(claims.awaitedBrokers());

@@ -20,7 +20,10 @@ import org.slf4j.LoggerFactory;
 public final class StoreOwner implements StoreAccess {
     private static final Logger LOGGER = LoggerFactory.getLogger(StoreOwner.class);
 
-    /// The oldest broker lists the claims in each period, and the others in every so many.
+    /// So many brokers list the claims in each period, because one may not reach the store.
+    private static final int WATCHERS = 2;
+
+    /// The others list them in every so many periods.
     private static final int IDLE_PERIODS = 6;
 
     private final OwnerContext context;
@@ -84,7 +87,9 @@ public final class StoreOwner implements StoreAccess {
 
     private boolean isListingDue(StoreClaims claims) {
         var finding = judged;
-        boolean watches = claims.oldestBroker() == context.nodeId() || ownership.problem() != null;
+        boolean watches =
+                claims.oldestBrokers(WATCHERS).contains(context.nodeId())
+                        || ownership.problem() != null;
         return finding == null
                 || finding.expectedSequence() != claims.writtenSequence()
                 || context.nowMs() - finding.listedAtMs()
@@ -107,6 +112,9 @@ public final class StoreOwner implements StoreAccess {
     private CompletableFuture<?> onListed(Finding finding) {
         var claims = context.claims();
         judged = finding;
+        if (!finding.isOwn() && finding.expectedSequence() != claims.writtenSequence()) {
+            return done(); // This node's metadata was outdated. It lists again.
+        }
         if (claims.state().getRecovered() && (finding.isOwn() || finding.hasUnknown(claims))) {
             // The lost quorum's claims look foreign, and the recovery adopts its objects.
             ownership.clearProblem();
