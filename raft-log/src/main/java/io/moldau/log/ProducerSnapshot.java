@@ -53,12 +53,11 @@ public final class ProducerSnapshot {
     /// unknown version.
     public static Optional<List<ProducerView>> openTransactions(ByteBuffer content) {
         return decode(content)
-                .map(
-                        entries ->
-                                entries.stream()
-                                        .filter(entry -> entry.currentTxnFirstOffset >= 0)
-                                        .map(ProducerEntry::view)
-                                        .toList());
+                .map(entries ->
+                        entries.stream()
+                                .filter(entry -> entry.currentTxnFirstOffset >= 0)
+                                .map(ProducerEntry::view)
+                                .toList());
     }
 
     static ByteBuffer encode(Collection<ProducerEntry> entries) {

@@ -201,14 +201,11 @@ class ReleasedDataIT {
                     .extracting(ConsumerRecord::value)
                     .containsExactlyInAnyOrder("a", "b");
             assertThat(setting(admin, "first", "max.message.bytes")).isEqualTo("2000000");
-            await().untilAsserted(
-                            () ->
-                                    assertThat(offsets(admin, "readers"))
-                                            .hasEntrySatisfying(
-                                                    first,
-                                                    committed ->
-                                                            assertThat(committed.offset())
-                                                                    .isEqualTo(1)));
+            await().untilAsserted(() ->
+                    assertThat(offsets(admin, "readers"))
+                            .hasEntrySatisfying(
+                                    first,
+                                    committed -> assertThat(committed.offset()).isEqualTo(1)));
             assertThat(
                             CliInvocation.run(
                                             "balance",
@@ -349,17 +346,16 @@ class ReleasedDataIT {
             consumer.subscribe(List.of("jobs"));
             await().pollInSameThread()
                     .atMost(Duration.ofSeconds(30))
-                    .until(
-                            () -> {
-                                for (var record : consumer.poll(Duration.ofMillis(100))) {
-                                    deliveries.add(
-                                            "%s: delivery %s"
-                                                    .formatted(
-                                                            record.offset(),
-                                                            record.deliveryCount().orElseThrow()));
-                                }
-                                return deliveries.size() >= 2;
-                            });
+                    .until(() -> {
+                        for (var record : consumer.poll(Duration.ofMillis(100))) {
+                            deliveries.add(
+                                    "%s: delivery %s"
+                                            .formatted(
+                                                    record.offset(),
+                                                    record.deliveryCount().orElseThrow()));
+                        }
+                        return deliveries.size() >= 2;
+                    });
         }
         return deliveries;
     }
@@ -369,10 +365,9 @@ class ReleasedDataIT {
         assertThat(readers.type()).isEqualTo(GroupType.CONSUMER);
         assertThat(readers.members())
                 .singleElement()
-                .satisfies(
-                        member ->
-                                assertThat(member.assignment().topicPartitions())
-                                        .containsOnly(PAYMENTS_0, PAYMENTS_1));
+                .satisfies(member ->
+                        assertThat(member.assignment().topicPartitions())
+                                .containsOnly(PAYMENTS_0, PAYMENTS_1));
         assertThat(offsets(admin, "readers"))
                 .containsExactly(Map.entry(PAYMENTS_0, new OffsetAndMetadata(1, "one")));
         var large = admin.describeClassicGroups(List.of("large")).all().get().get("large");
@@ -446,13 +441,10 @@ class ReleasedDataIT {
 
     private static List<String> ordersOfEveryCodec() {
         return Stream.of("none", "gzip", "snappy", "lz4", "zstd")
-                .flatMap(
-                        codec ->
-                                IntStream.rangeClosed(1, 4)
-                                        .mapToObj(
-                                                i ->
-                                                        "%s-%s=value %s in %s"
-                                                                .formatted(codec, i, i, codec)))
+                .flatMap(codec ->
+                        IntStream.rangeClosed(1, 4)
+                                .mapToObj(
+                                        i -> "%s-%s=value %s in %s".formatted(codec, i, i, codec)))
                 .toList();
     }
 

@@ -99,13 +99,12 @@ public final class TrashDecisions {
     private static List<ShareGroupImage> sharePartitions(Uuid topicId, ClusterImage image) {
         return image.shareGroups().groups().values().stream()
                 .filter(group -> group.topics().containsKey(topicId))
-                .map(
-                        group ->
-                                new ShareGroupImage(
-                                        group.groupId(),
-                                        0,
-                                        HashTreePMap.empty(),
-                                        HashTreePMap.singleton(topicId, group.partitions(topicId))))
+                .map(group ->
+                        new ShareGroupImage(
+                                group.groupId(),
+                                0,
+                                HashTreePMap.empty(),
+                                HashTreePMap.singleton(topicId, group.partitions(topicId))))
                 .sorted(Comparator.comparing(ShareGroupImage::groupId))
                 .toList();
     }
@@ -219,18 +218,16 @@ public final class TrashDecisions {
             TrashedTopic trashed, ClusterImage image, ImageEdit edit) {
         trashed.decidedTransactions().forEach(edit::put);
         trashed.openTransactions()
-                .forEach(
-                        (producer, partitions) -> {
-                            var current = image.transactions().byProducerId(producer.producerId());
-                            if (current != null
-                                    && current.open() != null
-                                    && current.producer().equals(producer)) {
-                                edit.put(
-                                        current.with(
-                                                current.open().with(partitions),
-                                                current.changedAtMs()));
-                            }
-                        });
+                .forEach((producer, partitions) -> {
+                    var current = image.transactions().byProducerId(producer.producerId());
+                    if (current != null
+                            && current.open() != null
+                            && current.producer().equals(producer)) {
+                        edit.put(
+                                current.with(
+                                        current.open().with(partitions), current.changedAtMs()));
+                    }
+                });
     }
 
     /// Removes a node that may have lost records from the ISR and ELR of the topics in the trash.

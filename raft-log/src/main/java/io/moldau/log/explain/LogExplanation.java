@@ -48,11 +48,9 @@ public final class LogExplanation {
         this.expiredCount =
                 retention.countExpired(
                         log.segments().stream()
-                                .map(
-                                        segment ->
-                                                new RetentionPolicy.Candidate(
-                                                        segment.sizeBytes(),
-                                                        segment.retainedFromMs()))
+                                .map(segment ->
+                                        new RetentionPolicy.Candidate(
+                                                segment.sizeBytes(), segment.retainedFromMs()))
                                 .toList(),
                         nowMs);
     }

@@ -102,10 +102,8 @@ final class HealthCommand extends AdminCommand {
         // Without a controller, the node would wait for one.
         var backups =
                 result.problems().stream()
-                                .anyMatch(
-                                        problem ->
-                                                problem.kind()
-                                                        .equals(ProblemKind.NO_CONTROLLER.id()))
+                                .anyMatch(problem ->
+                                        problem.kind().equals(ProblemKind.NO_CONTROLLER.id()))
                         ? Optional.<BackupListing>empty()
                         : BackupClient.findState(client(), BACKUPS_TIMEOUT_MS);
         var backupAgeMs =

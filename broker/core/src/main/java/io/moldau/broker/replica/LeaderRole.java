@@ -319,13 +319,9 @@ final class LeaderRole implements ReplicaRole {
         var _ =
                 context.peers()
                         .alterPartition(command)
-                        .whenComplete(
-                                (outcome, failure) ->
-                                        context.shard()
-                                                .offer(
-                                                        () ->
-                                                                onProposalResult(
-                                                                        id, outcome, failure)));
+                        .whenComplete((outcome, failure) ->
+                                context.shard()
+                                        .offer(() -> onProposalResult(id, outcome, failure)));
     }
 
     /// Handles the result of an ISR proposal. For an accepted proposal, the updated metadata
@@ -522,10 +518,8 @@ final class LeaderRole implements ReplicaRole {
     @Override
     public void stop() {
         ended = true;
-        followers.forEach(
-                follower ->
-                        follower.reject(
-                                Errors.NOT_LEADER_OR_FOLLOWER, owner.view().image().leaderEpoch()));
+        followers.forEach(follower ->
+                follower.reject(Errors.NOT_LEADER_OR_FOLLOWER, owner.view().image().leaderEpoch()));
         followers.clear();
     }
 }

@@ -348,11 +348,10 @@ public final class ReplicaLogHandle {
                     try {
                         task.load();
                     } finally {
-                        shard.offer(
-                                () -> {
-                                    task.complete();
-                                    onLoaded.run();
-                                });
+                        shard.offer(() -> {
+                            task.complete();
+                            onLoaded.run();
+                        });
                     }
                 };
         try {

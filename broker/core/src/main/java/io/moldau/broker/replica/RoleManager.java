@@ -266,15 +266,14 @@ final class RoleManager implements RoleOwner {
         if (isRoleDeferred) {
             return;
         }
-        logHandle.runGuarded(
-                () -> {
-                    if (!(role instanceof ReplicaRole.Offline)) {
-                        role.tick();
-                    } else if (view.image().leader() != PartitionImage.NO_LEADER) {
-                        applyMetadata();
-                    }
-                    failureHandler.tick(role);
-                });
+        logHandle.runGuarded(() -> {
+            if (!(role instanceof ReplicaRole.Offline)) {
+                role.tick();
+            } else if (view.image().leader() != PartitionImage.NO_LEADER) {
+                applyMetadata();
+            }
+            failureHandler.tick(role);
+        });
     }
 
     @Override

@@ -34,16 +34,12 @@ class SettingsDocumentTest {
         assertThat(
                         Stream.concat(
                                 SettingTable.broker().stream()
-                                        .filter(
-                                                setting ->
-                                                        !ObjectStoreSettings.OTHER_STORES.contains(
-                                                                setting))
+                                        .filter(setting ->
+                                                !ObjectStoreSettings.OTHER_STORES.contains(setting))
                                         .map(Setting::name),
                                 SettingTable.topic().stream().map(TopicSetting::name)))
-                .allSatisfy(
-                        name ->
-                                assertThat(rows)
-                                        .anyMatch(row -> row.startsWith("| `" + name + "` |")));
+                .allSatisfy(name ->
+                        assertThat(rows).anyMatch(row -> row.startsWith("| `" + name + "` |")));
     }
 
     @Test
@@ -54,9 +50,8 @@ class SettingsDocumentTest {
                         SettingTable.topic().stream().map(TopicSetting::setting));
 
         assertThat(all)
-                .allMatch(
-                        setting ->
-                                setting.documentation().endsWith(".")
-                                        && !setting.documentation().contains("|"));
+                .allMatch(setting ->
+                        setting.documentation().endsWith(".")
+                                && !setting.documentation().contains("|"));
     }
 }

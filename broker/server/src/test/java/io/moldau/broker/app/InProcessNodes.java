@@ -133,13 +133,12 @@ public final class InProcessNodes implements AutoCloseable {
     public boolean areReady(int count) {
         return IntStream.rangeClosed(1, count)
                 .mapToObj(number -> node(number).image())
-                .allMatch(
-                        image ->
-                                image.featureLevel() == FeatureLevel.NEWEST
-                                        && image.nodes().values().stream()
-                                                        .filter(NodeImage::eligible)
-                                                        .count()
-                                                == count);
+                .allMatch(image ->
+                        image.featureLevel() == FeatureLevel.NEWEST
+                                && image.nodes().values().stream()
+                                                .filter(NodeImage::eligible)
+                                                .count()
+                                        == count);
     }
 
     /// Returns the offset that is added to the wall clock of all nodes, for a test to change.

@@ -152,19 +152,17 @@ class SecretNamesTest {
             consumer.enforceRebalance("the metadata of secret-deleted has changed");
             await().atMost(TIMEOUT)
                     .pollInSameThread()
-                    .untilAsserted(
-                            () -> {
-                                consumer.poll(POLL);
-                                assertThat(get(root, "/groups/known-group/rebalances"))
-                                        .contains("secret-deleted");
-                            });
+                    .untilAsserted(() -> {
+                        consumer.poll(POLL);
+                        assertThat(get(root, "/groups/known-group/rebalances"))
+                                .contains("secret-deleted");
+                    });
             consumer.commitSync();
         }
         await().atMost(TIMEOUT)
-                .untilAsserted(
-                        () ->
-                                assertThat(get(root, "/groups/known-group/offset-history"))
-                                        .contains(TOPIC, "known-topic"));
+                .untilAsserted(() ->
+                        assertThat(get(root, "/groups/known-group/offset-history"))
+                                .contains(TOPIC, "known-topic"));
     }
 
     private static void rejectRecordsWithoutDeadLetterTopic() throws Exception {
@@ -187,19 +185,14 @@ class SecretNamesTest {
             consumer.subscribe(List.of(TOPIC, "known-topic"));
             await().atMost(TIMEOUT)
                     .pollInSameThread()
-                    .untilAsserted(
-                            () -> {
-                                consumer.poll(POLL)
-                                        .forEach(
-                                                record ->
-                                                        consumer.acknowledge(
-                                                                record, AcknowledgeType.REJECT));
-                                assertThat(
-                                                get(root, "/groups/" + group + "/share-partitions")
-                                                        .lines())
-                                        .filteredOn(line -> line.contains("dlq.secret-letters"))
-                                        .hasSize(2);
-                            });
+                    .untilAsserted(() -> {
+                        consumer.poll(POLL)
+                                .forEach(record ->
+                                        consumer.acknowledge(record, AcknowledgeType.REJECT));
+                        assertThat(get(root, "/groups/" + group + "/share-partitions").lines())
+                                .filteredOn(line -> line.contains("dlq.secret-letters"))
+                                .hasSize(2);
+                    });
         }
     }
 
@@ -267,21 +260,19 @@ class SecretNamesTest {
     @Test
     void noRouteTellsAnAnonymousClientAName() {
         assertThat(samples("known", "known-share", "secret"))
-                .allSatisfy(
-                        sample ->
-                                assertThat(sample.send(nodes.client(1)).toString())
-                                        .doesNotContain(SECRET, "known-", "guest")
-                                        .doesNotContainPattern("(User:|body=)root"));
+                .allSatisfy(sample ->
+                        assertThat(sample.send(nodes.client(1)).toString())
+                                .doesNotContain(SECRET, "known-", "guest")
+                                .doesNotContainPattern("(User:|body=)root"));
     }
 
     @Test
     void noRouteTellsALimitedUserAHiddenName() {
         assertThat(samples("known", "known-share"))
-                .allSatisfy(
-                        sample ->
-                                assertThat(sample.send(guest).toString())
-                                        .doesNotContain(SECRET)
-                                        .doesNotContainPattern("(User:|body=)root"));
+                .allSatisfy(sample ->
+                        assertThat(sample.send(guest).toString())
+                                .doesNotContain(SECRET)
+                                .doesNotContainPattern("(User:|body=)root"));
     }
 
     @Test
@@ -292,12 +283,11 @@ class SecretNamesTest {
         assertThat(hidden)
                 .filteredOn(sample -> !missing.contains(sample))
                 .isNotEmpty()
-                .allSatisfy(
-                        sample -> {
-                            var expected = textOf(missing.get(hidden.indexOf(sample)).send(guest));
-                            assertThat(textOf(sample.send(guest)))
-                                    .isEqualTo(expected.replace("missing-", SECRET));
-                        });
+                .allSatisfy(sample -> {
+                    var expected = textOf(missing.get(hidden.indexOf(sample)).send(guest));
+                    assertThat(textOf(sample.send(guest)))
+                            .isEqualTo(expected.replace("missing-", SECRET));
+                });
     }
 
     @Test
@@ -305,10 +295,9 @@ class SecretNamesTest {
         try (var client = connect(nodes, "guest")) {
             assertThat(samples("known", "known-share"))
                     .filteredOn(RouteSample::isPage)
-                    .allSatisfy(
-                            sample ->
-                                    assertThat(read(client, sample.target()))
-                                            .doesNotContain(SECRET, "root"));
+                    .allSatisfy(sample ->
+                            assertThat(read(client, sample.target()))
+                                    .doesNotContain(SECRET, "root"));
         }
     }
 
@@ -336,16 +325,11 @@ class SecretNamesTest {
                                                 sample -> textOf(sample.send(root)),
                                                 Collectors.toList())));
 
-        responses.forEach(
-                (route, texts) ->
-                        assertThat(texts)
-                                .as(route)
-                                .anyMatch(
-                                        text ->
-                                                text.startsWith(
-                                                        route.endsWith("/safe-to-stop")
-                                                                ? "503"
-                                                                : "200")));
+        responses.forEach((route, texts) ->
+                assertThat(texts)
+                        .as(route)
+                        .anyMatch(text ->
+                                text.startsWith(route.endsWith("/safe-to-stop") ? "503" : "200")));
         assertThat(
                         List.of(
                                 "/metrics",
@@ -365,10 +349,9 @@ class SecretNamesTest {
                                 "/api/v1/groups/{group}/dead-letters",
                                 "/api/v1/transactions",
                                 "/api/v1/users"))
-                .allSatisfy(
-                        path ->
-                                assertThat(responses.get("GET " + path))
-                                        .anyMatch(text -> text.contains(SECRET)));
+                .allSatisfy(path ->
+                        assertThat(responses.get("GET " + path))
+                                .anyMatch(text -> text.contains(SECRET)));
         awaitName(root, "/safe-to-stop", SECRET);
         assertThat(responses.get("GET /admins")).containsOnly("200 root\n");
     }

@@ -86,17 +86,12 @@ class ImportedClusterTest {
             await().atMost(Duration.ofSeconds(60))
                     .pollInSameThread()
                     .pollInterval(Duration.ofMillis(1))
-                    .until(
-                            () -> {
-                                consumer.poll(Duration.ofMillis(20))
-                                        .forEach(
-                                                record ->
-                                                        values.add(
-                                                                record.offset()
-                                                                        + "="
-                                                                        + record.value()));
-                                return consumer.position(partition) >= endOffset;
-                            });
+                    .until(() -> {
+                        consumer.poll(Duration.ofMillis(20))
+                                .forEach(record ->
+                                        values.add(record.offset() + "=" + record.value()));
+                        return consumer.position(partition) >= endOffset;
+                    });
         }
         return values;
     }
@@ -311,11 +306,10 @@ class ImportedClusterTest {
         Writer state(int status, int epoch, String... topics) {
             var partitions =
                     Stream.of(topics)
-                            .map(
-                                    topic ->
-                                            new TransactionLogValue.PartitionsSchema()
-                                                    .setTopic(topic)
-                                                    .setPartitionIds(List.of(0)));
+                            .map(topic ->
+                                    new TransactionLogValue.PartitionsSchema()
+                                            .setTopic(topic)
+                                            .setPartitionIds(List.of(0)));
             kafka.transactionState(
                     name,
                     new TransactionLogValue()

@@ -84,15 +84,12 @@ public record GroupFilter(NameFilter names) {
         for (var entry : entries) {
             var offsets = new ArrayList<PartitionOffset>();
             entry.offsets()
-                    .forEach(
-                            (partition, offset) -> {
-                                var topic = image.topicName(partition.topicId());
-                                if (topic != null && topics.contains(topic)) {
-                                    offsets.add(
-                                            new PartitionOffset(
-                                                    topic, partition.partition(), offset));
-                                }
-                            });
+                    .forEach((partition, offset) -> {
+                        var topic = image.topicName(partition.topicId());
+                        if (topic != null && topics.contains(topic)) {
+                            offsets.add(new PartitionOffset(topic, partition.partition(), offset));
+                        }
+                    });
             offsets.sort(
                     Comparator.comparing(PartitionOffset::topic)
                             .thenComparingInt(PartitionOffset::partition));

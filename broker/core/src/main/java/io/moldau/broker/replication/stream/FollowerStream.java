@@ -129,19 +129,18 @@ final class FollowerStream implements StreamListener<FollowerFrame> {
         var cursor =
                 new FollowerCursor(this, sender, partition, open, replicationSender.nextSession());
         cursors.put(open.getHandle(), cursor);
-        shard.offer(
-                () -> {
-                    // Once the follower has a newer stream, a late request on this one must not
-                    // replace its
-                    // cursor.
-                    if (!closed.get()) {
-                        partition.onOpened(
-                                cursor,
-                                open.getLeaderEpoch(),
-                                open.getFetchOffset(),
-                                open.getLastFetchedEpoch());
-                    }
-                });
+        shard.offer(() -> {
+            // Once the follower has a newer stream, a late request on this one must not
+            // replace its
+            // cursor.
+            if (!closed.get()) {
+                partition.onOpened(
+                        cursor,
+                        open.getLeaderEpoch(),
+                        open.getFetchOffset(),
+                        open.getLastFetchedEpoch());
+            }
+        });
         if (closed.get()) { // The stream may have closed without seeing this cursor.
             close(open.getHandle());
         }
@@ -180,14 +179,13 @@ final class FollowerStream implements StreamListener<FollowerFrame> {
             int from,
             int to) {
         if (shard != null) {
-            shard.offer(
-                    () -> {
-                        for (int i = from; i < to; i++) {
-                            if (targets[i] != null) {
-                                deliverAck(targets[i], acks.get(i));
-                            }
-                        }
-                    });
+            shard.offer(() -> {
+                for (int i = from; i < to; i++) {
+                    if (targets[i] != null) {
+                        deliverAck(targets[i], acks.get(i));
+                    }
+                }
+            });
         }
     }
 
@@ -204,12 +202,11 @@ final class FollowerStream implements StreamListener<FollowerFrame> {
             var partition = cursor.partition();
             partition
                     .shard()
-                    .offer(
-                            () -> {
-                                if (!cursor.isClosed()) {
-                                    partition.onInvalidRecordsReported(cursor, report.getOffset());
-                                }
-                            });
+                    .offer(() -> {
+                        if (!cursor.isClosed()) {
+                            partition.onInvalidRecordsReported(cursor, report.getOffset());
+                        }
+                    });
         }
     }
 
