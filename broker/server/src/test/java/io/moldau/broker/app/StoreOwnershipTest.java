@@ -241,17 +241,43 @@ class StoreOwnershipTest {
 
     @Test
     @Tag(Tier.FULL)
+    void lostObjectsAreUploadedAgainBeforeTheirLocalRecordsAreDeleted() throws Exception {
+        clients.alter(ConfigResource.Type.TOPIC, "orders", "local.retention.bytes=-2");
+        clients.produce("orders", 25, 75);
+        until(() -> clients.offset("orders", OffsetSpec.latestTiered()) == 69);
+        run("topics trim orders --before 10 --execute").assertSuccess();
+        until(() -> segments(store).size() == 6);
+        stop();
+        var lost = List.of(segments(store).get(2), segments(store).getLast());
+        byte[] bytes = Files.readAllBytes(lost.getFirst());
+        for (var file : lost) {
+            Files.delete(file);
+        }
+        start(store);
+
+        clients.alter(ConfigResource.Type.TOPIC, "orders", "local.retention.bytes=1");
+
+        clients.awaitLocalStart("orders", 70);
+        assertThat(lost.getFirst()).hasBinaryContent(bytes);
+        assertThat(clients.readAll("orders")).isEqualTo(IntStream.range(10, 75).boxed().toList());
+    }
+
+    @Test
+    @Tag(Tier.FULL)
     void localSegmentStaysWhileItsObjectIsMissing() throws Exception {
         clients.alter(ConfigResource.Type.TOPIC, "orders", "local.retention.bytes=-2");
         clients.produce("orders", 25, 45);
         until(() -> clients.offset("orders", OffsetSpec.latestTiered()) == 39);
+        // Without its first records, the object cannot be uploaded again.
+        run("topics trim orders --before 35 --execute").assertSuccess();
         var lost = segments(store).getLast();
         Files.move(lost, directory.resolve("lost"));
 
         clients.alter(ConfigResource.Type.TOPIC, "orders", "local.retention.bytes=1");
 
         until(() -> run("cluster health").text().contains("keeps its local records"));
-        assertRecords("orders", 45);
+        assertThat(clients.readAll("orders")).isEqualTo(IntStream.range(35, 45).boxed().toList());
+        Files.createDirectories(lost.getParent());
         Files.move(directory.resolve("lost"), lost);
         clients.awaitLocalStart("orders", 40);
     }

@@ -35,11 +35,12 @@ final class RemoteLogService implements RemoteLogs {
     private final SegmentConfirmations confirmations;
     private final Queue<Deadline> deadlines = new ConcurrentLinkedQueue<>();
 
-    RemoteLogService(TieringContext context, ChunkReader chunks, StoreCalls calls) {
+    RemoteLogService(
+            TieringContext context, ChunkReader chunks, StoreCalls calls, SegmentRepair repair) {
         this.context = context;
         this.chunks = chunks;
         this.calls = calls;
-        this.confirmations = new SegmentConfirmations(context);
+        this.confirmations = new SegmentConfirmations(context, repair);
     }
 
     @Override

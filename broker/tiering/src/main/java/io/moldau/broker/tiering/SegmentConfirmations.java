@@ -14,6 +14,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
@@ -35,19 +36,24 @@ final class SegmentConfirmations {
         @Nullable Request request;
         long askedAtMs;
 
+        /// The last lost segment that this replica could not upload again.
+        volatile @Nullable RemoteSegment unrepairable;
+
         Entry(Activity search) {
             this.search = search;
         }
     }
 
     private static final class Request {
+        final TopicPartition name;
         final TieredLog log;
         final long from;
         final long to;
         final CompletableFuture<Long> result = new CompletableFuture<>();
         long claimSequence = -1;
 
-        Request(TieredLog log, long from, long to) {
+        Request(TopicPartition name, TieredLog log, long from, long to) {
+            this.name = name;
             this.log = log;
             this.from = from;
             this.to = to;
@@ -55,15 +61,17 @@ final class SegmentConfirmations {
     }
 
     private final TieringContext context;
+    private final SegmentRepair repair;
     private final Map<TopicPartition, Entry> entries = new LinkedHashMap<>();
 
-    SegmentConfirmations(TieringContext context) {
+    SegmentConfirmations(TieringContext context, SegmentRepair repair) {
+        this.repair = repair;
         this.context = context;
     }
 
     /// See [io.moldau.broker.partition.RemoteLogs#confirm].
     CompletableFuture<Long> confirm(TopicPartition name, TieredLog log, long from, long to) {
-        var request = new Request(log, from, to);
+        var request = new Request(name, log, from, to);
         Request replaced;
         synchronized (this) {
             var entry =
@@ -114,7 +122,7 @@ final class SegmentConfirmations {
                         && request.claimSequence >= 0
                         && context.access().hasClaim(request.claimSequence)) {
                     entry.request = null;
-                    due.add(() -> search(entry.search, request));
+                    due.add(() -> search(entry, request));
                 }
             }
             entries.values()
@@ -123,13 +131,17 @@ final class SegmentConfirmations {
         due.forEach(Runnable::run);
     }
 
-    private void search(Activity search, Request request) {
+    private void search(Entry entry, Request request) {
         var end = new AtomicLong(request.from);
         var hasStarted = new AtomicBoolean();
-        search.start(
+        entry.search.start(
                 () -> {
                     hasStarted.set(true);
                     return Activity.call(context.workers().maintenance(), () -> find(request, end))
+                            .thenCompose(lost ->
+                                    lost.map(each -> onLost(entry, request, each))
+                                            .orElseGet(
+                                                    () -> CompletableFuture.completedFuture(null)))
                             .whenComplete((_, _) -> request.result.complete(end.get()));
                 },
                 () -> {});
@@ -138,13 +150,14 @@ final class SegmentConfirmations {
         }
     }
 
-    /// Raises `end` over the consecutive segments that the store lists with their sizes.
-    private long find(Request request, AtomicLong end) throws IOException {
+    /// Raises `end` over the consecutive segments that the store lists with their sizes, and
+    /// returns the first one that it lacks.
+    private Optional<RemoteSegment> find(Request request, AtomicLong end) throws IOException {
         var log = request.log;
         var reader = context.reader();
         var segments = new ArrayList<RemoteSegment>();
         if (!isRetained(log, request.from)) {
-            return request.from;
+            return Optional.empty();
         }
         reader.visit(
                 log,
@@ -152,23 +165,41 @@ final class SegmentConfirmations {
                         range.getLast().getEndOffset() > request.from
                                 && range.getStartOffset() < request.to,
                 segment -> !segments.add(segment));
-        var prefix = KeyPrefixes.ofLog(context.commands().metadata().image().clusterId(), log);
-        var sizes = segments.isEmpty() ? Map.<String, Long>of() : list(prefix, log, segments);
+        var sizes = segments.isEmpty() ? Map.<String, Long>of() : list(log, segments);
         for (var segment : segments) {
             var size = sizes.get(reader.keyOf(log, segment));
-            if (segment.getStartOffset() > end.get()
-                    || size == null
-                    || size != SegmentReader.objectBytes(segment)) {
-                break;
+            if (size == null || size != SegmentReader.objectBytes(segment)) {
+                return Optional.of(segment).filter(_ -> isRetained(log, end.get()));
             }
             end.set(segment.getEndOffset());
         }
-        if (end.get() < request.to && isRetained(log, end.get())) {
-            throw new IOException(
-                    "The store lacks the object with offset %s under %s, so this node keeps its local records from there on. Restore the object from a copy of the store, or delete the records up to its end with DeleteRecords (moldau topics trim)"
-                            .formatted(end.get(), prefix));
-        }
-        return end.get();
+        return Optional.empty();
+    }
+
+    /// The next search finds an object that was uploaded again.
+    private CompletableFuture<Void> onLost(Entry entry, Request request, RemoteSegment lost) {
+        var attempt =
+                lost.equals(entry.unrepairable) || !context.access().mayWrite()
+                        ? CompletableFuture.completedFuture(false)
+                        : repair.run(request.name, request.log, lost)
+                                .whenComplete((isDone, _) ->
+                                        entry.unrepairable =
+                                                Boolean.FALSE.equals(isDone) ? lost : null);
+        return attempt.thenCompose(isRepaired ->
+                isRepaired
+                        ? CompletableFuture.completedFuture(null)
+                        : CompletableFuture.failedFuture(
+                                new IOException(
+                                        "The store lacks the object with the offsets %s to %s under %s, so this node keeps its local records from there on. Restore the object from a copy of the store, or delete the records before offset %s with DeleteRecords (moldau topics trim)"
+                                                .formatted(
+                                                        lost.getStartOffset(),
+                                                        lost.getEndOffset() - 1,
+                                                        prefixOf(request.log),
+                                                        lost.getEndOffset()))));
+    }
+
+    private String prefixOf(TieredLog log) {
+        return KeyPrefixes.ofLog(context.commands().metadata().image().clusterId(), log);
     }
 
     private boolean isRetained(TieredLog log, long offset) {
@@ -183,8 +214,7 @@ final class SegmentConfirmations {
                 && current.getStartOffset() <= offset;
     }
 
-    private Map<String, Long> list(String prefix, TieredLog log, List<RemoteSegment> segments)
-            throws IOException {
+    private Map<String, Long> list(TieredLog log, List<RemoteSegment> segments) throws IOException {
         var reader = context.reader();
         var sizes = new HashMap<String, Long>();
         var firstKey = reader.keyOf(log, segments.getFirst());
@@ -194,7 +224,7 @@ final class SegmentConfirmations {
             var page =
                     reader.store()
                             .list(
-                                    prefix,
+                                    prefixOf(log),
                                     after,
                                     Math.min(segments.size() + 1, ObjectStore.PAGE_OBJECTS));
             page.objects().forEach(object -> sizes.put(object.key(), object.sizeBytes()));

@@ -76,7 +76,11 @@ public final class TieredStorage implements AutoCloseable {
                         new ReplicationThrottle(options.downloadRate(), clock.monotonicNanos()));
         this.cache = new ChunkCache(files, reads, clock, options.cacheBytes());
         this.service =
-                new RemoteLogService(context, new ChunkReader(reader, cache, reads, clock), reads);
+                new RemoteLogService(
+                        context,
+                        new ChunkReader(reader, cache, reads, clock),
+                        reads,
+                        new SegmentRepair(context, replicas));
         this.deleter = new DroppedPrefixDeleter(replicas.nodeId(), context);
         replicas.shards().all().forEach(shard -> leaders.add(new ShardLeaders(shard)));
         replicas.setRemoteLogs(service);

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 /// due waits for the others, so that the newest object of an idle partition has no pending
 /// predecessor, and a reader without the metadata can tell a lost object from an unfinished upload.
 final class UploadPipeline {
-    private static final int PARALLEL_UPLOADS = 4;
+    static final int PARALLEL_UPLOADS = 4;
 
     /// Runs on the shard after each upload.
     interface Listener {

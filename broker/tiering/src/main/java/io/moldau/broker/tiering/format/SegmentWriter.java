@@ -67,7 +67,10 @@ public record SegmentWriter(SegmentReader reader, ChunkBuffers buffers, int obje
                                 .setLastStableOffset(aborted.lastStableOffset()));
             }
         }
-        var complete = index.build();
+        return seal(index.build());
+    }
+
+    static PreparedSegment seal(SegmentIndex complete) {
         byte[] indexBytes = complete.toByteArray();
         var trailer =
                 new Trailer(indexBytes.length, ChunkBuffers.crcOf(ByteBuffer.wrap(indexBytes)));
