@@ -49,7 +49,13 @@ class LogAllocationTest {
         assertThat((many - few) / (MANY - FEW)).isLessThan(BYTES_PER_RECORD_MAX);
     }
 
+    /// An allocation per record occurs in both measurements, unlike one that the JVM makes once.
     private double perAppend(String name, ByteBuffer batch, AppendMode mode) {
+        return Math.min(
+                measureAppend(name + "-1", batch, mode), measureAppend(name + "-2", batch, mode));
+    }
+
+    private double measureAppend(String name, ByteBuffer batch, AppendMode mode) {
         try (var fixture = LogFixture.on(root.resolve(name))) {
             appendAll(fixture, batch, mode);
             long before = THREADS.getCurrentThreadAllocatedBytes();
