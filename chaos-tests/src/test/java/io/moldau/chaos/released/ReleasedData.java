@@ -52,6 +52,8 @@ import java.util.zip.ZipInputStream;
 /// - `level-11` (killed) has `a` and `b` in `orders`, and a metadata snapshot with the deletion of
 ///   the topic `gone`. Its directory and its line in `assigned-replicas` were then put back, as if
 ///   the disk had been offline.
+/// - `level-12` (killed) has the same topics and backups as `0.3.0`, and claims in
+///   `level-12-store`. Its metadata snapshot was written before `archive` got 15 to 19.
 public final class ReleasedData {
     static final String LEVEL_10_KEY = "the key of the released level-10 backups";
 

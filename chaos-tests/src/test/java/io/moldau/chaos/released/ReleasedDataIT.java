@@ -337,6 +337,32 @@ class ReleasedDataIT {
         }
     }
 
+    @Test
+    void opensALevel12DirectoryAndStillOwnsItsStore() throws Exception {
+        // given
+        var launch = launchOn("level-12");
+        var store = launch.home().resolve("store");
+        ReleasedData.unpack("level-12-store", store);
+        var key = Files.writeString(launch.home().resolve("key"), ReleasedData.LEVEL_10_KEY);
+
+        // when
+        try (var broker =
+                BrokerProcess.start(
+                        launch.withOverrides(
+                                "remote.storage.url=" + store.toUri(), "backup.key.file=" + key))) {
+            CommandResult.of("backup restore --topic archive --as second -b " + broker.bootstrap())
+                    .assertSuccess();
+            CommandResult.of("backup create -b " + broker.bootstrap()).assertSuccess();
+
+            // then
+            Map.of("archive", 20, "copy", 15, "second", 15)
+                    .forEach((topic, end) ->
+                            assertThat(read(broker, new TopicPartition(topic, 0)))
+                                    .extracting(record -> Integer.valueOf(record.value()))
+                                    .isEqualTo(IntStream.range(7, end).boxed().toList()));
+        }
+    }
+
     private static List<String> firstShareDeliveries(BrokerProcess broker) {
         Map<String, Object> settings =
                 Map.of("bootstrap.servers", broker.bootstrap(), "group.id", "workers");
