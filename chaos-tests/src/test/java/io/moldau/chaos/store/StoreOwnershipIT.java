@@ -42,7 +42,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag(Tier.FULL)
 class StoreOwnershipIT {
     private static final String[] FAST = {
-        "remote.log.manager.task.interval.ms=50",
+        "remote.log.manager.task.interval.ms=100",
         "remote.storage.sweep.interval.ms=200",
         "log.retention.check.interval.ms=100"
     };
@@ -244,7 +244,10 @@ class StoreOwnershipIT {
         topic.assertRecords(85);
         run("topics trim orders --before 10 --execute", original.bootstrap()).assertSuccess();
         assertThat(run("remote take-over --yes", original.bootstrap()).text())
-                .contains("does not own the store");
+                .contains("still runs");
+        assertThat(run("remote take-over --yes --accept-loss", clone.bootstrap()).text())
+                .contains("still runs");
+        assertThat(run("remote status", original.bootstrap()).text()).contains("contested");
         assertThat(segments(store)).containsAll(objects);
         clone.stop();
         run("remote take-over --yes", original.bootstrap()).assertSuccess();

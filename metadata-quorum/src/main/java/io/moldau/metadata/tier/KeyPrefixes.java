@@ -20,6 +20,10 @@ public final class KeyPrefixes {
     /// Follows the prefix of a cluster.
     public static final String MANIFESTS = "backups/manifests/";
 
+    /// Follows the prefix of a restored topic, and precedes its name. The segments that it has
+    /// inherited have the name of the original.
+    public static final String NAME = "name=";
+
     private KeyPrefixes() {}
 
     public static String ofTopics(String clusterId) {

@@ -97,7 +97,7 @@ record TieringSubsystem(
                 node.components()
                         .add(
                                 new StartupProbe(
-                                        store,
+                                        owner::currentStore,
                                         storeConfig.toString(),
                                         cache,
                                         node.quorum().image().clusterId(),

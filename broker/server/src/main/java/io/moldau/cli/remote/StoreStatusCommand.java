@@ -37,7 +37,7 @@ final class StoreStatusCommand extends ClusterStoreCommand {
                     "The move makes no progress: %s."
                             .formatted(metadata.getMove().getProgress().getProblem()));
         } else if (metadata.hasFailedMove() && move == null) {
-            printNotice("The last move has failed. " + metadata.getFailedMove().getError());
+            printNotice("The last move was not completed. " + metadata.getFailedMove().getError());
         }
         if (status.getUsesNext()) {
             printNotice(MoveStoreCommand.NEXT_STEPS);

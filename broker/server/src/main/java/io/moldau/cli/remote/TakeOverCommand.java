@@ -1,16 +1,17 @@
 package io.moldau.cli.remote;
 
-import io.moldau.broker.text.NameLists;
 import io.moldau.cli.backup.client.BackupClient;
 import io.moldau.cli.common.CliException;
 import io.moldau.cli.common.Confirmation;
 import io.moldau.cli.common.ProgressLine;
+import io.moldau.log.explain.UnitFormat;
 import io.moldau.proto.tiering.StoreCall;
 import io.moldau.proto.tiering.StoreStatus;
 import io.moldau.proto.tiering.StoreSurvey;
 import io.moldau.proto.tiering.TakeoverCall;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import picocli.CommandLine.Command;
@@ -46,14 +47,17 @@ final class TakeOverCommand extends ClusterStoreCommand {
         var reply = send(client, call(true));
         var survey = reply.getSurvey();
         var consequences = consequences(reply.getStatus().getUrl(), survey);
-        printStatus(consequences);
+        consequences.forEach(this::printStatus);
         if (!dryRun) {
             if (!yes) {
                 if (asJson()) {
-                    printNotice(consequences);
+                    consequences.forEach(this::printNotice);
                 }
                 Confirmation.require(session(), CONFIRMATION);
             }
+            printStatus(
+                    "Checking for %s that no other cluster uses the store."
+                            .formatted(UnitFormat.duration(4 * reply.getStatus().getPeriodMs())));
             survey = send(client, call(false)).getSurvey();
             var _ =
                     await(
@@ -84,7 +88,7 @@ final class TakeOverCommand extends ClusterStoreCommand {
                         TakeoverCall.newBuilder().setDryRun(isDryRun).setAcceptLoss(acceptLoss));
     }
 
-    private static String consequences(String url, StoreSurvey survey) {
+    private static List<String> consequences(String url, StoreSurvey survey) {
         var lines = new ArrayList<String>();
         lines.add(
                 "This cluster will delete objects in %s that another cluster with its ID may need."
@@ -104,7 +108,11 @@ final class TakeOverCommand extends ClusterStoreCommand {
                     "The store lacks segments of %s (%s). Consumers cannot read their records; 'moldau topics trim' skips them."
                             .formatted(
                                     count(survey.getDamagedPartitionCount(), "partition"),
-                                    NameLists.abbreviate(survey.getDamagedPartitionsList())));
+                                    String.join(", ", survey.getDamagedPartitionsList())
+                                            + (survey.getDamagedPartitionsCount()
+                                                            < survey.getDamagedPartitionCount()
+                                                    ? ", and more"
+                                                    : "")));
         }
         if (survey.getTakeover().getLostBackupsCount() > 0) {
             lines.add(
@@ -112,7 +120,7 @@ final class TakeOverCommand extends ClusterStoreCommand {
                             .formatted(
                                     count(survey.getTakeover().getLostBackupsCount(), "backup")));
         }
-        return String.join("\n", lines);
+        return lines;
     }
 
     /// A node may still report the problem from before the claim, so a conflict counts only if it

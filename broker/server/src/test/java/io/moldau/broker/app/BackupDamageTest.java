@@ -284,18 +284,31 @@ class BackupDamageTest {
         corrupt(segments.getFirst()); // The copy fails until this is undone.
         run("backup restore --topic archive --as inherited --backup " + first).assertSuccess();
 
+        until(() -> !nodes.node(1).image().backups().corruptKeys().isEmpty());
+        var flawed = run("backup create --topic inherited");
+        assertThat(flawed.status()).as(flawed.text()).isEqualTo(1);
+        // A directory in the place of the next object now makes the copy fail.
+        var key = nodes.node(1).image().backups().corruptKeys().iterator().next();
+        var obstacle =
+                Files.createDirectories(
+                        store.resolve(key).resolveSibling(segments.get(1).getFileName()));
+        corrupt(segments.getFirst());
+        until(() -> nodes.node(1).image().backups().corruptKeys().isEmpty());
+
         run("backup create --topic inherited").assertSuccess();
         var second = latest();
 
         trim("inherited", 20);
         run("backup restore --topic inherited --as copy --backup " + second).assertSuccess();
-        corrupt(segments.getFirst());
+        Files.delete(obstacle);
         assertThat(clients.readAll("copy")).isEqualTo(range(0, 35));
         until(() -> nodes.node(1).image().backups().state().getInheritancesCount() == 0);
         for (var segment : segments) {
             Files.delete(segment);
         }
         verify(second).assertSuccess();
+        assertThat(CommandResult.of("remote list inherited --url " + store.toUri()).assertSuccess())
+                .doesNotContain("archive");
     }
 
     @Test

@@ -3,6 +3,7 @@ package io.moldau.broker.app;
 import static io.moldau.broker.app.TieredClients.until;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.moldau.broker.backup.format.BackupKeys;
 import io.moldau.cli.CommandResult;
 import io.moldau.metadata.FeatureLevel;
 import io.moldau.testing.Tier;
@@ -172,7 +173,7 @@ class StoreOwnershipTest {
         awaitState("superseded");
         assertThat(run("backup create").text()).contains("remote take-over");
         assertThat(run("remote take-over").text())
-                .contains("4 segments", "adopts 1 backup", "Not confirmed");
+                .contains("\nThe store has 4 segments", "\nIt adopts 1 backup", "Not confirmed");
         run("remote take-over --yes").assertSuccess();
         clients.produce("orders", 25, 45);
         clients.awaitLocalStart("orders", 40);
@@ -328,5 +329,27 @@ class StoreOwnershipTest {
                 other.awaitLocalStart("orders", 20);
             }
         }
+    }
+
+    @Test
+    @Tag(Tier.FULL)
+    void deletedObjectsDoNotReturnWithAnEarlierCopyInTheTarget() throws Exception {
+        var target = directory.resolve("target");
+        run("backup create").assertSuccess();
+        var id = BackupKeys.idOf(node.image().backups().complete().getFirst());
+        stop();
+        DataFixture.copy(store, target);
+        start(store, next(target), "remote.storage.sweep.interval.ms=31536000000");
+        run("backup delete " + id).assertSuccess();
+        run("topics trim orders --before 10 --execute").assertSuccess();
+        until(() -> segments(store).size() == 1);
+
+        run("remote move").assertSuccess();
+
+        until(() ->
+                segments(target).size() == 1
+                        && TieredClients.objects(
+                                        target.resolve(node.image().clusterId() + "/backups"))
+                                .isEmpty());
     }
 }

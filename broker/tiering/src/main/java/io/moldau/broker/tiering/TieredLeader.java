@@ -4,6 +4,7 @@ import io.moldau.broker.metrics.RemoteStats;
 import io.moldau.broker.partition.Partition;
 import io.moldau.broker.tiering.format.LogDiscovery;
 import io.moldau.metadata.Outcome;
+import io.moldau.metadata.StoreClaims;
 import io.moldau.proto.tiering.LogChange;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -24,6 +25,7 @@ final class TieredLeader {
     private final Activity adoption;
     private long retentionDueMs = Long.MIN_VALUE;
     private long sweepDueMs;
+    private long sweptMoveId;
     private final UploadLag lag = new UploadLag();
     private volatile RemoteStats.@Nullable Led measured;
 
@@ -43,6 +45,7 @@ final class TieredLeader {
                         "compare the recovered metadata with the object store",
                         partition.name(),
                         context.clock());
+        this.sweptMoveId = lastMoveId();
         // A random start spreads the listings, and makes progress although leaders change.
         this.sweepDueMs =
                 nowMs()
@@ -109,6 +112,10 @@ final class TieredLeader {
         var log = leadership.log();
         boolean hasDeleted =
                 log.getDeletedOffset() < log.getStartOffset() && log.getNextNumber() > 0;
+        // The target of a move may have had earlier copies of objects that were deleted since.
+        long moveId = lastMoveId();
+        sweepDueMs = moveId == sweptMoveId ? sweepDueMs : nowMs();
+        sweptMoveId = moveId;
         boolean sweeps = nowMs() >= sweepDueMs;
         var image = context.commands().metadata().image();
         if ((!hasDeleted && !sweeps)
@@ -152,6 +159,13 @@ final class TieredLeader {
 
     private CompletableFuture<Outcome> submit(Leadership leadership, LogChange.Builder change) {
         return context.commands().submit(leadership.log(), leadership.epoch(), change);
+    }
+
+    private long lastMoveId() {
+        return new StoreClaims(context.commands().metadata().image())
+                .state()
+                .getCompletedMove()
+                .getId();
     }
 
     private long nowMs() {

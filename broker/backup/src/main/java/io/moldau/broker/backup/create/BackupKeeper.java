@@ -8,6 +8,7 @@ import io.moldau.broker.backup.work.Lanes;
 import io.moldau.broker.tiering.Activity;
 import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.FeatureLevel;
+import io.moldau.metadata.StoreClaims;
 import io.moldau.metadata.backup.Backups;
 import io.moldau.proto.backup.Adoption;
 import io.moldau.proto.backup.Backup;
@@ -46,6 +47,7 @@ public final class BackupKeeper {
     private final Set<Long> expiring = ConcurrentHashMap.newKeySet();
 
     private volatile long sweepDueMs = Long.MIN_VALUE;
+    private long sweptMoveId;
 
     public BackupKeeper(BackupContext context) {
         this.context = context;
@@ -86,6 +88,10 @@ public final class BackupKeeper {
             }
             publish(backups);
             expire(backups);
+            // The target of a move may have had earlier copies of objects that were deleted since.
+            long moveId = new StoreClaims(image).state().getCompletedMove().getId();
+            sweepDueMs = moveId == sweptMoveId ? sweepDueMs : Long.MIN_VALUE;
+            sweptMoveId = moveId;
             if (!context.access().mayDelete()) {
                 return;
             }

@@ -1,10 +1,13 @@
 package io.moldau.broker.backup.restore;
 
+import io.moldau.broker.backup.verify.BackupVerifier;
 import io.moldau.broker.backup.work.BackupContext;
 import io.moldau.broker.backup.work.Lanes;
+import io.moldau.broker.objectstore.ObjectContent;
 import io.moldau.broker.objectstore.ObjectStore;
 import io.moldau.broker.tiering.Activity;
 import io.moldau.broker.tiering.UploadSlots;
+import io.moldau.broker.tiering.format.CorruptObjectException;
 import io.moldau.broker.tiering.format.SegmentKey;
 import io.moldau.broker.tiering.format.SegmentReader;
 import io.moldau.metadata.ClusterImage;
@@ -16,10 +19,12 @@ import io.moldau.proto.tiering.RemoteSegment;
 import io.moldau.proto.tiering.TieredLog;
 import java.io.IOException;
 import java.lang.foreign.Arena;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashSet;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.Uuid;
@@ -62,9 +67,32 @@ public final class InheritanceCopier {
         if (!image.backups().suspendsDeletion() && (!isNeeded || context.access().mayWrite())) {
             copying.start(
                     () ->
-                            context.call(() -> neededLogs(inheritance, image))
+                            context.call(
+                                            () -> {
+                                                writeName(inheritance, image, store);
+                                                return neededLogs(inheritance, image);
+                                            })
                                     .thenCompose(logs -> copy(inheritance, logs, store)),
                     () -> {});
+        }
+    }
+
+    /// Lets `moldau remote` tell the topic from its original.
+    private void writeName(Inheritance inheritance, ClusterImage image, ObjectStore own)
+            throws IOException {
+        var name = image.topicName(Uuid.fromString(inheritance.getTopicId()));
+        if (name != null && !logsOf(inheritance, image).isEmpty()) {
+            var key =
+                    KeyPrefixes.ofTopic(
+                                    image.clusterId(),
+                                    inheritance.getTopicId(),
+                                    inheritance.getGeneration())
+                            + KeyPrefixes.NAME
+                            + name;
+            own.put(key, ObjectContent.of(name.getBytes(StandardCharsets.US_ASCII)));
+            if (logsOf(inheritance, context.metadata().image()).isEmpty()) {
+                own.delete(key);
+            }
         }
     }
 
@@ -104,7 +132,11 @@ public final class InheritanceCopier {
                 new SegmentReader(
                         new InheritingStore(own, context.metadata()::image, context.otherStores()),
                         clusterId,
-                        INDEX_CACHE_BYTES);
+                        INDEX_CACHE_BYTES,
+                        id ->
+                                Objects.requireNonNullElse(
+                                        context.metadata().image().topicName(Uuid.fromString(id)),
+                                        id));
         return Lanes.run(
                         logs,
                         1,
@@ -175,7 +207,22 @@ public final class InheritanceCopier {
         var key = reader.keyOf(copy.log(), copy.segment());
         try (var arena = Arena.ofShared()) {
             var bytes = arena.allocate(SegmentReader.objectBytes(copy.segment())).asByteBuffer();
-            reader.readObject(copy.log(), copy.segment(), bytes);
+            try {
+                reader.readObject(copy.log(), copy.segment(), bytes);
+            } catch (CorruptObjectException e) {
+                BackupVerifier.record(context, key, true);
+                throw new IOException(
+                        "%s. Until it is copied, it is read from %s%s"
+                                .formatted(
+                                        e.getMessage(),
+                                        inheritance
+                                                .getSource()
+                                                .getUrl()
+                                                .replaceFirst("(?<=[^/])$", "/"),
+                                        inheritance.getSourcePrefix()),
+                        e);
+            }
+            BackupVerifier.record(context, key, false);
             context.ownBackups().write(key, bytes);
         }
         if (!isNeeded(inheritance, copy.log(), start, end)) { // A sweep may have missed it.

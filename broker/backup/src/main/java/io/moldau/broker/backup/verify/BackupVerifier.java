@@ -1,5 +1,6 @@
 package io.moldau.broker.backup.verify;
 
+import io.moldau.broker.backup.format.ObjectSources;
 import io.moldau.broker.backup.work.BackupContext;
 import io.moldau.broker.objectstore.ObjectStore;
 import io.moldau.broker.objectstore.StoredObject;
@@ -78,6 +79,22 @@ public final class BackupVerifier {
         }
     }
 
+    /// Records what the copy of a restored topic has found. Its objects are not in the cluster's
+    /// store yet, so the verification does not read them. Blocks, but does not wait for the quorum.
+    public static void record(BackupContext context, String key, boolean isCorrupt)
+            throws IOException {
+        var image = context.metadata().image();
+        var corrupt = new TreeSet<>(image.backups().corruptKeys());
+        if (image.supports(FeatureLevel.BACKUP_CHECKS)
+                && (isCorrupt ? corrupt.add(key) : corrupt.remove(key))) {
+            var last = image.backups().state().getVerification();
+            var next =
+                    new DamageScan(context, image, corrupt)
+                            .run(last.toBuilder().setVersion(last.getVersion() + 1));
+            var _ = context.submit(BackupChange.newBuilder().setVerify(next));
+        }
+    }
+
     private long scanIntervalMs(Verification last, long readIntervalMs) {
         long periodicMs = Math.min(readIntervalMs, context.options().sweepIntervalMs());
         long rescanMs = SLOW_TICKS_PER_RESCAN * context.options().slowTickMs();
@@ -109,9 +126,12 @@ public final class BackupVerifier {
             throws IOException {
         var check = new ObjectCheck(context.ownBackups(), image.backups());
         var corrupt = new TreeSet<String>();
+        var inherited = ObjectSources.byPrefix(image).keySet();
         for (var key : new TreeSet<>(image.backups().corruptKeys())) {
             var object = check.find(key);
-            if (object.isPresent() && check.isCorrupt(object.get())) {
+            if (object.isPresent()
+                    ? check.isCorrupt(object.get())
+                    : inherited.stream().anyMatch(key::startsWith)) {
                 corrupt.add(key);
             }
         }

@@ -1,7 +1,8 @@
 package io.moldau.broker.app.remote;
 
-import io.moldau.broker.objectstore.ObjectStore;
 import io.moldau.broker.objectstore.StoreProbe;
+import io.moldau.broker.tiering.owner.NamedStore;
+import io.moldau.broker.tiering.read.StoreCalls;
 import io.moldau.env.Clock;
 import io.moldau.env.FailureCauses;
 import io.moldau.metadata.tier.KeyPrefixes;
@@ -26,8 +27,8 @@ public final class StartupProbe implements AutoCloseable {
     /// Lets a probe delete its object, but does not wait for a store that hangs.
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(1);
 
-    private final ObjectStore store;
-    private final String url;
+    private final StoreCalls.Call<NamedStore> current;
+    private volatile String url;
     private final CacheDirectory cache;
     private final String prefix;
     private final Clock clock;
@@ -38,14 +39,15 @@ public final class StartupProbe implements AutoCloseable {
     private volatile boolean hasSucceeded;
     private volatile @Nullable String failure;
 
+    /// @param current returns the store that the cluster uses, which a move changes
     public StartupProbe(
-            ObjectStore store,
+            StoreCalls.Call<NamedStore> current,
             String url,
             CacheDirectory cache,
             String clusterId,
             int nodeId,
             Clock clock) {
-        this.store = store;
+        this.current = current;
         this.url = url;
         this.cache = cache;
         this.prefix = KeyPrefixes.ofCluster(clusterId) + "probes/" + nodeId + "/";
@@ -74,6 +76,9 @@ public final class StartupProbe implements AutoCloseable {
             if (problem.isPresent()) {
                 throw new IOException(problem.get());
             }
+            var named = current.call();
+            var store = named.store();
+            url = named.url();
             StoreProbe.run(store, prefix);
             // A crash or a timeout may have left the objects of earlier probes.
             for (var leftover : store.list(prefix, "", LEFTOVERS_MAX).objects()) {

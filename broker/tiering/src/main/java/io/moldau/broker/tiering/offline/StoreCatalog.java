@@ -77,6 +77,12 @@ public final class StoreCatalog {
 
     /// Returns the key after which the listing continues.
     private String add(StoredObject object) throws IOException {
+        int nameAt = object.key().lastIndexOf('/') + 1;
+        if (object.key().startsWith(KeyPrefixes.NAME, nameAt)) {
+            topicNames.put(
+                    object.key().substring(0, nameAt),
+                    object.key().substring(nameAt + KeyPrefixes.NAME.length()));
+        }
         var parts = KEY.matcher(object.key());
         if (!parts.matches() || SegmentKey.parse(parts.group(5)).isEmpty()) {
             return object.key();

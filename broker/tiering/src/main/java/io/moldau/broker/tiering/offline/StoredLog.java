@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 
 /// A partition that has objects in a store.
 ///
-/// @param topic the topic's name when its oldest object was uploaded; null if no object is readable
+/// @param topic the topic's name; null if no object is readable
 /// @param id only the topic ID, the generation and the partition
 public record StoredLog(String clusterId, @Nullable String topic, TieredLog id) {
     private static final long INDEX_CACHE_BYTES = 8L << 20;

@@ -12,11 +12,13 @@ import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
+import org.apache.kafka.common.Uuid;
 
 /// The keys of the objects that prove a cluster's ownership. Only their names matter.
 ///
 /// ```
 /// <cluster id>/claims/<sequence>-<nonce>    a claim
+/// <cluster id>/claims/inquiry-<node>-<id>   asks whether another cluster runs
 /// <cluster id>/claims/move-<move id>        marks the target of a move
 /// <cluster id>/claims/objection             a cluster has found the claim of another
 /// ```
@@ -39,6 +41,14 @@ record ClaimKeys(String clusterId) {
 
     String ofMove(long id) {
         return prefix() + "move-" + HexFormat.of().toHexDigits(id);
+    }
+
+    String inquiries() {
+        return prefix() + "inquiry-";
+    }
+
+    String inquiry(Uuid incarnation) {
+        return inquiries() + incarnation;
     }
 
     String objection() {

@@ -139,7 +139,7 @@ final class OwnedStore implements ObjectStore {
     }
 
     /// Returns the store that the last move has led to.
-    private NamedStore located() throws IOException {
+    NamedStore located() throws IOException {
         var claims = context.claims();
         var finding = locator.last();
         return claims.state().hasCompletedMove()

@@ -63,7 +63,7 @@ final class Ownership {
     }
 
     String mismatch(Finding finding, StoreClaims claims) {
-        return "The store %s lacks this cluster's %s, so this node neither uploads nor deletes. Give all nodes the same remote.storage.url, and share a directory between all of them. If the store is a copy, return to the original and use 'moldau remote move'. If the original is lost, run 'moldau remote take-over'"
+        return "The store %s lacks this cluster's %s, so this node neither uploads nor deletes. Give all nodes the same remote.storage.url, and share a directory between all of them. If the store is a copy, return to the original and use 'moldau remote move'. If the original is lost, run 'moldau remote take-over --accept-loss'"
                 .formatted(
                         finding.store().url(),
                         claims.state().hasWritten()

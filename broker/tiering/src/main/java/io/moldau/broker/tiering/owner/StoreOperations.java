@@ -23,6 +23,7 @@ public final class StoreOperations {
     private final StoreLocator locator;
     private final Ownership ownership;
     private final StoreMover mover;
+    private final Inquiries inquiries;
     private final ObjectStore store;
 
     StoreOperations(
@@ -30,11 +31,13 @@ public final class StoreOperations {
             StoreLocator locator,
             Ownership ownership,
             StoreMover mover,
+            Inquiries inquiries,
             ObjectStore store) {
         this.context = context;
         this.locator = locator;
         this.ownership = ownership;
         this.mover = mover;
+        this.inquiries = inquiries;
         this.store = store;
     }
 
@@ -113,7 +116,8 @@ public final class StoreOperations {
                     return hasLoss && !call.getAcceptLoss()
                             ? refused(
                                     "The store lacks objects that this cluster needs, so nothing was changed. Correct remote.storage.url or copy them there. To continue without them, add --accept-loss.")
-                            : context.call(locator::locate)
+                            : requireNoOtherCluster()
+                                    .thenCompose(_ -> context.call(locator::locate))
                                     .thenCompose(finding ->
                                             new ClaimWriter(context)
                                                     .takeOver(finding, survey.getTakeover()))
@@ -123,6 +127,17 @@ public final class StoreOperations {
                                         return survey;
                                     });
                 });
+    }
+
+    /// A claim would stop the uploads of another cluster, which may be the one in production.
+    private CompletableFuture<Boolean> requireNoOtherCluster() {
+        return inquiries
+                .isAnswered(locator.current().store())
+                .thenCompose(isAnswered ->
+                        isAnswered
+                                ? refused(
+                                        "Another cluster with this ID still runs and uses the store, so nothing was changed. Stop one of the two for good, and run the command on the other.")
+                                : CompletableFuture.completedFuture(true));
     }
 
     private CompletableFuture<?> beginMove() {

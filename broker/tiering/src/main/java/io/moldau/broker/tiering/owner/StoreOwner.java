@@ -9,6 +9,7 @@ import io.moldau.metadata.StoreClaims;
 import io.moldau.proto.tiering.StoreChange;
 import io.moldau.proto.tiering.StoreStatus;
 import io.moldau.proto.tiering.Takeover;
+import java.io.IOException;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
@@ -34,6 +35,7 @@ public final class StoreOwner implements StoreAccess {
     private final ClaimWriter writer;
     private final ClaimSchedule schedule;
     private final StoreMover mover;
+    private final Inquiries inquiries;
     private final Activity check;
 
     /// The last finding of [#check], and when its problem began.
@@ -50,6 +52,7 @@ public final class StoreOwner implements StoreAccess {
         this.writer = new ClaimWriter(context);
         this.schedule = new ClaimSchedule(context);
         this.mover = new StoreMover(context, locator, ownership, store);
+        this.inquiries = new Inquiries(context);
         this.check = new Activity("check the object store", "store", context.workers().clock());
     }
 
@@ -58,8 +61,14 @@ public final class StoreOwner implements StoreAccess {
         return store;
     }
 
+    /// Returns the store that the cluster uses now, for objects that are not the cluster's data.
+    /// Blocks after a move.
+    public NamedStore currentStore() throws IOException {
+        return store.located();
+    }
+
     public StoreOperations operations() {
-        return new StoreOperations(context, locator, ownership, mover, store);
+        return new StoreOperations(context, locator, ownership, mover, inquiries, store);
     }
 
     @Override
@@ -67,6 +76,7 @@ public final class StoreOwner implements StoreAccess {
         var claims = context.claims();
         marker.tick();
         mover.tick();
+        inquiries.tick();
         boolean isClaimDue = schedule.isDue(claims);
         if (!claims.isStoreInUse() && !mayHaveUnusedClaims(claims)) {
             ownership.clearProblem();
@@ -106,6 +116,7 @@ public final class StoreOwner implements StoreAccess {
                         finding.hasUnknown(context.claims())
                                 ? context.metadata().barrier().thenApply(_ -> finding)
                                 : CompletableFuture.completedFuture(finding))
+                .thenCompose(inquiries::answer)
                 .thenCompose(this::onListed);
     }
 
