@@ -208,6 +208,12 @@ final class AppendPipeline implements QuorumStream.Receiver {
         try {
             sendCommitIndex();
             long end = log.getNextIndex();
+            // A removed node learns of its removal only if it lacks the membership without it,
+            // which
+            // is appended after its appender was stopped.
+            if (!appender.isRunning()) {
+                return;
+            }
             while (inFlightBytes < IN_FLIGHT_BYTES_MAX && lastSentIndex + 1 < end) {
                 sendEntry(lastSentIndex + 1);
             }

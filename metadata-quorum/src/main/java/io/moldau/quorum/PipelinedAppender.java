@@ -253,7 +253,8 @@ final class PipelinedAppender extends LogAppenderBase {
             getServer().properties().rpcSleepTime().sleep();
             return;
         }
-        var reply = send(request);
+        // As in the pipeline, a removed node must not receive the membership without it.
+        var reply = isRunning() ? send(request) : null;
         if (reply == null || !isSuccess(reply) || request.getEntriesCount() == 0) {
             return;
         }
