@@ -11,6 +11,7 @@ import io.moldau.chaos.sim.cluster.SimCluster;
 import io.moldau.chaos.sim.world.Scenario;
 import io.moldau.chaos.sim.world.SimFault;
 import io.moldau.chaos.sim.world.SimRandom;
+import io.moldau.chaos.sim.world.TieringScenario;
 import io.moldau.log.LogTiering;
 import io.moldau.metadata.MetadataCommand.AlterConfigs;
 import io.moldau.metadata.MetadataCommand.AlterReassignments;
@@ -155,20 +156,27 @@ final class SimTiering {
         }
         var objects = cluster.objectChecker();
         await("an object that is not needed was not deleted", objects::unneededObject);
+        var abandoned = objects.newKey();
         if (scenario.groups() > 0) {
             set(ENABLE, false);
         } else {
             cluster.replaceWithLocalTopic();
         }
+        // An upload that had timed out takes effect while the deletion must still expect it.
+        var scheduler = cluster.scheduler();
+        scheduler.runUntil(
+                scheduler.nowMs() + TieringScenario.options(scenario).deletionDelayMs() / 2);
+        objects.write(abandoned);
         await(
                 "the deletion of a prefix did not end",
                 () ->
                         cluster.latestImage().tieredLogs().state().getDroppedPrefixesList().stream()
                                 .findFirst()
                                 .orElse(null));
-        await("a claim was not deleted", objects::remainingClaim);
+
         var remaining = objects.remainingObject();
         require(remaining == null, "%s remains after all tiered topics were deleted", remaining);
+        await("a claim was not deleted", objects::remainingClaim);
     }
 
     private void await(String failure, Supplier<@Nullable Object> obstacle) {

@@ -233,6 +233,17 @@ public final class ObjectChecker {
                         .orElse(null);
     }
 
+    /// Returns a key for a segment of the first partition, which must be tiered.
+    public String newKey() {
+        return prefixOf(logOf(0)) + new SegmentKey(0, 1, 0, 0).name();
+    }
+
+    /// Adds an empty object, as a write of a node would.
+    public void write(String key) {
+        store.preload(key);
+        onWritten(key);
+    }
+
     public int committedObjects() {
         return committed.size();
     }
