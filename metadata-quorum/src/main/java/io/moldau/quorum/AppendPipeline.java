@@ -209,8 +209,7 @@ final class AppendPipeline implements QuorumStream.Receiver {
             sendCommitIndex();
             long end = log.getNextIndex();
             // A removed node learns of its removal only if it lacks the membership without it,
-            // which
-            // is appended after its appender was stopped.
+            // which is appended after its appender was stopped.
             if (!appender.isRunning()) {
                 return;
             }

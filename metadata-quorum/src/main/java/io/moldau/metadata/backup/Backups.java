@@ -61,7 +61,7 @@ public record Backups(PSortedMap<Long, Backup> byNumber, BackupState state) {
     }
 
     /// Returns true if the verification has found that the backup needs a missing or corrupt
-    // object.
+    /// object.
     public boolean isDamaged(Backup backup) {
         return Collections.binarySearch(
                         state.getVerification().getDamagedNumbersList(), backup.getNumber())

@@ -2,6 +2,7 @@ package io.moldau.cli.remote;
 
 import io.moldau.cli.backup.ClusterBackupCommand;
 import io.moldau.cli.backup.client.BackupClient;
+import io.moldau.cli.text.Words;
 import io.moldau.log.explain.UnitFormat;
 import io.moldau.proto.backup.BackupCall;
 import io.moldau.proto.tiering.MoveProgress;
@@ -32,11 +33,7 @@ abstract class ClusterStoreCommand extends ClusterBackupCommand {
     static String copied(MoveProgress progress) {
         return "%s (%s)"
                 .formatted(
-                        count(progress.getCopiedObjects(), "object"),
+                        Words.count(progress.getCopiedObjects(), "object"),
                         UnitFormat.size(progress.getCopiedBytes()));
-    }
-
-    static String count(long number, String noun) {
-        return number + " " + noun + (number == 1 ? "" : "s");
     }
 }

@@ -4,6 +4,7 @@ import io.moldau.cli.backup.client.BackupClient;
 import io.moldau.cli.common.CliException;
 import io.moldau.cli.common.Confirmation;
 import io.moldau.cli.common.ProgressLine;
+import io.moldau.cli.text.Words;
 import io.moldau.log.explain.UnitFormat;
 import io.moldau.proto.tiering.StoreCall;
 import io.moldau.proto.tiering.StoreStatus;
@@ -96,18 +97,18 @@ final class TakeOverCommand extends ClusterStoreCommand {
         if (survey.getUnknownSegments() > 0) {
             lines.add(
                     "The store has %s after this cluster's tiered end offsets. Those of another cluster are deleted unless a backup needs them. If this cluster runs on older copies of its disks, 'moldau recover' adopts them instead."
-                            .formatted(count(survey.getUnknownSegments(), "segment")));
+                            .formatted(Words.count(survey.getUnknownSegments(), "segment")));
         }
         if (survey.getUnknownBackups() > 0) {
             lines.add(
                     "It adopts %s of the other cluster."
-                            .formatted(count(survey.getUnknownBackups(), "backup")));
+                            .formatted(Words.count(survey.getUnknownBackups(), "backup")));
         }
         if (survey.getDamagedPartitionCount() > 0) {
             lines.add(
                     "The store lacks segments of %s (%s). Consumers cannot read their records; 'moldau topics trim' skips them."
                             .formatted(
-                                    count(survey.getDamagedPartitionCount(), "partition"),
+                                    Words.count(survey.getDamagedPartitionCount(), "partition"),
                                     String.join(", ", survey.getDamagedPartitionsList())
                                             + (survey.getDamagedPartitionsCount()
                                                             < survey.getDamagedPartitionCount()
@@ -118,7 +119,8 @@ final class TakeOverCommand extends ClusterStoreCommand {
             lines.add(
                     "The store lacks %s, which the cluster forgets."
                             .formatted(
-                                    count(survey.getTakeover().getLostBackupsCount(), "backup")));
+                                    Words.count(
+                                            survey.getTakeover().getLostBackupsCount(), "backup")));
         }
         return lines;
     }

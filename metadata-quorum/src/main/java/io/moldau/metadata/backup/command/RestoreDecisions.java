@@ -299,8 +299,8 @@ public final class RestoreDecisions {
         }
         var edit = new ImageEdit(image).backups(image.backups().with(state));
         // The nodes delete what they have downloaded. The topic IDs of a whole cluster are used
-        // again
-        // by the next attempt, whose records must survive a return of the metadata to this state.
+        // again by the next attempt, whose records must survive a return of the metadata to this
+        // state.
         boolean reusesIds =
                 restore.getWholeCluster() && image.supports(FeatureLevel.PLANNED_RESTORES);
         if (!restore.getPublished() && !reusesIds) {
