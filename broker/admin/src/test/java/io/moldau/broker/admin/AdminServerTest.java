@@ -181,7 +181,9 @@ class AdminServerTest {
                             "2.12.0",
                             7,
                             800,
-                            90));
+                            90,
+                            0,
+                            0));
         }
 
         volatile Map<String, Integer> members = Map.of("billing", 2);

@@ -7,6 +7,8 @@ package io.moldau.broker.net;
 /// @param library the client software name; `unknown` if the client did not send one
 /// @param receivedBytes the total size of the requests
 /// @param sentBytes the total size of the responses
+/// @param workNanos the total time that the node's threads have spent on the connection
+/// @param memoryBytes the memory that its requests and unsent responses hold now
 public record ConnectedClient(
         String connection,
         String listener,
@@ -17,4 +19,6 @@ public record ConnectedClient(
         String version,
         long requests,
         long receivedBytes,
-        long sentBytes) {}
+        long sentBytes,
+        long workNanos,
+        long memoryBytes) {}

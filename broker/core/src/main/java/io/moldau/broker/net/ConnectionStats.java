@@ -12,6 +12,8 @@ final class ConnectionStats {
     private final AtomicLong requests = new AtomicLong();
     private final AtomicLong receivedBytes = new AtomicLong();
     private final AtomicLong sentBytes = new AtomicLong();
+    private final AtomicLong workNanos = new AtomicLong();
+    private final AtomicLong memoryBytes = new AtomicLong();
     private volatile String clientId = "";
 
     void onRequest(String requestClientId, int bytes) {
@@ -42,6 +44,8 @@ final class ConnectionStats {
                 connection.clientSoftwareVersion(),
                 requests.get(),
                 receivedBytes.get(),
-                sentBytes.get());
+                sentBytes.get(),
+                workNanos.get(),
+                memoryBytes.get());
     }
 }

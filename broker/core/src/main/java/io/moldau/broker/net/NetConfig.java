@@ -41,4 +41,9 @@ public record NetConfig(
     public static long defaultQueuedRequestBytes() {
         return Math.max(16L * 1024 * 1024, PlatformDependent.estimateMaxDirectMemory() / 3);
     }
+
+    /// Returns the JVM's limit for direct buffers.
+    public static long directBytesMax() {
+        return PlatformDependent.estimateMaxDirectMemory();
+    }
 }

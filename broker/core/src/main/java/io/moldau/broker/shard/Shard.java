@@ -23,7 +23,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// A single-threaded executor with timers. Tasks run in submission order, except that read-only
-/// queries have a queue of their own.
+/// queries and the [turns][Turns] of long work have queues of their own.
 ///
 /// State that belongs to a shard, such as a partition's log or a group, is accessed only by its
 /// thread and needs no lock. The thread also serves sockets; see [ShardLoop]. Tasks must not block
@@ -31,13 +31,16 @@ import org.slf4j.LoggerFactory;
 ///
 /// If a task throws, the exception is logged and the next task runs. Each task is responsible for
 /// completing its own response.
-public final class Shard implements Executor, AutoCloseable {
+public final class Shard implements Executor, Turns, AutoCloseable {
     private static final Logger LOGGER = LoggerFactory.getLogger(Shard.class);
 
     private static final String FAILED = "shard task failed";
 
     /// The maximum number of tasks between two checks of the timers.
     private static final int TASKS_PER_ROUND = 256;
+
+    /// The expected work that a pass accepts before further work waits for a turn.
+    private static final long PASS_NANOS = TimeUnit.MICROSECONDS.toNanos(500);
 
     private static final long CLOSE_TIMEOUT_SECONDS = 30;
 
@@ -46,16 +49,21 @@ public final class Shard implements Executor, AutoCloseable {
     private final String name;
     private final ConcurrentLinkedQueue<Runnable> tasks = new ConcurrentLinkedQueue<>();
     private final ConcurrentLinkedQueue<Runnable> queries = new ConcurrentLinkedQueue<>();
+    private final ConcurrentLinkedQueue<Runnable> turns = new ConcurrentLinkedQueue<>();
+    private final Executor workers;
     private final PriorityQueue<ShardTimer> timers = new PriorityQueue<>();
     private final AtomicLong timerSequence = new AtomicLong();
     private final Set<Runnable> queryFallbacks = ConcurrentHashMap.newKeySet();
     private volatile boolean closing;
     private volatile boolean blocked;
+    private long spentNanos;
 
     /// Null for a shard that its creator drives.
     private @Nullable ShardLoop loop;
 
-    Shard(int index, String name, Clock clock) {
+    /// @param workers null for a shard that its creator drives, which runs their tasks itself
+    Shard(int index, String name, Clock clock, @Nullable Executor workers) {
+        this.workers = workers == null ? this::executeInTurn : workers;
         this.index = index;
         this.name = name;
         this.clock = clock;
@@ -108,6 +116,29 @@ public final class Shard implements Executor, AutoCloseable {
     /// after them, so that an overloaded node can still report its state.
     public void executeQuery(Runnable task) {
         add(task, queries);
+    }
+
+    @Override
+    public void executeInTurn(Runnable task) {
+        add(task, turns);
+    }
+
+    @Override
+    public boolean spend(long expectedNanos) {
+        spentNanos += expectedNanos;
+        return spentNanos <= PASS_NANOS;
+    }
+
+    /// Like [#execute] for the first tasks that a pass of this shard submits, and like
+    /// [#executeInTurn] for the rest. For tasks that can come in thousands, in any order.
+    public void executeOrYield(long expectedNanos, Runnable task) {
+        add(task, (loop == null || inShard()) && !spend(expectedNanos) ? turns : tasks);
+    }
+
+    /// Returns the node's threads for computations that are too long for a turn. They can use every
+    /// core, and must not wait for a disk or the network.
+    public Executor workers() {
+        return workers;
     }
 
     /// Runs a query with [#executeQuery]. The result is `fallback` if the shard is
@@ -214,9 +245,9 @@ public final class Shard implements Executor, AutoCloseable {
     ///   [Long#MAX_VALUE] if there is none
     public long runDue() {
 
-        while (runRound()) {
-            // Tasks and timers may have submitted more.
-        }
+        do {
+            resetSpent();
+        } while (runRound() || runTurn());
         return nextTimerNanos();
     }
 
@@ -225,6 +256,27 @@ public final class Shard implements Executor, AutoCloseable {
         boolean ranTasks = runTasks();
         boolean ranTimers = runTimers();
         return ranTasks || ranTimers;
+    }
+
+    /// Runs the next turn. Returns false if there is none.
+    boolean runTurn() {
+        var task = turns.poll();
+        if (task != null) {
+            runInline(task);
+        }
+        return task != null;
+    }
+
+    boolean hasTurns() {
+        return !turns.isEmpty();
+    }
+
+    long spentNanos() {
+        return spentNanos;
+    }
+
+    void resetSpent() {
+        spentNanos = 0;
     }
 
     /// Returns the time at which the next timer is due, or [Long#MAX_VALUE] if there is none.
@@ -236,7 +288,7 @@ public final class Shard implements Executor, AutoCloseable {
     /// Rejects further tasks and runs those that are queued.
     void runRemainingTasks() {
         closing = true;
-        while (runTasks()) {
+        while (runTasks() || runTurn()) {
             // A round is bounded.
         }
     }

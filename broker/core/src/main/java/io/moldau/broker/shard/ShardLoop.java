@@ -13,13 +13,18 @@ import java.util.concurrent.TimeUnit;
 /// The thread of a [Shard]: a Netty event loop that alternates between socket I/O and the shard's
 /// tasks and timers. A request for a partition of the same shard is therefore read, processed and
 /// responded to without a thread switch.
-final class ShardLoop extends SingleThreadIoEventLoop {
+final class ShardLoop extends SingleThreadIoEventLoop implements Turns {
     /// The rounds of tasks between two polls of the sockets. A request takes a few rounds, because
     /// its steps queue behind those of other requests in order to share writes.
     private static final int ROUNDS_MAX = 4;
 
     private static final long NETTY_TASKS_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(1);
 
+    /// The time for turns after a pass. It grows with the pass, so that long work still makes
+    /// progress on a thread that small requests saturate.
+    private static final long TURNS_NANOS_MIN = TimeUnit.MICROSECONDS.toNanos(250);
+
+    private static final long TURNS_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(2);
     private static final long WAIT_NANOS_MAX = TimeUnit.HOURS.toNanos(1);
 
     private final Shard shard;
@@ -49,6 +54,16 @@ final class ShardLoop extends SingleThreadIoEventLoop {
         ioHandler().wakeup();
     }
 
+    @Override
+    public void executeInTurn(Runnable task) {
+        shard.executeInTurn(task);
+    }
+
+    @Override
+    public boolean spend(long expectedNanos) {
+        return shard.spend(expectedNanos);
+    }
+
     long busyNanos() {
         return busy.nanos(clock.monotonicNanos());
     }
@@ -68,8 +83,12 @@ final class ShardLoop extends SingleThreadIoEventLoop {
         ioHandler().initialize();
         busy.onBusy(clock.monotonicNanos());
         do {
-            awaitIo();
+            long passStartNanos = awaitIo();
             runRounds();
+            if (shard.hasTurns()) {
+                runTurns(passStartNanos);
+            }
+            shard.resetSpent();
         } while (!isShuttingDown());
 
         shard.runRemainingTasks();
@@ -78,7 +97,8 @@ final class ShardLoop extends SingleThreadIoEventLoop {
         } while (!confirmShutdown());
     }
 
-    private void awaitIo() {
+    /// Returns the time at which the wait ended and the handlers of the sockets began.
+    private long awaitIo() {
         long startNanos = clock.monotonicNanos();
         busy.onIdle(startNanos);
         context.activeNanos = 0;
@@ -86,6 +106,21 @@ final class ShardLoop extends SingleThreadIoEventLoop {
         long nowNanos = clock.monotonicNanos();
         long activeNanos = sockets == 0 ? 0 : Math.min(context.activeNanos, nowNanos - startNanos);
         busy.onBusy(nowNanos - activeNanos);
+        return nowNanos - activeNanos;
+    }
+
+    /// The ordinary tasks that a turn submits count as part of it.
+    private void runTurns(long passStartNanos) {
+        long startNanos = clock.monotonicNanos();
+        long nanosMax =
+                Math.clamp((startNanos - passStartNanos) / 4, TURNS_NANOS_MIN, TURNS_NANOS_MAX);
+        shard.resetSpent();
+        while (shard.runTurn()) {
+            runRounds();
+            if (Math.max(clock.monotonicNanos() - startNanos, shard.spentNanos()) >= nanosMax) {
+                return;
+            }
+        }
     }
 
     private void runRounds() {
@@ -106,7 +141,7 @@ final class ShardLoop extends SingleThreadIoEventLoop {
 
         @Override
         public boolean canBlock() {
-            return shard.isIdle() && !hasTasks() && !hasScheduledTasks();
+            return shard.isIdle() && !shard.hasTurns() && !hasTasks() && !hasScheduledTasks();
         }
 
         @Override

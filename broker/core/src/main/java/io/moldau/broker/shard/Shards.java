@@ -1,6 +1,7 @@
 package io.moldau.broker.shard;
 
 import io.moldau.env.Clock;
+import io.moldau.env.DaemonThreads;
 import io.netty.channel.IoEventLoop;
 import io.netty.channel.IoEventLoopGroup;
 import io.netty.channel.IoHandlerFactory;
@@ -22,6 +23,8 @@ import org.jspecify.annotations.Nullable;
 /// has shards of its own, and the sockets are served by shards that use no disk. With one, the same
 /// shards serve the sockets and the partitions, which saves a thread switch per request.
 public final class Shards implements AutoCloseable {
+    private static final long WORKER_IDLE_SECONDS = 10;
+
     private final List<Shard> shards;
     private final List<Shard> socketShards;
 
@@ -50,11 +53,15 @@ public final class Shards implements AutoCloseable {
     /// Starts `count` shards for the sockets. If there are several directories, as many again are
     /// divided among them, and each gets at least one.
     public static Shards start(int count, int directories, String name, Clock clock) {
-        var socketShards = create(0, count, name, clock);
+        // The pool needs no closing: its threads exit when they are idle.
+        var workers =
+                DaemonThreads.pool(
+                        "worker", Runtime.getRuntime().availableProcessors(), WORKER_IDLE_SECONDS);
+        var socketShards = create(0, count, name, clock, workers);
         var directoryShards = new ArrayList<List<Shard>>();
         int countEach = Math.ceilDiv(count, directories);
         for (int i = 0; directories > 1 && i < directories; i++) {
-            directoryShards.add(create(count + i * countEach, countEach, name, clock));
+            directoryShards.add(create(count + i * countEach, countEach, name, clock, workers));
             startLoops(directoryShards.getLast());
         }
         return new Shards(socketShards, directoryShards, startLoops(socketShards));
@@ -79,12 +86,13 @@ public final class Shards implements AutoCloseable {
     /// Creates shards without threads, for a simulation. The caller runs their tasks with
     /// [Shard#runDue()].
     public static Shards driven(int count, String name, Clock clock) {
-        return new Shards(create(0, count, name, clock), List.of(), null);
+        return new Shards(create(0, count, name, clock, null), List.of(), null);
     }
 
-    private static List<Shard> create(int firstIndex, int count, String name, Clock clock) {
+    private static List<Shard> create(
+            int firstIndex, int count, String name, Clock clock, @Nullable Executor workers) {
         return IntStream.range(firstIndex, firstIndex + count)
-                .mapToObj(i -> new Shard(i, name + "-" + i, clock))
+                .mapToObj(i -> new Shard(i, name + "-" + i, clock, workers))
                 .toList();
     }
 

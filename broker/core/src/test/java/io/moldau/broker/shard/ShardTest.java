@@ -158,4 +158,47 @@ class ShardTest {
                 .isInstanceOf(RejectedExecutionException.class);
         assertThat(queue).isEmpty();
     }
+
+    @Test
+    void ordinaryTaskOvertakesQueuedTurns() {
+        var driven = Shards.driven(1, "driven", Clock.system()).of(0);
+        List<String> seen = new ArrayList<>();
+        driven.executeInTurn(() -> driven.execute(() -> seen.add("small")));
+        driven.executeInTurn(() -> seen.add("second turn"));
+
+        driven.runDue();
+
+        assertThat(seen).containsExactly("small", "second turn");
+    }
+
+    @Test
+    void socketsAreServedWhileTurnsNeverEnd() {
+        var served = new CompletableFuture<Void>();
+        shard.executeInTurn(
+                new Runnable() {
+                    @Override
+                    public void run() {
+                        if (!served.isDone()) {
+                            shard.executeInTurn(this);
+                        }
+                    }
+                });
+
+        shard.eventLoop().execute(() -> served.complete(null));
+
+        assertThat(served).succeedsWithin(30, TimeUnit.SECONDS);
+    }
+
+    @Test
+    void onlyTheFirstOfManyYieldingTasksPrecedeALaterOne() {
+        List<Integer> seen = new ArrayList<>();
+        var position = new CompletableFuture<Integer>();
+
+        shard.execute(() -> {
+            IntStream.range(0, 1_000).forEach(i -> shard.executeOrYield(20_000, () -> seen.add(i)));
+            shard.execute(() -> position.complete(seen.size()));
+        });
+
+        assertThat(position.join()).isBetween(1, 50);
+    }
 }

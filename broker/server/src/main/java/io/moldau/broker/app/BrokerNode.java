@@ -295,7 +295,14 @@ public final class BrokerNode implements AutoCloseable {
         var settings = new ConfigService(config);
         quorum.follow(settings::start, settings);
         return new NodeContext(
-                config, settings, quorum, clock, components, failure, expectsRestore);
+                config,
+                settings,
+                quorum,
+                clock,
+                ProcessMemory.budget(),
+                components,
+                failure,
+                expectsRestore);
     }
 
     private void completeImport(PendingImport pending) {

@@ -5,6 +5,7 @@ import io.moldau.broker.config.BrokerConfig;
 import io.moldau.broker.config.ConfigService;
 import io.moldau.env.Clock;
 import io.moldau.env.DaemonThreads;
+import io.moldau.env.MemoryBudget;
 import io.moldau.quorum.MetadataQuorum;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -21,6 +22,7 @@ record NodeContext(
         ConfigService settings,
         MetadataQuorum quorum,
         Clock clock,
+        MemoryBudget memory,
         Components components,
         CompletableFuture<String> failure,
         boolean expectsRestore) {

@@ -1,0 +1,41 @@
+package io.moldau.env;
+
+import java.util.EnumMap;
+import java.util.Map;
+import java.util.function.ToLongFunction;
+
+/// Divides a node's memory among everything that clients can make grow. The rest of the heap and of
+/// the direct memory is the reserve for small requests, replication, heartbeats and the garbage
+/// collector.
+public final class MemoryBudget {
+    private static final long MB = 1024 * 1024;
+
+    private final Map<MemoryUse, MemoryAccount> accounts = new EnumMap<>(MemoryUse.class);
+
+    private MemoryBudget(ToLongFunction<MemoryUse> limitBytes) {
+        for (var use : MemoryUse.values()) {
+            accounts.put(use, new MemoryAccount(limitBytes.applyAsLong(use)));
+        }
+    }
+
+    /// @param totalBytes the memory of the container or the machine
+    public static MemoryBudget of(long heapBytes, long directBytes, long totalBytes) {
+        long nativeBytes = totalBytes - heapBytes - directBytes;
+        return new MemoryBudget(use ->
+                switch (use) {
+                    case REQUESTS -> Math.max(16 * MB, directBytes / 3);
+                    case RESPONSES -> Math.min(heapBytes / 6, directBytes / 3);
+                    case DECOMPRESSION -> Math.clamp(nativeBytes / 8, 16 * MB, 1024 * MB);
+                    case PRODUCER_STATE -> heapBytes / 6;
+                    case METADATA -> heapBytes / 4;
+                });
+    }
+
+    public static MemoryBudget unlimited() {
+        return new MemoryBudget(_ -> Long.MAX_VALUE);
+    }
+
+    public MemoryAccount account(MemoryUse use) {
+        return accounts.get(use);
+    }
+}
