@@ -303,13 +303,12 @@ public final class ReplicaManager {
     private Shard selectShard(
             TopicPartition name, Uuid topicId, @Nullable PendingDeletion previous) {
         if (!shards.arePerDirectory()) {
-            return shards.of(name.hashCode());
+            return shards.of(name);
         }
         var directories = logManager.directories();
         if (previous == null) {
             var directory = logManager.assignDirectory(name, topicId);
-            return shards.of(
-                    directory == null ? 0 : directories.indexOf(directory), name.hashCode());
+            return shards.of(directory == null ? 0 : directories.indexOf(directory), name);
         }
         for (int i = 0; i < directories.size(); i++) {
             if (shards.ofDirectory(i).contains(previous.shard())) {
@@ -458,10 +457,7 @@ public final class ReplicaManager {
     public CompletableFuture<Boolean> awaitEpoch(TopicPartition name, int leaderEpoch) {
         var epochApplied =
                 awaitingEpoch.await(
-                        name,
-                        leaderEpoch,
-                        peers.settings().leadershipWaitMs(),
-                        shards.of(name.hashCode()));
+                        name, leaderEpoch, peers.settings().leadershipWaitMs(), shards.of(name));
         awaitingEpoch.onImage(image); // The epoch may have just arrived.
         return epochApplied;
     }

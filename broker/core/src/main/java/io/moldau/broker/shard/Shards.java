@@ -15,9 +15,10 @@ import java.util.Objects;
 import java.util.concurrent.Executor;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
-/// A fixed set of shards. Equal hashes map to the same shard.
+/// A fixed set of shards. [ShardAssignment] maps partitions and keys to them.
 ///
 /// A shard blocks if the disk that it writes to does. With several data directories, each therefore
 /// has shards of its own, and the sockets are served by shards that use no disk. With one, the same
@@ -103,17 +104,21 @@ public final class Shards implements AutoCloseable {
 
     /// Returns the socket shard that owns this hash.
     public Shard of(int hash) {
-        return ownerOf(hash, socketShards);
+        return socketShards.get(ShardAssignment.ofHash(hash, socketShards.size()));
     }
 
-    /// Returns the shard of a data directory that owns this hash.
-    public Shard of(int directoryIndex, int hash) {
-        return ownerOf(hash, ofDirectory(directoryIndex));
+    /// Returns the socket shard of a partition.
+    public Shard of(TopicPartition name) {
+        return ownerOf(name, socketShards);
     }
 
-    private static Shard ownerOf(int hash, List<Shard> candidates) {
-        int mixed = hash ^ (hash >>> 16);
-        return candidates.get(Math.floorMod(mixed, candidates.size()));
+    /// Returns the shard of a data directory that owns this partition.
+    public Shard of(int directoryIndex, TopicPartition name) {
+        return ownerOf(name, ofDirectory(directoryIndex));
+    }
+
+    private static Shard ownerOf(TopicPartition name, List<Shard> candidates) {
+        return candidates.get(ShardAssignment.ofPartition(name, candidates.size()));
     }
 
     /// Returns the shards that own the partitions of a data directory.

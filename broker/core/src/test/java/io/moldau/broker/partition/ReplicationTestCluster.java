@@ -87,6 +87,7 @@ final class ReplicationTestCluster implements AutoCloseable {
     private DiskSpaceThresholds watermarks = DiskSpaceThresholds.NONE;
     private LogConfig config = LogConfig.defaults();
     private volatile int minInsyncReplicas = 1;
+    private int shardCount = 2;
     private ReplicationQuotas quotas = ReplicationQuotas.NONE;
     private ClusterImage image = ClusterImage.empty();
 
@@ -129,6 +130,11 @@ final class ReplicationTestCluster implements AutoCloseable {
                         settings.tickMs());
     }
 
+    /// Sets the number of shards of the nodes that start after this call.
+    void setShardCount(int count) {
+        shardCount = count;
+    }
+
     /// One incarnation of a node.
     final class Node implements MetadataStore, ClusterAccess, AutoCloseable {
         private final int id;
@@ -148,7 +154,7 @@ final class ReplicationTestCluster implements AutoCloseable {
         Node(int id, boolean hasAllRecords) {
             this.id = id;
             this.hasAllRecords = hasAllRecords;
-            shards = Shards.start(2, "node-" + id, Clock.system());
+            shards = Shards.start(shardCount, "node-" + id, Clock.system());
             directory = LogDirectory.open(directoryOf(id), disk(id), Clock.system(), 64);
             dataDir = DataDir.of(directory, disk(id), watermarks, 0);
             logManager = new LogManager(List.of(dataDir));

@@ -38,8 +38,9 @@ class DiskWatchdogTest {
         var directories = List.of(waiting, running, idle);
         var released = new CompletableFuture<Void>();
         try (var shards = Shards.start(1, directories.size(), "shard", Clock.system())) {
-            shards.of(0, 0).execute(released::join);
-            shards.of(1, 0)
+            shards.ofDirectory(0).getFirst().execute(released::join);
+            shards.ofDirectory(1)
+                    .getFirst()
                     .execute(() -> {
                         while (!released.isDone()) {
                             Thread.onSpinWait();
@@ -73,8 +74,8 @@ class DiskWatchdogTest {
         var directories = List.of(waiting, running);
         var released = new CompletableFuture<Void>();
         try (var shards = Shards.start(1, directories.size(), "shard", Clock.system())) {
-            repeat(shards.of(0, 0), released, LockSupport::parkNanos);
-            repeat(shards.of(1, 0), released, _ -> Thread.onSpinWait());
+            repeat(shards.ofDirectory(0).getFirst(), released, LockSupport::parkNanos);
+            repeat(shards.ofDirectory(1).getFirst(), released, _ -> Thread.onSpinWait());
 
             // when
             try (var _ =

@@ -115,7 +115,7 @@ final class LogsFixture implements AutoCloseable {
 
         @Override
         public Shard shard() {
-            return shards.of(name.hashCode());
+            return shards.of(name);
         }
 
         @Override

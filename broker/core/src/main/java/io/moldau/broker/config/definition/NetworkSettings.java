@@ -69,7 +69,7 @@ public final class NetworkSettings {
                             Math.max(1, Runtime.getRuntime().availableProcessors() - 1),
                             "The number of shard threads. Each partition and each connection belongs to one"
                                     + " of them. The default is one less than the number of processors, and at"
-                                    + " least 1; Kafka's is 8. Use the same number on all nodes. With several log directories,"
+                                    + " least 1; Kafka's is 8. Replication is cheapest with the same number on all nodes. With several log directories,"
                                     + " this many serve the connections, and as many again are divided among the directories.")
                     .withValidator(Range.atLeast(1));
     public static final Setting SOCKET_SEND_BUFFER_BYTES =
