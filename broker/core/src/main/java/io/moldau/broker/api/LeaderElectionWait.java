@@ -3,9 +3,11 @@ package io.moldau.broker.api;
 import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.NodeImage;
 import io.moldau.metadata.TopicImage;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// Delays a leader lookup while the connection to a requested partition's leader has just been
 /// lost. The client would otherwise be sent to a dead node and retry with increasing backoff. The
@@ -22,6 +24,11 @@ public final class LeaderElectionWait {
     private final ClientConnection connection;
     private final CompletableFuture<Boolean> done = new CompletableFuture<>();
     private long remainingMs = WAIT_MS_MAX;
+
+    /// The last image in which one of the `awaited` nodes led a requested partition.
+    private @Nullable ClusterImage scanned;
+
+    private List<Integer> awaited = List.of();
 
     private LeaderElectionWait(
             MetadataAccess metadata,
@@ -61,10 +68,18 @@ public final class LeaderElectionWait {
                                         && metadata.propagation().isRecentlyDisconnected(node))
                         .map(NodeImage::id)
                         .toList();
-        return !disconnected.isEmpty()
-                && requestedTopics
-                        .get()
-                        .flatMap(topic -> topic.partitions().stream())
-                        .anyMatch(partition -> disconnected.contains(partition.leader()));
+        if (disconnected.isEmpty()) {
+            return false;
+        }
+        // Every waiting request polls, and one for all topics would visit every partition.
+        if (scanned != null && !image.differsFrom(scanned) && disconnected.equals(awaited)) {
+            return true;
+        }
+        scanned = image;
+        awaited = disconnected;
+        return requestedTopics
+                .get()
+                .flatMap(topic -> topic.partitions().stream())
+                .anyMatch(partition -> disconnected.contains(partition.leader()));
     }
 }

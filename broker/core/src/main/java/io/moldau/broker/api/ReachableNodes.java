@@ -4,7 +4,9 @@ import io.moldau.broker.api.NodeAddresses.Address;
 import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.NodeImage;
 import io.moldau.metadata.PartitionImage;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.TreeMap;
 import org.apache.kafka.common.protocol.Errors;
 
@@ -43,6 +45,19 @@ public final class ReachableNodes {
     public boolean isAlive(int nodeId) {
         var node = image.node(nodeId);
         return node != null && !node.fenced();
+    }
+
+    public Set<Integer> aliveIds() {
+        var ids = new HashSet<>(image.nodes().keySet());
+        ids.removeIf(id -> !isAlive(id));
+        return ids;
+    }
+
+    /// Returns the live nodes that lack the client's listener.
+    public Set<Integer> unreachableIds() {
+        var ids = aliveIds();
+        ids.removeAll(nodes.keySet());
+        return ids;
     }
 
     /// Returns the partition's leader, or -1 if the client cannot reach it.

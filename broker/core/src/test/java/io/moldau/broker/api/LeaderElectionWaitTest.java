@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.metadata.NodeImage;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -53,6 +54,28 @@ class LeaderElectionWaitTest {
         // then
         assertThat(early).isFalse();
         assertThat(waiting).isCompleted();
+    }
+
+    @Test
+    void unchangedPartitionsAreVisitedOnce() {
+        // given
+        var scans = new AtomicInteger();
+        var waiting =
+                LeaderElectionWait.await(
+                        fixture.metadata,
+                        connection,
+                        () -> {
+                            scans.incrementAndGet();
+                            return fixture.image().topics().stream();
+                        });
+
+        // when
+        connection.runScheduledTasks();
+        connection.runScheduledTasks();
+
+        // then
+        assertThat(waiting).isNotDone();
+        assertThat(scans).hasValue(1);
     }
 
     @Test

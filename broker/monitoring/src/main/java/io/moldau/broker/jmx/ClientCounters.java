@@ -1,5 +1,6 @@
 package io.moldau.broker.jmx;
 
+import io.moldau.broker.api.AllTopicsResponse;
 import io.moldau.broker.traffic.ClientObserver;
 import io.moldau.broker.traffic.ClientObserver.ConnectionEvent;
 import io.moldau.broker.traffic.DurationHistogram;
@@ -81,8 +82,12 @@ final class ClientCounters implements ClientObserver {
     @Override
     public void onResponse(String listener, ApiKeys api, ApiMessage response, long bytes) {
         var errors = of(api).errors;
-        ErrorCodes.forEach(
-                response, code -> counter(errors, Errors.forCode((short) code)).increment());
+        if (response instanceof AllTopicsResponse all && all.encodedTopics() != null) {
+            all.countErrors((error, count) -> counter(errors, error).add(count));
+        } else {
+            ErrorCodes.forEach(
+                    response, code -> counter(errors, Errors.forCode((short) code)).increment());
+        }
         var traffic = listeners.get(listener);
         traffic.responses.increment();
         traffic.bytesOut.add(bytes);

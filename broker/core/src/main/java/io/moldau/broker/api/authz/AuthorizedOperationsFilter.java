@@ -5,6 +5,7 @@ import static io.moldau.broker.api.authz.AuthorizationChecks.onResponse;
 import static org.apache.kafka.common.acl.AclOperation.DESCRIBE;
 
 import io.moldau.broker.access.Resource;
+import io.moldau.broker.api.AllTopicsResponse;
 import io.moldau.broker.api.AuthorizedOperations;
 import java.util.List;
 import org.apache.kafka.common.acl.AclOperation;
@@ -32,6 +33,13 @@ final class AuthorizedOperationsFilter {
         return onResponse((context, response) -> {
             response.setClusterAuthorizedOperations(
                     cluster(context, response.clusterAuthorizedOperations()));
+            if (response instanceof AllTopicsResponse all && all.encodedTopics() != null) {
+                var topics = all.encodedTopics();
+                if (all.hasTopicOperations()) {
+                    all.setTopicOperations(index -> topic(context, topics.name(index)));
+                }
+                return;
+            }
             for (var topic : response.topics()) {
                 if (topic.topicAuthorizedOperations() != NOT_REQUESTED) {
                     topic.setTopicAuthorizedOperations(topic(context, topic.name()));

@@ -13,8 +13,12 @@ import org.apache.kafka.common.resource.ResourceType;
 final class BuiltInPermissions implements Permissions {
     private final BuiltInAuthorizer authorizer;
     private final RecentDenials denials;
+    private final AclVersion aclVersion;
 
-    BuiltInPermissions(BuiltInAuthorizer authorizer, RecentDenials denials) {
+    private record DecisionsKey(String principal, String host, long aclVersion) {}
+
+    BuiltInPermissions(BuiltInAuthorizer authorizer, RecentDenials denials, AclVersion aclVersion) {
+        this.aclVersion = aclVersion;
         this.authorizer = authorizer;
         this.denials = denials;
     }
@@ -34,6 +38,12 @@ final class BuiltInPermissions implements Permissions {
     public boolean authorizeSilently(
             RequestContext client, AclOperation operation, Resource resource) {
         return authorizer.allows(authorizationRequest(client, operation, resource));
+    }
+
+    @Override
+    public Object decisionsKey(RequestContext client) {
+        var request = authorizationRequest(client, AclOperation.DESCRIBE, Resource.CLUSTER);
+        return new DecisionsKey(request.principal(), request.host(), aclVersion.get());
     }
 
     @Override

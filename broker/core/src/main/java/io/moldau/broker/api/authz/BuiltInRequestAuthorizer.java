@@ -28,9 +28,9 @@ public final class BuiltInRequestAuthorizer implements RequestAuthorizer {
             RecentDenials denials,
             Supplier<ClusterImage> image,
             BooleanSupplier autoCreateTopics) {
-        this.permissions = new BuiltInPermissions(authorizer, denials);
-        this.image = image;
         this.aclVersion = new AclVersion(image);
+        this.permissions = new BuiltInPermissions(authorizer, denials, aclVersion);
+        this.image = image;
         this.requiredPermissions = new RequiredPermissions(autoCreateTopics);
     }
 

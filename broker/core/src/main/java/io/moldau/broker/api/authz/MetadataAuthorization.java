@@ -8,9 +8,15 @@ import static io.moldau.broker.api.authz.AuthorizationChecks.unlessClusterAllows
 import static org.apache.kafka.common.acl.AclOperation.CREATE;
 import static org.apache.kafka.common.acl.AclOperation.DESCRIBE;
 
+import io.moldau.broker.access.Resource;
+import io.moldau.broker.api.AllTopicsResponse;
+import io.moldau.broker.api.EncodedTopics;
+import java.util.BitSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.MetadataRequestData;
 import org.apache.kafka.common.message.MetadataRequestData.MetadataRequestTopic;
@@ -25,8 +31,11 @@ final class MetadataAuthorization {
 
     private static final short TOPIC_ID_VERSION = 12;
 
-    private static final AuthorizationCheck<MetadataRequestData, MetadataResponseData> ALL_TOPICS =
-            filterResponse(DESCRIBE, MetadataResponseData::topics, topic(each -> each.name()));
+    private static final AuthorizationCheck<MetadataRequestData, MetadataResponseData>
+            VISIBLE_TOPICS =
+                    filterResponse(
+                            DESCRIBE, MetadataResponseData::topics, topic(each -> each.name()));
+
     private static final AuthorizationCheck<MetadataRequestData, MetadataResponseData>
             REQUESTED_TOPICS =
                     requireForEach(
@@ -72,7 +81,8 @@ final class MetadataAuthorization {
                 AuthorizedOperationsFilter.ofTopics(),
                 (context, request, next) -> {
                     if (isAllTopics(context, request)) {
-                        return ALL_TOPICS.apply(context, request, next);
+                        return next.apply(request)
+                                .thenCompose(response -> selectVisible(context, request, response));
                     }
                     if (request.topics().stream().anyMatch(MetadataAuthorization::hasId)) {
                         return authorizeById(context, request, next);
@@ -87,6 +97,34 @@ final class MetadataAuthorization {
                                     request,
                                     allowed -> forwardRequestedTopics(allowed, next));
                 });
+    }
+
+    private static CompletableFuture<MetadataResponseData> selectVisible(
+            AuthorizationContext<MetadataRequestData, MetadataResponseData> context,
+            MetadataRequestData request,
+            MetadataResponseData response) {
+        var result = CompletableFuture.completedFuture(response);
+        if (response instanceof AllTopicsResponse all && all.encodedTopics() != null) {
+            var topics = all.encodedTopics();
+            var key = context.permissions().decisionsKey(context.client());
+            Supplier<BitSet> select = () -> visible(context, topics);
+            all.select(key == null ? select.get() : topics.selection(key, select));
+            return result;
+        }
+        return VISIBLE_TOPICS.apply(context, request, _ -> result);
+    }
+
+    private static BitSet visible(AuthorizationContext<?, ?> context, EncodedTopics topics) {
+        var resources =
+                IntStream.range(0, topics.count())
+                        .mapToObj(index -> Resource.topic(topics.name(index)))
+                        .toList();
+        context.permissions().prepare(DESCRIBE, resources, resource -> resource, false);
+        var visible = new BitSet(resources.size());
+        for (int i = 0; i < resources.size(); i++) {
+            visible.set(i, context.authorizeSilently(DESCRIBE, resources.get(i)));
+        }
+        return visible;
     }
 
     private static boolean hasId(MetadataRequestTopic topic) {

@@ -33,6 +33,12 @@ interface Permissions {
             Function<I, @Nullable Resource> resource,
             boolean isRequested) {}
 
+    /// Returns a value that is equal for two requests only if all decisions for them are, or null
+    /// if that is unknown, as it is for a plug-in.
+    default @Nullable Object decisionsKey(RequestContext client) {
+        return null;
+    }
+
     /// Whether a denial may be due to a failure of the plug-in instead of its decision.
     default boolean hasFailed() {
         return false;

@@ -2,6 +2,7 @@ package io.moldau.broker.api.topic;
 
 import io.moldau.broker.access.Resource;
 import io.moldau.broker.api.Actor;
+import io.moldau.broker.api.AllTopicsResponse;
 import io.moldau.broker.api.AuthorizedOperations;
 import io.moldau.broker.api.CoordinatorTopic;
 import io.moldau.broker.api.Futures;
@@ -16,7 +17,6 @@ import io.moldau.broker.api.TopicNameRules;
 import io.moldau.broker.quota.MutationQuota;
 import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.Outcome;
-import io.moldau.metadata.PartitionImage;
 import io.moldau.metadata.TopicImage;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -74,6 +74,7 @@ public final class MetadataHandler
     private final TopicCreator topicCreator;
     private final List<CoordinatorTopic> coordinatorTopics;
     private final AtomicInteger creationsInFlight = new AtomicInteger();
+    private final EncodedTopicsCache encoded = new EncodedTopicsCache();
 
     public MetadataHandler(
             MetadataAccess metadata,
@@ -113,10 +114,7 @@ public final class MetadataHandler
     private CompletableFuture<MetadataResponseData> respond(
             RequestContext context, MetadataRequestData request) {
         if (isForAllTopics(context, request)) {
-            var builder = new ResponseBuilder(context, request, metadata.image(), Map.of());
-            builder.expectTopics(builder.image.topics().size());
-            builder.image.topics().forEach(builder::add);
-            return CompletableFuture.completedFuture(builder.response);
+            return CompletableFuture.completedFuture(allTopics(context, request));
         }
         if (hasTopicIds(request)) {
             return CompletableFuture.completedFuture(byId(context, request));
@@ -138,6 +136,19 @@ public final class MetadataHandler
                     names.forEach(builder::addByName);
                     return builder.response;
                 });
+    }
+
+    private MetadataResponseData allTopics(RequestContext context, MetadataRequestData request) {
+        var image = metadata.image();
+        var nodes = new ReachableNodes(image, addresses, context);
+        short version = context.apiVersion();
+        var topics = encoded.get(image, nodes, version, topic -> describe(topic, nodes, version));
+        var response = new AllTopicsResponse(topics, version);
+        describeCluster(request, image, nodes, response);
+        if (request.includeTopicAuthorizedOperations()) {
+            response.setTopicOperations(_ -> AuthorizedOperations.TOPIC);
+        }
+        return response;
     }
 
     private static boolean isForAllTopics(RequestContext context, MetadataRequestData request) {
@@ -260,14 +271,34 @@ public final class MetadataHandler
                         : Errors.NONE);
     }
 
-    /// Builds one response.
+    private static void describeCluster(
+            MetadataRequestData request,
+            ClusterImage image,
+            ReachableNodes nodes,
+            MetadataResponseData response) {
+        response.setClusterId(image.clusterId()).setControllerId(nodes.controllerId());
+        if (request.includeClusterAuthorizedOperations()) {
+            response.setClusterAuthorizedOperations(AuthorizedOperations.CLUSTER);
+        }
+        for (var node : nodes.inOrder()) {
+            response.brokers()
+                    .add(
+                            new MetadataResponseBroker()
+                                    .setNodeId(node.image().id())
+                                    .setHost(node.address().host())
+                                    .setPort(node.address().port())
+                                    .setRack(node.image().rack()));
+        }
+    }
+
+    /// Builds the response to a request that names its topics.
     private final class ResponseBuilder {
         final ClusterImage image;
-        final MetadataResponseData response;
+        final MetadataResponseData response = new MetadataResponseData();
         private final ReachableNodes nodes;
         private final Map<String, Errors> creationErrors;
         private final int operations;
-        private final boolean liveReplicasOnly;
+        private final short version;
         private int unknownIds;
 
         /// @param creationErrors the errors of the topics that could not be created
@@ -283,23 +314,8 @@ public final class MetadataHandler
                     request.includeTopicAuthorizedOperations()
                             ? AuthorizedOperations.TOPIC
                             : AuthorizedOperations.NOT_REQUESTED;
-            liveReplicasOnly = context.apiVersion() == 0;
-            response =
-                    new MetadataResponseData()
-                            .setClusterId(image.clusterId())
-                            .setControllerId(nodes.controllerId());
-            if (request.includeClusterAuthorizedOperations()) {
-                response.setClusterAuthorizedOperations(AuthorizedOperations.CLUSTER);
-            }
-            for (var node : nodes.inOrder()) {
-                response.brokers()
-                        .add(
-                                new MetadataResponseBroker()
-                                        .setNodeId(node.image().id())
-                                        .setHost(node.address().host())
-                                        .setPort(node.address().port())
-                                        .setRack(node.image().rack()));
-            }
+            version = context.apiVersion();
+            describeCluster(request, image, nodes, response);
         }
 
         void expectTopics(int count) {
@@ -340,34 +356,35 @@ public final class MetadataHandler
         }
 
         void add(TopicImage topic) {
-            var partitions = new ArrayList<MetadataResponsePartition>(topic.partitions().size());
-            for (int i = 0; i < topic.partitions().size(); i++) {
-                partitions.add(describe(i, topic.partitions().get(i)));
-            }
             response.topics()
-                    .add(
-                            new MetadataResponseTopic()
-                                    .setName(topic.name())
-                                    .setTopicId(topic.id())
-                                    .setIsInternal(topic.internal())
-                                    .setPartitions(partitions)
-                                    .setTopicAuthorizedOperations(operations));
+                    .add(describe(topic, nodes, version).setTopicAuthorizedOperations(operations));
         }
+    }
 
-        private MetadataResponsePartition describe(int index, PartitionImage partition) {
-            return new MetadataResponsePartition()
-                    .setErrorCode(nodes.leaderError(partition).code())
-                    .setPartitionIndex(index)
-                    .setLeaderId(nodes.leaderOf(partition))
-                    .setLeaderEpoch(partition.leaderEpoch())
-                    .setReplicaNodes(visibleReplicas(partition.replicas()))
-                    .setIsrNodes(visibleReplicas(partition.isr()))
-                    .setOfflineReplicas(nodes.offlineReplicas(partition));
+    private static MetadataResponseTopic describe(
+            TopicImage topic, ReachableNodes nodes, short version) {
+        var partitions = new ArrayList<MetadataResponsePartition>(topic.partitions().size());
+        for (var partition : topic.partitions()) {
+            partitions.add(
+                    new MetadataResponsePartition()
+                            .setErrorCode(nodes.leaderError(partition).code())
+                            .setPartitionIndex(partitions.size())
+                            .setLeaderId(nodes.leaderOf(partition))
+                            .setLeaderEpoch(partition.leaderEpoch())
+                            .setReplicaNodes(visible(partition.replicas(), nodes, version))
+                            .setIsrNodes(visible(partition.isr(), nodes, version))
+                            .setOfflineReplicas(nodes.offlineReplicas(partition)));
         }
+        return new MetadataResponseTopic()
+                .setName(topic.name())
+                .setTopicId(topic.id())
+                .setIsInternal(topic.internal())
+                .setPartitions(partitions);
+    }
 
-        private List<Integer> visibleReplicas(List<Integer> replicas) {
-            return liveReplicasOnly ? replicas.stream().filter(nodes::isAlive).toList() : replicas;
-        }
+    private static List<Integer> visible(
+            List<Integer> replicas, ReachableNodes nodes, short version) {
+        return version == 0 ? replicas.stream().filter(nodes::isAlive).toList() : replicas;
     }
 
     @Override

@@ -10,6 +10,7 @@ import io.moldau.broker.api.RequestContext;
 import io.moldau.broker.api.TestConnection;
 import io.moldau.env.Clock;
 import io.moldau.metadata.Acls;
+import io.moldau.metadata.ClusterImage;
 import java.lang.reflect.Proxy;
 import org.apache.kafka.common.acl.AccessControlEntry;
 import org.apache.kafka.common.acl.AclBinding;
@@ -73,7 +74,8 @@ class PrincipalSubclassTest {
         var permissions =
                 new BuiltInPermissions(
                         new BuiltInAuthorizer(() -> acls, _ -> false, false),
-                        new RecentDenials(Clock.system()));
+                        new RecentDenials(Clock.system()),
+                        new AclVersion(ClusterImage::empty));
 
         assertThat(
                         permissions.authorize(
