@@ -19,13 +19,27 @@ public final class AtomicFile {
     ///   leave the old content, the new content or an empty file, and the reader must handle all
     ///   three.
     public static void replace(Disk disk, Path file, ByteBuffer content, boolean durable) {
+        replace(disk, file, channel -> writeFully(channel, content, 0), durable);
+    }
+
+    /// Writes the content of a new file.
+    public interface Content {
+        void writeTo(FileChannel channel) throws IOException;
+    }
+
+    public static void writeFully(FileChannel channel, ByteBuffer bytes, long position)
+            throws IOException {
+        for (long at = position; bytes.hasRemaining(); ) {
+            at += channel.write(bytes, at);
+        }
+    }
+
+    /// Replaces the file with content that is too large for one buffer.
+    public static void replace(Disk disk, Path file, Content content, boolean durable) {
         var temporary = file.resolveSibling(file.getFileName() + ".tmp");
         disk.delete(temporary);
         try (FileChannel channel = disk.create(temporary)) {
-            long position = 0;
-            while (content.hasRemaining()) {
-                position += channel.write(content, position);
-            }
+            content.writeTo(channel);
             if (durable) {
                 channel.force(true);
             }

@@ -1,7 +1,5 @@
 package io.moldau.log;
 
-import java.util.Collection;
-
 /// The batches at the start of a log that were copied from another log; see
 /// [PartitionLog#setForeignEpochEnd].
 ///
@@ -23,19 +21,20 @@ record ForeignBatches(long endOffset) {
     ///
     /// @param offset the offset up to which the state was built
     /// @return true if the state has changed
-    boolean removeFrom(Collection<ProducerEntry> entries, long offset) {
-        boolean hasChanged = false;
-        for (var all = entries.iterator(); all.hasNext(); ) {
-            var entry = all.next();
-            boolean hadForeignBatches = entry.dropBelow(endOffset);
-            hasChanged |= hadForeignBatches;
-            if ((hadForeignBatches || offset <= endOffset)
-                    && entry.count() == 0
-                    && entry.currentTxnFirstOffset < 0) {
-                all.remove();
-                hasChanged = true;
-            }
+    boolean removeFrom(ProducerTable entries, long offset) {
+        if (endOffset < 0) {
+            return false;
         }
-        return hasChanged;
+        boolean[] hasChanged = {false};
+        entries.rewrite(entry -> {
+            boolean hadForeignBatches = entry.dropBelow(endOffset);
+            boolean isRemoved =
+                    (hadForeignBatches || offset <= endOffset)
+                            && entry.count() == 0
+                            && !entry.isInTransaction();
+            hasChanged[0] |= hadForeignBatches || isRemoved;
+            return !isRemoved;
+        });
+        return hasChanged[0];
     }
 }

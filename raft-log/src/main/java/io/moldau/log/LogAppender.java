@@ -184,11 +184,11 @@ final class LogAppender {
         if (producerId < 0) {
             return null;
         }
-        if (!states.hasCapacityFor(producerId, config.maxProducerIds())) {
-            return Rejected.of(
-                    Errors.POLICY_VIOLATION,
-                    "the partition has reached max.producer.ids.per.partition %s"
-                            .formatted(config.maxProducerIds()));
+        if (states.entry(producerId) == null) {
+            var reason = producers.rejectNewProducer(config.maxProducerIds());
+            if (reason != null) {
+                return Rejected.of(Errors.POLICY_VIOLATION, reason);
+            }
         }
         int first = BatchLayout.baseSequence(batch, at);
         int last = ProducerEntry.increment(first, BatchLayout.lastOffsetDelta(batch, at));

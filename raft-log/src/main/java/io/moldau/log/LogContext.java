@@ -7,6 +7,7 @@ import io.moldau.log.segment.FilePool;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongConsumer;
+import java.util.function.Supplier;
 
 /// The resources shared by the logs of one log directory.
 ///
@@ -15,6 +16,7 @@ import java.util.function.LongConsumer;
 /// @param backgroundExecutor runs tasks that may block on the disk, which a shard thread should not
 /// @param flushedBytes the bytes flushed since the last checkpoint
 /// @param onRecovered receives the number of segment bytes that recovery has processed
+/// @param producerMemory read when a log is opened
 record LogContext(
         Disk disk,
         FilePool files,
@@ -24,4 +26,5 @@ record LogContext(
         Runnable syncRoot,
         Executor backgroundExecutor,
         AtomicLong flushedBytes,
-        LongConsumer onRecovered) {}
+        LongConsumer onRecovered,
+        Supplier<ProducerMemory> producerMemory) {}

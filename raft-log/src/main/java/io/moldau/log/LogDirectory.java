@@ -49,6 +49,7 @@ public final class LogDirectory implements AutoCloseable {
     private final AtomicLong flushedBytes = new AtomicLong(); // Since the last checkpoint.
     private final Map<TopicPartition, DeferredFileOps> releasedLogOps = new ConcurrentHashMap<>();
     private volatile Executor backgroundExecutor = Runnable::run;
+    private volatile ProducerMemory producerMemory = ProducerMemory.unlimited();
     private volatile ScrubPosition scrubPosition;
     private boolean closed;
 
@@ -74,7 +75,8 @@ public final class LogDirectory implements AutoCloseable {
                         partitionDirectories::sync,
                         task -> backgroundExecutor.execute(task),
                         flushedBytes,
-                        bytesRecovered::addAndGet);
+                        bytesRecovered::addAndGet,
+                        () -> producerMemory);
         this.trash = new LogTrash(root, context, partitionDirectories, checkpoints);
         this.opener = new LogOpener(context, partitionDirectories, checkpoints, trash);
     }
@@ -123,6 +125,11 @@ public final class LogDirectory implements AutoCloseable {
     /// them on its own thread.
     public void setBackgroundExecutor(Executor executor) {
         backgroundExecutor = executor;
+    }
+
+    /// Limits the producer state of the logs that are opened from now on.
+    public void setProducerMemory(ProducerMemory memory) {
+        producerMemory = memory;
     }
 
     public Path root() {

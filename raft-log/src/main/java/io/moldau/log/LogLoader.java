@@ -81,7 +81,8 @@ final class LogLoader {
         var deferredOps = new DeferredFileOps(context.backgroundExecutor());
         segments = new LogSegments(context, directory, existingSegments, deferredOps);
         epochs = new EpochCache(context.disk(), directory, deferredOps, clean);
-        producers = new ProducerStore(context.disk(), directory, snapshots, deferredOps, epochs);
+        producers =
+                new ProducerStore(context, partition, directory, snapshots, deferredOps, epochs);
         long flushed = recoveryPoint.orElse(0);
         hasRecoveryPoint = recoveryPoint.isPresent();
         // A new log has no recovery point either, and a crash can lose any of its segments.

@@ -162,15 +162,14 @@ public record LogTiering(PartitionLog log) {
     /// and starts at `offset`.
     public void installProducerState(long offset, List<ByteBuffer> parts, long nowMs) {
         if (log.sizeBytes() == 0 && !log.segments.isEmpty() && log.logEndOffset() == offset) {
-            var entries = new ArrayList<ProducerEntry>();
-            for (var part : parts) {
-                var decoded = ProducerSnapshot.decode(part.slice());
-                if (decoded.isEmpty()) {
-                    return;
-                }
-                entries.addAll(decoded.get());
+            var entries = new ProducerTable();
+
+            if (parts.stream()
+                    .allMatch(part ->
+                            ProducerSnapshot.decode(
+                                    part.slice(), entry -> entries.restore(entry, nowMs)))) {
+                log.producers.install(offset, entries);
             }
-            log.producers.install(offset, entries, nowMs);
         }
     }
 

@@ -494,6 +494,7 @@ public final class PartitionLog {
     /// process is exiting. Returns the segment files, which may still be in use by readers.
     List<PooledFile> release() {
         closed = true;
+        producers.release();
         cleaning.close();
         flushes.abandon();
         deferredOps().abandon();

@@ -1,5 +1,7 @@
 package io.moldau.log;
 
+import java.util.Arrays;
+
 /// The state of one idempotent producer: its epoch and its last ten batches.
 final class ProducerEntry {
     /// The number of batches that a client can have in flight, any of which it may retry. The limit
@@ -7,6 +9,8 @@ final class ProducerEntry {
     /// before it learns that it must retry the five sent to the old one. With only five retained,
     /// as in Kafka, the first retry would be rejected as out of order forever.
     static final int BATCHES_MAX = 10;
+
+    private static final int BATCH_LONGS = 3;
 
     final long producerId;
     short epoch;
@@ -23,14 +27,18 @@ final class ProducerEntry {
 
     private int count;
     private int newest = -1;
-    private final int[] lastSequences = new int[BATCHES_MAX];
-    private final int[] offsetDeltas = new int[BATCHES_MAX];
-    private final long[] lastOffsets = new long[BATCHES_MAX];
-    private final long[] timestamps = new long[BATCHES_MAX];
+
+    /// A ring of batches, each as its last offset, its timestamp, and its last sequence number with
+    /// its offset delta. It has room for one batch until there is a second.
+    private long[] batches = new long[BATCH_LONGS];
 
     ProducerEntry(long producerId, short epoch) {
         this.producerId = producerId;
         this.epoch = epoch;
+    }
+
+    boolean isInTransaction() {
+        return currentTxnFirstOffset >= 0;
     }
 
     int count() {
@@ -39,11 +47,11 @@ final class ProducerEntry {
 
     /// Returns the array index of a batch. `age` is the number of newer batches; 0 is the latest.
     private int slot(int age) {
-        return Math.floorMod(newest - age, BATCHES_MAX);
+        return Math.floorMod(newest - age, BATCHES_MAX) * BATCH_LONGS;
     }
 
     int lastSequence(int age) {
-        return lastSequences[slot(age)];
+        return (int) (batches[slot(age) + 2] >> Integer.SIZE);
     }
 
     int firstSequence(int age) {
@@ -51,15 +59,15 @@ final class ProducerEntry {
     }
 
     int offsetDelta(int age) {
-        return offsetDeltas[slot(age)];
+        return (int) batches[slot(age) + 2];
     }
 
     long lastOffset(int age) {
-        return lastOffsets[slot(age)];
+        return batches[slot(age)];
     }
 
     long timestamp(int age) {
-        return timestamps[slot(age)];
+        return batches[slot(age) + 1];
     }
 
     /// Returns the last sequence number of the latest batch, or -1 if no batch is retained.
@@ -71,10 +79,14 @@ final class ProducerEntry {
         acceptsAnySequence = false;
         newest = (newest + 1) % BATCHES_MAX;
         count = Math.min(count + 1, BATCHES_MAX);
-        lastSequences[newest] = lastSequence;
-        lastOffsets[newest] = lastOffset;
-        offsetDeltas[newest] = offsetDelta;
-        timestamps[newest] = timestampMs;
+        int at = slot(0);
+        if (at == batches.length) {
+            batches = Arrays.copyOf(batches, BATCHES_MAX * BATCH_LONGS);
+        }
+        batches[at] = lastOffset;
+        batches[at + 1] = timestampMs;
+        batches[at + 2] =
+                ((long) lastSequence << Integer.SIZE) | Integer.toUnsignedLong(offsetDelta);
         lastTimestampMs = timestampMs;
     }
 

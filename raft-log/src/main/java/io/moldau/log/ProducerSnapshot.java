@@ -2,14 +2,20 @@ package io.moldau.log;
 
 import io.moldau.env.AtomicFile;
 import io.moldau.env.Disk;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.LongFunction;
 import java.util.zip.CRC32C;
+import org.jspecify.annotations.Nullable;
 
 /// A snapshot of a partition's producer state at one offset, in Kafka's file format.
 ///
@@ -35,55 +41,136 @@ public final class ProducerSnapshot {
     private static final int ENTRIES_AT = 6;
     private static final int ENTRY_BYTES = 46;
     private static final int OLDER_BATCH_BYTES = 24;
+    private static final int HEADER_BYTES = ENTRIES_AT + Integer.BYTES;
+    private static final int PRODUCER_BYTES_MAX =
+            ENTRY_BYTES + 1 + (ProducerEntry.BATCHES_MAX - 1) * OLDER_BATCH_BYTES;
     private static final int TAG = 0x4d4c4431;
+
+    /// Files are written and read in parts of this size, whatever the number of producers.
+    private static final int CHUNK_BYTES = 64 << 10;
 
     private ProducerSnapshot() {}
 
-    /// @param content the result of [#encode]
-    static void write(Disk disk, Path file, ByteBuffer content) {
-        AtomicFile.replace(disk, file, content, false);
+    /// @param durable see [AtomicFile#replace]
+    static void write(Disk disk, Path file, Collection<ProducerEntry> entries, boolean durable) {
+        long bytesMax = HEADER_BYTES + Integer.BYTES + (long) entries.size() * PRODUCER_BYTES_MAX;
+        if (bytesMax <= CHUNK_BYTES) {
+            AtomicFile.replace(disk, file, encode(entries), durable);
+        } else {
+            AtomicFile.replace(disk, file, channel -> writeInChunks(channel, entries), durable);
+        }
     }
 
-    /// Returns the entries, or empty if the file is corrupt or has an unknown version.
-    static Optional<List<ProducerEntry>> read(Disk disk, Path file) {
-        return decode(AtomicFile.read(disk, file));
+    private static void writeInChunks(FileChannel channel, Collection<ProducerEntry> entries)
+            throws IOException {
+        var crc = new CRC32C();
+        var out = ByteBuffer.allocate(CHUNK_BYTES).putInt(entries.size());
+        long position = ENTRIES_AT;
+        for (boolean isOlder : new boolean[] {false, true}) {
+            for (var entry : entries) {
+                if (isOlder) {
+                    encodeOlder(out, entry);
+                } else {
+                    encodeNewest(out, entry);
+                }
+                if (out.remaining() < PRODUCER_BYTES_MAX) {
+                    position = drain(out, crc, channel, position);
+                }
+            }
+            if (!isOlder) {
+                out.putInt(TAG);
+            }
+        }
+        drain(out, crc, channel, position);
+        AtomicFile.writeFully(
+                channel, out.putShort(VERSION).putInt((int) crc.getValue()).flip(), 0);
+    }
+
+    /// Empties `out`, and returns the position after its content.
+    private static long drain(ByteBuffer out, CRC32C crc, FileChannel channel, long position)
+            throws IOException {
+        long end = position + out.position();
+        crc.update(out.flip().duplicate());
+        AtomicFile.writeFully(channel, out, position);
+        out.clear();
+        return end;
+    }
+
+    /// Returns the producers, or empty if the file is corrupt or has an unknown version.
+    ///
+    /// @param nowMs the time at which they count as last seen
+    static Optional<ProducerTable> read(Disk disk, Path file, long nowMs) {
+        if (!disk.exists(file)) {
+            return Optional.empty();
+        }
+        var table = new ProducerTable();
+        Consumer<ProducerEntry> restore = entry -> table.restore(entry, nowMs);
+        try (var channel = disk.open(file)) {
+            long size = channel.size();
+            LongFunction<ByteBuffer> content = at -> readChunk(channel, file, at, size);
+            boolean isValid =
+                    size <= CHUNK_BYTES
+                            ? decode(content.apply(0), restore)
+                            : decode(content, size, restore);
+            return isValid ? Optional.of(table) : Optional.empty();
+        } catch (IOException e) {
+            throw new UncheckedIOException("cannot read " + file, e);
+        }
+    }
+
+    private static ByteBuffer readChunk(FileChannel channel, Path file, long at, long size) {
+        var chunk = ByteBuffer.allocate(Math.clamp(size - at, 0, CHUNK_BYTES));
+        try {
+            while (chunk.hasRemaining() && channel.read(chunk, at + chunk.position()) >= 0) {
+                // Read until the buffer is full or the file ends.
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException("cannot read " + file, e);
+        }
+        return chunk.flip();
     }
 
     /// Returns the producers with an open transaction, or empty if the content is corrupt or has an
     /// unknown version.
     public static Optional<List<ProducerView>> openTransactions(ByteBuffer content) {
-        return decode(content)
-                .map(entries ->
-                        entries.stream()
-                                .filter(entry -> entry.currentTxnFirstOffset >= 0)
-                                .map(ProducerEntry::view)
-                                .toList());
+        var open = new ArrayList<ProducerView>();
+        boolean isValid =
+                decode(
+                        content,
+                        entry -> {
+                            if (entry.isInTransaction()) {
+                                open.add(entry.view());
+                            }
+                        });
+        return isValid ? Optional.of(open) : Optional.empty();
     }
 
     static ByteBuffer encode(Collection<ProducerEntry> entries) {
-        int bytes = ENTRIES_AT + 2 * Integer.BYTES;
+        int bytes = HEADER_BYTES + Integer.BYTES;
         for (var entry : entries) {
             bytes += ENTRY_BYTES + 1 + Math.max(0, entry.count() - 1) * OLDER_BATCH_BYTES;
         }
         var out = ByteBuffer.allocate(bytes);
         out.putShort(VERSION).putInt(0).putInt(entries.size());
-        for (var entry : entries) {
-            boolean hasBatch = entry.count() > 0;
-            out.putLong(entry.producerId)
-                    .putShort(entry.epoch)
-                    .putInt(entry.lastSequence())
-                    .putLong(hasBatch ? entry.lastOffset(0) : -1)
-                    .putInt(hasBatch ? entry.offsetDelta(0) : 0)
-                    .putLong(entry.lastTimestampMs)
-                    .putInt(entry.coordinatorEpoch)
-                    .putLong(entry.currentTxnFirstOffset);
-        }
+        entries.forEach(entry -> encodeNewest(out, entry));
         if (!entries.isEmpty()) {
             out.putInt(TAG);
             entries.forEach(entry -> encodeOlder(out, entry));
         }
         out.flip();
-        return out.putInt(CRC_AT, crcOf(out));
+        return out.putInt(CRC_AT, crcOf(contentOf(out)));
+    }
+
+    private static void encodeNewest(ByteBuffer out, ProducerEntry entry) {
+        boolean hasBatch = entry.count() > 0;
+        out.putLong(entry.producerId)
+                .putShort(entry.epoch)
+                .putInt(entry.lastSequence())
+                .putLong(hasBatch ? entry.lastOffset(0) : -1)
+                .putInt(hasBatch ? entry.offsetDelta(0) : 0)
+                .putLong(entry.lastTimestampMs)
+                .putInt(entry.coordinatorEpoch)
+                .putLong(entry.currentTxnFirstOffset);
     }
 
     private static void encodeOlder(ByteBuffer out, ProducerEntry entry) {
@@ -97,15 +184,62 @@ public final class ProducerSnapshot {
     }
 
     static Optional<List<ProducerEntry>> decode(ByteBuffer in) {
-        if (in.remaining() < ENTRIES_AT + Integer.BYTES
-                || in.getShort(0) != VERSION
-                || in.getInt(CRC_AT) != crcOf(in)) {
-            return Optional.empty();
-        }
+        var entries = new ArrayList<ProducerEntry>();
+        return decode(in, entries::add) ? Optional.of(entries) : Optional.empty();
+    }
+
+    /// Returns false if the content is corrupt or has an unknown version. The entries that `action`
+    /// has received must then be discarded.
+    static boolean decode(ByteBuffer in, Consumer<ProducerEntry> action) {
+        return decode(contentOf(in), in.limit(), action);
+    }
+
+    private static LongFunction<ByteBuffer> contentOf(ByteBuffer file) {
+        return at -> file.duplicate().position((int) Math.min(at, file.limit())).slice();
+    }
+
+    /// @param content returns some of the bytes from a position, and none at the end
+    private static boolean decode(
+            LongFunction<ByteBuffer> content, long size, Consumer<ProducerEntry> action) {
+        var newest = new Cursor(content, 0);
         try {
-            return Optional.of(decodeEntries(in.slice(ENTRIES_AT, in.limit() - ENTRIES_AT)));
-        } catch (BufferUnderflowException _) { // The CRC is valid but a count is wrong.
-            return Optional.empty();
+            var header = newest.next(HEADER_BYTES);
+            if (header.getShort() != VERSION || header.getInt() != crcOf(content)) {
+                return false;
+            }
+            int count = Math.max(0, header.getInt());
+            long olderAt = HEADER_BYTES + (long) count * ENTRY_BYTES;
+            var older = new Cursor(content, olderAt);
+            boolean hasOlderBatches =
+                    size - olderAt >= Integer.BYTES && older.next(Integer.BYTES).getInt() == TAG;
+            for (int i = 0; i < count; i++) {
+                action.accept(
+                        decodeEntry(newest.next(ENTRY_BYTES), hasOlderBatches ? older : null));
+            }
+            return true;
+        } catch (BufferUnderflowException _) { // The file is too short, or a count is wrong.
+            return false;
+        }
+    }
+
+    /// Reads a snapshot sequentially from a position.
+    private static final class Cursor {
+        private final LongFunction<ByteBuffer> content;
+        private long chunkAt;
+        private ByteBuffer chunk = ByteBuffer.allocate(0);
+
+        Cursor(LongFunction<ByteBuffer> content, long position) {
+            this.content = content;
+            this.chunkAt = position;
+        }
+
+        /// Returns a buffer with at least the next `bytes`, unless the snapshot ends earlier.
+        ByteBuffer next(int bytes) {
+            if (chunk.remaining() < bytes) {
+                chunkAt += chunk.position();
+                chunk = content.apply(chunkAt);
+            }
+            return chunk;
         }
     }
 
@@ -119,44 +253,38 @@ public final class ProducerSnapshot {
         }
     }
 
-    private static List<ProducerEntry> decodeEntries(ByteBuffer in) {
-        int count = in.getInt();
-        var entries = new ArrayList<ProducerEntry>();
-        var newest = new ArrayList<Batch>();
-        for (int i = 0; i < count; i++) {
-            var entry = new ProducerEntry(in.getLong(), in.getShort());
-            var batch = Batch.read(in);
-            entry.lastTimestampMs = batch.timestampMs();
-            newest.add(batch);
-            entry.coordinatorEpoch = in.getInt();
-            entry.currentTxnFirstOffset = in.getLong();
-            entries.add(entry);
+    private static ProducerEntry decodeEntry(ByteBuffer in, @Nullable Cursor older) {
+        var entry = new ProducerEntry(in.getLong(), in.getShort());
+        var newest = Batch.read(in);
+        entry.lastTimestampMs = newest.timestampMs();
+        entry.coordinatorEpoch = in.getInt();
+        entry.currentTxnFirstOffset = in.getLong();
+        if (older != null) {
+            decodeOlder(older, entry);
         }
-        boolean hasOlderBatches = in.remaining() >= Integer.BYTES && in.getInt() == TAG;
-        for (int i = 0; i < count; i++) {
-            if (hasOlderBatches) {
-                decodeOlder(in, entries.get(i));
-            }
-            if (newest.get(i).lastSequence() >= 0) {
-                newest.get(i).addTo(entries.get(i));
-            }
+        if (newest.lastSequence() >= 0) {
+            newest.addTo(entry);
         }
-        return entries;
+        return entry;
     }
 
-    private static void decodeOlder(ByteBuffer in, ProducerEntry entry) {
-        int count = in.get();
+    private static void decodeOlder(Cursor in, ProducerEntry entry) {
+        int count = in.next(1).get();
         entry.acceptsAnySequence = count < 0;
         var older = new ArrayList<Batch>();
         for (int i = 0; i < count; i++) {
-            older.add(Batch.read(in));
+            older.add(Batch.read(in.next(OLDER_BATCH_BYTES)));
         }
         older.reversed().forEach(batch -> batch.addTo(entry));
     }
 
-    private static int crcOf(ByteBuffer file) {
+    private static int crcOf(LongFunction<ByteBuffer> content) {
         var crc = new CRC32C();
-        crc.update(file.slice(ENTRIES_AT, file.limit() - ENTRIES_AT));
+        long at = ENTRIES_AT;
+        for (var chunk = content.apply(at); chunk.hasRemaining(); chunk = content.apply(at)) {
+            at += chunk.remaining();
+            crc.update(chunk);
+        }
         return (int) crc.getValue();
     }
 }

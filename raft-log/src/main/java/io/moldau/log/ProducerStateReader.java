@@ -19,13 +19,15 @@ public final class ProducerStateReader {
         this.producerIds =
                 states(log, nowMs).entries().stream()
                         .filter(this::isWanted)
+                        .map(entry -> new LastWrite(entry.producerId, entry.lastTimestampMs))
                         .sorted(
-                                Comparator.comparingLong(
-                                                (ProducerEntry entry) -> -entry.lastTimestampMs)
-                                        .thenComparingLong(entry -> entry.producerId))
-                        .mapToLong(entry -> entry.producerId)
+                                Comparator.comparingLong((LastWrite write) -> -write.timestampMs())
+                                        .thenComparingLong(LastWrite::producerId))
+                        .mapToLong(LastWrite::producerId)
                         .toArray();
     }
+
+    private record LastWrite(long producerId, long timestampMs) {}
 
     private static ProducerStates states(PartitionLog log, long nowMs) {
         return log.producers.load(log.segments, log.logEndOffset(), nowMs);

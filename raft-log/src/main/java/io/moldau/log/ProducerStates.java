@@ -5,9 +5,8 @@ import io.moldau.log.AppendResult.Rejected;
 import io.moldau.log.batch.TxnEndMarker;
 import io.moldau.log.segment.AbortedTransaction;
 import java.util.Collection;
-import java.util.HashMap;
+import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
@@ -15,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// See KIP-98, and KIP-360 (an unknown producer may start at any sequence number).
 final class ProducerStates {
-    private final Map<Long, ProducerEntry> entries = new HashMap<>();
+    private ProducerTable entries = new ProducerTable();
     private final OpenTransactions transactions = new OpenTransactions();
 
     /// See [PartitionLog#setForeignEpochEnd].
@@ -35,12 +34,15 @@ final class ProducerStates {
     /// Forgets the batches that have become foreign.
     void setForeignEpochEnd(int epoch, ForeignBatches foreign, long logEndOffset) {
         foreignEpochEnd = epoch;
-        foreign.removeFrom(entries.values(), logEndOffset);
+        foreign.removeFrom(entries, logEndOffset);
     }
 
-    /// Returns true if the producer is known, or fewer than `limit` producers are.
-    boolean hasCapacityFor(long producerId, int limit) {
-        return entries.size() < limit || entries.containsKey(producerId);
+    void chargeTo(ProducerMemory.Charge charge) {
+        entries.chargeTo(charge);
+    }
+
+    int size() {
+        return entries.size();
     }
 
     /// See [LogTransactions#lastOffsetOf].
@@ -174,7 +176,7 @@ final class ProducerStates {
     /// the marker commits or the producer had no open transaction in this partition.
     @Nullable AbortedTransaction completeTransaction(
             TxnEndMarker marker, long offset, long timestampMs, long nowMs) {
-        boolean unknown = !entries.containsKey(marker.producerId());
+        boolean unknown = entries.get(marker.producerId()) == null;
         if (isInTransaction(marker.producerId()) && !hasBatchesOf(marker.producerId())) {
             return endTransaction(entries.remove(marker.producerId()), marker, offset); // Foreign.
         }
@@ -200,11 +202,8 @@ final class ProducerStates {
     }
 
     private ProducerEntry entryOf(long producerId, short epoch, long nowMs) {
-        var entry = entries.get(producerId);
-        if (entry == null) {
-            entry = new ProducerEntry(producerId, epoch);
-            entries.put(producerId, entry);
-        } else if (entry.epoch != epoch) {
+        var entry = entries.activate(producerId, epoch);
+        if (entry.epoch != epoch) {
             entry.toEpoch(epoch);
         }
         entry.lastSeenMs = nowMs;
@@ -234,7 +233,7 @@ final class ProducerStates {
         if (transactions.firstOpen(-1) < 0) {
             return List.of();
         }
-        return views().stream().filter(view -> view.currentTxnStartOffset() >= 0).toList();
+        return entries.inTransaction().stream().map(ProducerEntry::view).toList();
     }
 
     /// See [OpenTransactions#firstUnstable].
@@ -242,40 +241,34 @@ final class ProducerStates {
         return transactions.firstUnstable(highWatermark);
     }
 
-    /// Restores an entry from a snapshot.
-    void restore(ProducerEntry entry, long nowMs) {
-        entry.lastSeenMs = nowMs;
-        entries.put(entry.producerId, entry);
-        if (entry.currentTxnFirstOffset >= 0) {
-            transactions.begin(entry.currentTxnFirstOffset);
-        }
+    /// Takes over the producers of a snapshot. This state must be empty.
+    void restore(ProducerTable restored) {
+        entries = restored;
+        restored.inTransaction().forEach(entry -> transactions.begin(entry.currentTxnFirstOffset));
     }
 
-    /// Removes the producers that have been idle for `expirationMs`, and returns when the next one
-    /// expires. Uses the broker's clock, because record timestamps may be arbitrarily old.
+    /// Removes the producers that have been idle for `expirationMs`, and returns when it should be
+    /// called again. Uses the broker's clock, because record timestamps may be arbitrarily old. A
+    /// producer with an open transaction is kept until its marker arrives.
     long expire(long nowMs, int expirationMs) {
-        long nextMs = Long.MAX_VALUE;
-        for (var all = entries.values().iterator(); all.hasNext(); ) {
-            var entry = all.next();
-            long dueMs = entry.lastSeenMs + expirationMs;
-            if (dueMs > nowMs) {
-                nextMs = Math.min(nextMs, dueMs);
-            } else if (entry.currentTxnFirstOffset < 0) { // Keep it until its marker arrives.
-                all.remove();
-            }
-        }
-        return nextMs;
+        return entries.expire(nowMs, expirationMs);
     }
 
+    /// Returns an entry that must not be changed, or null.
     @Nullable ProducerEntry entry(long producerId) {
         return entries.get(producerId);
     }
 
+    /// See [ProducerTable#capture].
     Collection<ProducerEntry> entries() {
-        return entries.values();
+        return entries.capture();
     }
 
+    /// Returns the producers in ascending order of ID.
     List<ProducerView> views() {
-        return entries.values().stream().map(ProducerEntry::view).toList();
+        return entries().stream()
+                .map(ProducerEntry::view)
+                .sorted(Comparator.comparingLong(ProducerView::producerId))
+                .toList();
     }
 }

@@ -18,6 +18,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
+import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -32,6 +33,9 @@ final class ProducerStore {
     private final TreeSet<Long> snapshots;
     private final DeferredFileOps deferredOps;
     private final EpochCache epochs;
+    private final TopicPartition partition;
+    private final ProducerMemory.Admission admission;
+    private final ProducerMemory.Charge charge;
 
     /// Offsets of the snapshots that this process wrote, which are known to be valid.
     private final Set<Long> validSnapshots = new HashSet<>();
@@ -42,13 +46,18 @@ final class ProducerStore {
 
     /// @param snapshotOffsets the offsets of the existing snapshot files
     ProducerStore(
-            Disk disk,
+            LogContext context,
+            TopicPartition partition,
             Path directory,
             Collection<Long> snapshotOffsets,
             DeferredFileOps deferredOps,
             EpochCache epochs) {
         this.epochs = epochs;
-        this.disk = disk;
+        this.disk = context.disk();
+        this.partition = partition;
+        var memory = context.producerMemory().get();
+        this.admission = memory.admission();
+        this.charge = new ProducerMemory.Charge(memory.account());
         this.directory = directory;
         this.snapshots = new TreeSet<>(snapshotOffsets);
         this.deferredOps = deferredOps;
@@ -59,10 +68,32 @@ final class ProducerStore {
         return states;
     }
 
+    private void setStates(@Nullable ProducerStates next) {
+        states = next;
+        if (next == null) {
+            charge.set(0);
+        } else {
+            next.chargeTo(charge);
+        }
+    }
+
+    /// Stops counting the state, because the log is closed. Thread-safe.
+    void release() {
+        charge.close();
+    }
+
+    /// Returns why a producer that the loaded state does not know is rejected, or null.
+    @Nullable String rejectNewProducer(int producersMax) {
+        return states.size() >= producersMax
+                ? "the partition has reached max.producer.ids.per.partition %s"
+                        .formatted(producersMax)
+                : admission.rejectNewProducer(partition, states.size());
+    }
+
     /// Continues with the state of the same log in its previous directory. A snapshot lacks the
     /// earlier batches of each producer, and the transactions whose markers are not committed.
     void inherit(ProducerStore previous) {
-        states = previous.states;
+        setStates(previous.states);
         onlyCopy = previous.onlyCopy;
         foreignEpochEnd = previous.foreignEpochEnd;
     }
@@ -85,7 +116,7 @@ final class ProducerStore {
         // If the log is empty, its next epoch replaces the one that shows this snapshot's origin.
         if (foreign.endOffset() >= logEndOffset && snapshots.contains(logEndOffset)) {
             deferredOps.runPending();
-            var _ = read(logEndOffset, segments);
+            var _ = read(logEndOffset, segments, 0);
         }
     }
 
@@ -97,12 +128,12 @@ final class ProducerStore {
 
     /// Reads a snapshot without its foreign batches. A snapshot that has any is replaced, because
     /// it may outlast the leader epochs by which they are recognized.
-    private Optional<List<ProducerEntry>> read(long offset, LogSegments segments) {
+    private Optional<ProducerTable> read(long offset, LogSegments segments, long nowMs) {
         var file = file(offset);
-        var entries = ProducerSnapshot.read(disk, file);
+        var entries = ProducerSnapshot.read(disk, file, nowMs);
         if (entries.isPresent() && foreignBatches(segments).removeFrom(entries.get(), offset)) {
-            var content = ProducerSnapshot.encode(entries.get());
-            deferredOps.add(() -> AtomicFile.replace(disk, file, content.duplicate(), true));
+            var kept = entries.get().capture();
+            deferredOps.add(() -> ProducerSnapshot.write(disk, file, kept, true));
         }
         return entries;
     }
@@ -111,7 +142,7 @@ final class ProducerStore {
     ProducerStates load(LogSegments segments, long logEndOffset, long nowMs) {
         if (states == null) {
             try {
-                states = rebuildState(segments, logEndOffset, nowMs);
+                setStates(rebuildState(segments, logEndOffset, nowMs));
             } catch (CorruptLogException e) {
                 if (!onlyCopy) {
                     throw e;
@@ -121,7 +152,7 @@ final class ProducerStore {
                         .setCause(e)
                         .log("records are corrupt; continuing without producer state");
                 // Unknown producers are safer than stale state.
-                states = new ProducerStates(foreignEpochEnd);
+                setStates(new ProducerStates(foreignEpochEnd));
             }
         }
         return states;
@@ -152,12 +183,12 @@ final class ProducerStore {
         for (var offset = snapshots.floor(logEndOffset);
                 offset != null && offset >= oldest;
                 offset = snapshots.lower(offset)) {
-            var entries = read(offset, segments);
+            var entries = read(offset, segments, nowMs);
             if (entries.isPresent() && mayLackMarker(entries.get(), offset)) {
                 continue;
             }
             if (entries.isPresent()) {
-                entries.get().forEach(entry -> into.restore(entry, nowMs));
+                into.restore(entries.get());
                 return offset;
             }
             LOGGER.atWarn()
@@ -169,8 +200,8 @@ final class ProducerStore {
 
     /// Returns true if the snapshot at `offset` has an open transaction whose marker compaction may
     /// have removed since. A replay from that snapshot would leave the transaction open.
-    private boolean mayLackMarker(List<ProducerEntry> entries, long offset) {
-        return entries.stream().anyMatch(entry -> entry.currentTxnFirstOffset >= 0)
+    private boolean mayLackMarker(ProducerTable entries, long offset) {
+        return !entries.inTransaction().isEmpty()
                 && offset < ExpiredOffsetFile.read(disk, directory).orElse(Long.MAX_VALUE);
     }
 
@@ -236,19 +267,19 @@ final class ProducerStore {
     }
 
     /// Replaces the state of an empty log that starts at `offset`, and makes it durable.
-    void install(long offset, List<ProducerEntry> entries, long nowMs) {
+    void install(long offset, ProducerTable entries) {
         var installed = new ProducerStates(foreignEpochEnd);
-        entries.forEach(entry -> installed.restore(entry, nowMs));
-        states = installed;
-        write(offset, entries);
+        installed.restore(entries);
+        setStates(installed);
+        write(offset, installed.entries());
         var file = file(offset);
         deferredOps.add(() -> AtomicFile.force(disk, file));
     }
 
+    /// @param entries immutable; they are encoded in the background
     private void write(long offset, Collection<ProducerEntry> entries) {
-        var content = ProducerSnapshot.encode(entries);
         var file = file(offset);
-        deferredOps.add(() -> ProducerSnapshot.write(disk, file, content.duplicate()));
+        deferredOps.add(() -> ProducerSnapshot.write(disk, file, entries, false));
         snapshots.add(offset);
         validSnapshots.add(offset);
     }
@@ -256,7 +287,7 @@ final class ProducerStore {
     /// Discards the state and the snapshots after `offset`. Returns true if files were deleted; the
     /// caller must then fsync the directory before files with the same names are created.
     boolean truncateTo(long offset) {
-        states = null;
+        setStates(null);
         return removeIf(snapshot -> snapshot > offset);
     }
 
@@ -269,7 +300,7 @@ final class ProducerStore {
         var snapshotFile = snapshotAt(offset);
         if (snapshotFile == null
                 || !(validSnapshots.contains(offset)
-                        || ProducerSnapshot.read(disk, snapshotFile).isPresent())) {
+                        || ProducerSnapshot.read(disk, snapshotFile, nowMs).isPresent())) {
             rewrite(segments, offset, nowMs);
         }
         var latest = snapshots.floor(offset);
@@ -302,7 +333,7 @@ final class ProducerStore {
 
     void clear() {
         removeIf(_ -> true);
-        states = new ProducerStates(foreignEpochEnd);
+        setStates(new ProducerStates(foreignEpochEnd));
     }
 
     private boolean removeIf(Predicate<Long> unwanted) {

@@ -2,7 +2,6 @@ package io.moldau.log;
 
 import io.moldau.log.layout.PartitionDirectoryName;
 import io.moldau.log.layout.PartitionMetadata;
-import java.util.List;
 import java.util.OptionalLong;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.kafka.common.TopicPartition;
@@ -29,7 +28,8 @@ public final class StagedLog {
                         () -> {},
                         Runnable::run,
                         new AtomicLong(),
-                        _ -> {});
+                        _ -> {},
+                        ProducerMemory::unlimited);
         var directory =
                 owner.root()
                         .resolve(
@@ -58,7 +58,7 @@ public final class StagedLog {
     public void complete(long restoreId, boolean keepsProducers) {
         if (!keepsProducers && !log.segments.isEmpty()) {
             log.roll();
-            log.producers.install(log.logEndOffset(), List.of(), owner.context.clock().wallMs());
+            log.producers.install(log.logEndOffset(), new ProducerTable());
         }
         log.updateHighWatermark(log.logEndOffset());
         log.close();

@@ -75,13 +75,13 @@ final class TransactionIndexCheck implements BatchVisitor {
     private @Nullable ProducerStates producersAtBase() {
         var found =
                 snapshot == null
-                        ? Optional.of(List.<ProducerEntry>of())
-                        : ProducerSnapshot.read(disk, snapshot);
+                        ? Optional.of(new ProducerTable())
+                        : ProducerSnapshot.read(disk, snapshot, 0);
         if (found.isEmpty() || (snapshot == null && baseOffset > 0)) {
             return null;
         }
         var states = new ProducerStates();
-        found.get().forEach(entry -> states.restore(entry, 0));
+        states.restore(found.get());
         return states;
     }
 
