@@ -421,6 +421,11 @@ public enum ReplicationMutant implements MutationHooks {
         }
 
         @Override
+        public long shardDelayMs() {
+            return log.shardDelayMs();
+        }
+
+        @Override
         public long logStartOffset() {
             return log.logStartOffset();
         }

@@ -18,28 +18,25 @@ public final class DiskProgress {
         /// Negative until [#advance] has seen the operation.
         private long waitedMs = -1;
 
-        private long excludedMs;
+        private final long graceMs;
 
-        private Operation() {}
+        private Operation(long graceMs) {
+            this.graceMs = graceMs;
+        }
 
         public void end() {
             running.remove(this);
-        }
-
-        /// Excludes time in which the operation was not waiting for the disk. Must run on the
-        /// thread that calls [#advance], before it does.
-        public void exclude(long ms) {
-            excludedMs += ms;
-        }
-
-        public boolean isRunning() {
-            return running.contains(this);
         }
     }
 
     /// Begins an operation, which any thread may end.
     public Operation begin() {
-        var operation = new Operation();
+        return begin(0);
+    }
+
+    /// @param graceMs the time that the operation may take before it counts as waiting
+    public Operation begin(long graceMs) {
+        var operation = new Operation(graceMs);
         running.add(operation);
         return operation;
     }
@@ -47,12 +44,13 @@ public final class DiskProgress {
     /// Adds time to the operations that were already running at the previous call. A single thread
     /// calls this method.
     ///
-    /// @param shortWaitsMs a sum of short waits, which counts like the age of an operation
-    public void advance(long elapsedMs, long shortWaitsMs) {
-        long longestMs = shortWaitsMs;
+    /// @param shardWaitMs the longest wait of a shard for the disk, which counts like the age of an
+    ///   operation
+    public void advance(long elapsedMs, long shardWaitMs) {
+        long longestMs = shardWaitMs;
         for (var operation : running) {
             operation.waitedMs = operation.waitedMs < 0 ? 0 : operation.waitedMs + elapsedMs;
-            longestMs = Math.max(longestMs, operation.waitedMs - operation.excludedMs);
+            longestMs = Math.max(longestMs, operation.waitedMs - operation.graceMs);
         }
         stalledMs = longestMs;
         long totalMs = delayedMs + Math.min(elapsedMs, longestMs);

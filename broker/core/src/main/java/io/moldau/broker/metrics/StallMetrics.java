@@ -1,6 +1,7 @@
 package io.moldau.broker.metrics;
 
 import io.moldau.broker.disk.DataDir;
+import io.moldau.broker.storage.OverloadCause;
 import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.Impairment;
 import io.moldau.metadata.Impairment.Cause;
@@ -8,6 +9,7 @@ import io.moldau.metadata.NodeImage;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -21,6 +23,7 @@ public final class StallMetrics extends MetricSource {
     private final int nodeId;
     private final List<DataDir> directories;
     private final LongSupplier metadataStalledMs;
+    private final Supplier<Optional<OverloadCause>> overload;
     private final Supplier<ClusterImage> image;
 
     /// @param directories the affected directories; null if the node is not impaired for this cause
@@ -47,10 +50,12 @@ public final class StallMetrics extends MetricSource {
             int nodeId,
             List<DataDir> directories,
             LongSupplier metadataStalledMs,
+            Supplier<Optional<OverloadCause>> overload,
             Supplier<ClusterImage> image) {
         this.nodeId = nodeId;
         this.directories = directories;
         this.metadataStalledMs = metadataStalledMs;
+        this.overload = overload;
         this.image = image;
     }
 
@@ -65,6 +70,14 @@ public final class StallMetrics extends MetricSource {
                 "moldau_quorum_stalled_seconds",
                 "For how long this node has been unable to write or apply the metadata log",
                 metadataStalledMs.getAsLong() / MS_PER_SECOND);
+        var found = overload.get().orElse(null);
+        sink.gauges(
+                "moldau_node_overloaded",
+                "1 if a shard thread is late for this cause, which is not a disk",
+                MetricRows.of(
+                        List.of(OverloadCause.values()),
+                        cause -> List.of("cause", cause.name().toLowerCase(Locale.ROOT))),
+                cause -> cause == found ? 1 : 0);
         var current = image.get();
         if (current.controllerId() != nodeId) {
             return;

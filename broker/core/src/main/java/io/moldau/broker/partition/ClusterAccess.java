@@ -14,4 +14,9 @@ public interface ClusterAccess {
     default ReplicaStateMachineFactory stateMachineFactory() {
         return ReplicaStateMachineFactory.PRODUCTION;
     }
+
+    /// Returns the direct memory for the records that are in flight to all followers.
+    default long bufferBytes() {
+        return Long.MAX_VALUE;
+    }
 }

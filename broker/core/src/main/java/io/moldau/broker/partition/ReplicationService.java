@@ -3,6 +3,7 @@ package io.moldau.broker.partition;
 import io.moldau.broker.replica.ReplicationPeers;
 import io.moldau.broker.replica.ReplicationQuotas;
 import io.moldau.broker.replica.ReplicationThrottle;
+import io.moldau.broker.replica.ShardDelays;
 import io.moldau.broker.replication.ReplicaStateMachineFactory;
 import io.moldau.broker.replication.ReplicationSettings;
 import io.moldau.broker.replication.stream.FollowerPartition;
@@ -45,6 +46,7 @@ public final class ReplicationService implements AutoCloseable {
     private final ReplicationThrottle moveThrottle;
     private final ReplicationSender sender;
     private final ReplicationReceiver receiver;
+    private final ShardDelays shardDelays;
     private volatile boolean closed;
 
     private ReplicationService(
@@ -56,6 +58,8 @@ public final class ReplicationService implements AutoCloseable {
         this.metadata = metadata;
         this.cluster = cluster;
         this.settings = settings;
+        this.shardDelays =
+                new ShardDelays(replicaManager.shards(), replicaManager.clock(), settings.tickMs());
         this.quotas = replicaManager.quotas();
         this.leaderThrottle =
                 new ReplicationThrottle(
@@ -73,7 +77,8 @@ public final class ReplicationService implements AutoCloseable {
                         nodeId,
                         clusterId,
                         replicaManager::findForReplication,
-                        ReplicationSender.WINDOW_BYTES);
+                        ReplicationSender.WINDOW_BYTES,
+                        cluster.bufferBytes());
         this.receiver =
                 new ReplicationReceiver(
                         nodeId,
@@ -94,9 +99,7 @@ public final class ReplicationService implements AutoCloseable {
         cluster.transport().serve(started.sender);
         started.selectStreams();
         replicaManager.setPeers(started.new ClusterPeers());
-        for (var shard : replicaManager.shards().all()) {
-            shard.repeat(() -> started.closed ? -1 : settings.tickMs(), () -> started.tick(shard));
-        }
+        replicaManager.shards().all().forEach(started::scheduleTick);
         return started;
     }
 
@@ -111,10 +114,17 @@ public final class ReplicationService implements AutoCloseable {
         }
     }
 
+    /// The tick queues behind the shard's tasks, so that their backlog counts as its delay.
+    private void scheduleTick(Shard shard) {
+        var _ = shard.schedule(settings.tickMs(), () -> shard.offer(() -> tick(shard)));
+    }
+
     private void tick(Shard shard) {
         if (closed) {
             return;
         }
+        shardDelays.onTick(shard);
+        scheduleTick(shard);
         if (shard.index() == 0) {
             selectStreams();
             receiver.closeStaleStreams();
@@ -179,6 +189,11 @@ public final class ReplicationService implements AutoCloseable {
                                         .log("request to leave the ISR failed; will retry");
                                 return null;
                             });
+        }
+
+        @Override
+        public long shardDelayMs(Shard shard) {
+            return shardDelays.totalMs(shard);
         }
 
         @Override

@@ -77,7 +77,7 @@ final class FollowerRole implements ReplicaRole, FollowerPartition {
                 peers.stateMachineFactory()
                         .follower(
                                 image,
-                                new ReplicaLogView(logHandle),
+                                new ReplicaLogView(context, logHandle),
                                 peers.settings(),
                                 context.nowMs());
     }

@@ -79,7 +79,7 @@ final class LeaderRole implements ReplicaRole {
                         .leader(
                                 context.nodeId(),
                                 image,
-                                new ReplicaLogView(logHandle),
+                                new ReplicaLogView(context, logHandle),
                                 peers.settings(),
                                 context.nowMs());
         this.startedAtMs = context.nowMs();
@@ -399,6 +399,9 @@ final class LeaderRole implements ReplicaRole {
     private void add(
             FollowerCursor follower, FrameBuilder frame, PartitionLog log, ReadRecords read) {
         frame.add(updateWithRecords(follower, log, read.nextOffset()), read);
+        if (!stateMachine.isAwaited(follower.nodeId())) {
+            frame.onCatchUp(read.sizeBytes());
+        }
         onFilled(follower, log, read.nextOffset(), read.sizeBytes());
     }
 

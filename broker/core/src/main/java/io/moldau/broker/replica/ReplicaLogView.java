@@ -5,7 +5,7 @@ import io.moldau.log.EpochEnd;
 
 /// A read-only view for the replication state machines. It delegates to whichever log instance is
 /// currently open.
-record ReplicaLogView(ReplicaLogHandle logHandle) implements ReplicaLog {
+record ReplicaLogView(ReplicaContext context, ReplicaLogHandle logHandle) implements ReplicaLog {
     @Override
     public long logStartOffset() {
         return logHandle.log().logStartOffset();
@@ -59,5 +59,10 @@ record ReplicaLogView(ReplicaLogHandle logHandle) implements ReplicaLog {
     @Override
     public long diskDelayMs() {
         return logHandle.diskDelayMs();
+    }
+
+    @Override
+    public long shardDelayMs() {
+        return context.peers().shardDelayMs(context.shard());
     }
 }

@@ -3,6 +3,7 @@ package io.moldau.broker.replica;
 import io.moldau.broker.replication.ReplicaStateMachineFactory;
 import io.moldau.broker.replication.ReplicationSettings;
 import io.moldau.broker.replication.stream.FollowerPartition;
+import io.moldau.broker.shard.Shard;
 import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.MetadataCommand.AlterPartition;
 import io.moldau.metadata.Outcome;
@@ -36,6 +37,11 @@ public interface ReplicationPeers {
     void leaveIsr(Uuid topicId, int partition, boolean mayHaveLostRecords, boolean needsNewEpoch);
 
     ReplicationSettings settings();
+
+    /// See [ShardDelays#totalMs].
+    default long shardDelayMs(Shard shard) {
+        return 0;
+    }
 
     /// Returns the factory of the leader and follower state machines.
     default ReplicaStateMachineFactory stateMachineFactory() {

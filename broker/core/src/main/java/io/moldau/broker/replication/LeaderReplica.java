@@ -47,6 +47,7 @@ public class LeaderReplica {
     private long highWatermark;
     private long lastEndOffset;
     private long lastDiskDelayMs;
+    private long lastShardDelayMs;
     private boolean resigned;
 
     public LeaderReplica(
@@ -69,6 +70,7 @@ public class LeaderReplica {
         highWatermark = log.highWatermark();
         lastEndOffset = log.logEndOffset();
         lastDiskDelayMs = log.diskDelayMs();
+        lastShardDelayMs = log.shardDelayMs();
         isrTracker = new IsrTracker(nodeId, settings, image);
         followers = followersOf(image, new ArrayList<>());
     }
@@ -290,14 +292,18 @@ public class LeaderReplica {
 
     /// A leader that waits for its disk neither sends records nor reads acknowledgements. If it
     /// removed its followers for that, no replica could succeed it. Such time therefore counts only
-    /// a quarter as their lag, which still removes a follower that has stopped.
+    /// a quarter as their lag, which still removes a follower that has stopped. The time for which
+    /// the leader's shard is late does not count at all.
     private void excludeOwnDelay(long nowMs) {
-        long totalMs = log.diskDelayMs();
-        long delayMs = totalMs - lastDiskDelayMs;
-        lastDiskDelayMs = totalMs;
+        long diskDelayMs = log.diskDelayMs();
+        long shardDelayMs = log.shardDelayMs();
+        long delayMs =
+                Math.max((diskDelayMs - lastDiskDelayMs) * 3 / 4, shardDelayMs - lastShardDelayMs);
+        lastDiskDelayMs = diskDelayMs;
+        lastShardDelayMs = shardDelayMs;
         for (var follower : followers) {
             if (delayMs > 0 && follower.inIsr()) {
-                follower.excludeFromLag(delayMs * 3 / 4, nowMs);
+                follower.excludeFromLag(delayMs, nowMs);
             }
         }
     }
@@ -404,6 +410,12 @@ public class LeaderReplica {
             minimum = Math.min(minimum, Math.max(0, follower.logEndOffset()));
         }
         return minimum;
+    }
+
+    /// Returns true if commits wait for the node, because it is in the maximal ISR.
+    public boolean isAwaited(int node) {
+        var follower = follower(node);
+        return follower != null && follower.maybeInIsr();
     }
 
     /// Returns true if the node could be the next leader, because it is in the maximal ISR or the

@@ -38,4 +38,7 @@ public interface ReplicaLog {
     /// Returns the total time for which the log's directory has delayed its operations. It can
     /// decrease when the log moves to another directory.
     long diskDelayMs();
+
+    /// Returns the total time for which the replica's shard was too late to serve its followers.
+    long shardDelayMs();
 }

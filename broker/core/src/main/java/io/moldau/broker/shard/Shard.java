@@ -98,6 +98,11 @@ public final class Shard implements Executor, Turns, AutoCloseable {
         return loop == null ? 0 : loop.cpuNanos();
     }
 
+    /// Returns the id of the thread, or 0 if it has not started. Thread-safe.
+    public long threadId() {
+        return loop == null ? 0 : loop.threadId();
+    }
+
     /// Returns the time for which the thread has run or waited for a CPU, or -1 if the operating
     /// system does not report it. Thread-safe.
     public long runnableNanos() {

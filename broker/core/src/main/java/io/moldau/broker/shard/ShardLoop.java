@@ -72,6 +72,10 @@ final class ShardLoop extends SingleThreadIoEventLoop implements Turns {
         return threadId == 0 ? 0 : ManagementFactory.getThreadMXBean().getThreadCpuTime(threadId);
     }
 
+    long threadId() {
+        return threadId;
+    }
+
     long runnableNanos() {
         return scheduler.runnableNanos();
     }

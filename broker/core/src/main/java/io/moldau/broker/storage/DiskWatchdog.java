@@ -7,20 +7,24 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Measures [DataDir#stalledMs()] for each directory, on a thread that never uses a disk.
+/// Measures [DataDir#stalledMs()] for each directory, and the overload of the shards, on a thread
+/// that never uses a disk.
 ///
-/// It sends empty tasks to each shard that serves the directory, and a small write to the directory
-/// itself; see [DiskProbe] and [ShardWaits]. Time is counted in intervals of this thread, so a
-/// pause of the whole process is not attributed to a disk.
+/// It samples each shard, and sends a small write to each directory; see [ShardWaits] and
+/// [DiskProbe]. Time is counted in intervals of this thread, so a pause of the whole process is not
+/// attributed to a disk.
 ///
 /// Every few seconds it also syncs the small write. A working disk can take seconds for that, so
 /// only the time after a grace period counts.
@@ -33,7 +37,7 @@ public final class DiskWatchdog implements AutoCloseable {
 
     private final Map<DataDir, List<ShardWaits>> shardWaits = new LinkedHashMap<>();
     private final BooleanSupplier writesProbes;
-    private final List<DiskProbe> shardProbes = new ArrayList<>();
+    private final Map<Shard, ShardSampler> samplers = new LinkedHashMap<>();
     private final List<DiskProbe> writeProbes = new ArrayList<>();
     private final List<DiskProbe> syncProbes = new ArrayList<>();
     private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
@@ -41,38 +45,43 @@ public final class DiskWatchdog implements AutoCloseable {
     private final ExecutorService writers =
             Executors.newCachedThreadPool(DaemonThreads.named("disk-probe").factory());
     private long intervals;
+    private volatile @Nullable OverloadCause overload;
 
     private DiskWatchdog(
             List<DataDir> directories,
+            List<Shard> shards,
             Function<DataDir, List<Shard>> shardsOf,
             BooleanSupplier writesProbes,
             long stallTimeoutMs) {
         long syncGraceMs = SYNC_GRACE_STALL_TIMEOUTS * stallTimeoutMs;
 
         this.writesProbes = writesProbes;
+        for (var shard : shards) {
+            samplers.put(shard, new ShardSampler(shard, new ShardWaits(stallTimeoutMs / 4)));
+        }
         for (var directory : directories) {
-            writeProbes.add(DiskProbe.ofOperation(directory, writers, directory::touch, 0));
-            syncProbes.add(
-                    DiskProbe.ofOperation(
-                            directory, writers, directory::touchAndSync, syncGraceMs));
-            var waits = new ArrayList<ShardWaits>();
-            shardWaits.put(directory, waits);
-            for (var shard : shardsOf.apply(directory)) {
-                shardProbes.add(DiskProbe.ofCurrentTask(directory, shard));
-                waits.add(new ShardWaits(shard, stallTimeoutMs / 4));
-            }
+            writeProbes.add(new DiskProbe(directory, writers, directory::touch, 0));
+            syncProbes.add(new DiskProbe(directory, writers, directory::touchAndSync, syncGraceMs));
+            shardWaits.put(
+                    directory,
+                    shardsOf.apply(directory).stream()
+                            .map(shard -> samplers.get(shard).waits())
+                            .toList());
         }
     }
 
+    /// @param shards all shards of the node
     /// @param shardsOf returns the shards that own a directory's partitions
     /// @param writesProbes returns false while an idle disk should not be written
     /// @param stallTimeoutMs `broker.stall.timeout.ms`
     public static DiskWatchdog start(
             List<DataDir> directories,
+            List<Shard> shards,
             Function<DataDir, List<Shard>> shardsOf,
             BooleanSupplier writesProbes,
             long stallTimeoutMs) {
-        var watchdog = new DiskWatchdog(directories, shardsOf, writesProbes, stallTimeoutMs);
+        var watchdog =
+                new DiskWatchdog(directories, shards, shardsOf, writesProbes, stallTimeoutMs);
         DaemonThreads.repeat(
                 watchdog.timer, INTERVAL_MS, watchdog::measure, LOGGER, "disk watchdog failed");
         return watchdog;
@@ -83,8 +92,20 @@ public final class DiskWatchdog implements AutoCloseable {
         listeners.add(listener);
     }
 
+    /// Returns why a shard is overloaded, if one is. Thread-safe.
+    public Optional<OverloadCause> overload() {
+        return Optional.ofNullable(overload);
+    }
+
     private void measure() {
-        shardProbes.forEach(DiskProbe::send);
+        long collectingMs = ShardSampler.collectingMs();
+        samplers.values().forEach(sampler -> sampler.sample(collectingMs));
+        overload =
+                samplers.values().stream()
+                        .map(sampler -> sampler.waits().overload())
+                        .filter(Objects::nonNull)
+                        .findFirst()
+                        .orElse(null);
         if (intervals % INTERVALS_PER_SYNC == 0 && writesProbes.getAsBoolean()) {
             syncProbes.forEach(DiskProbe::send);
         }
@@ -96,7 +117,7 @@ public final class DiskWatchdog implements AutoCloseable {
                         .progress()
                         .advance(
                                 INTERVAL_MS,
-                                waits.stream().mapToLong(ShardWaits::sample).max().orElse(0)));
+                                waits.stream().mapToLong(ShardWaits::diskWaitMs).max().orElse(0)));
         listeners.forEach(Runnable::run);
     }
 

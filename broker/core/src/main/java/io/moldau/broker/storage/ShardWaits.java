@@ -1,42 +1,120 @@
 package io.moldau.broker.storage;
 
-import io.moldau.broker.shard.Shard;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
-/// Adds up the short waits of a shard whose disk delays every write a little. No single task of
-/// such a shard takes long, but a request needs several and queues behind those of others.
+/// Attributes the delays of one shard thread either to a disk or to overload. It reads no clock.
 ///
-/// The sum grows while the thread is blocked in its tasks for more than half of the time, and
-/// shrinks otherwise. Blocked means neither running nor waiting for a CPU.
+/// The thread is *blocked* while it is in a task, and neither runs, nor waits for a processor, nor
+/// is paused by the garbage collector. Only blocked time in a file operation counts against a disk.
 final class ShardWaits {
-    private final Shard shard;
-    private final long limitMs;
-    private long lastNanos;
-    private long lastBusyNanos;
-    private long lastRunnableNanos = -1;
-    private long sumMs;
+    private static final long INTERVAL_MS = DiskProbe.INTERVAL_MS;
 
-    /// @param limitMs the highest sum, because such a shard is slow but not stalled
-    ShardWaits(Shard shard, long limitMs) {
-        this.shard = shard;
-        this.limitMs = limitMs;
+    /// A thread that waits briefly and often is not found waiting by every sample.
+    private static final int DISK_EVIDENCE_INTERVALS = 5;
+
+    /// Overload is reported after about this long, and ends after four times as long without it.
+    private static final long OVERLOAD_MS = 2_000;
+
+    /// One interval of the thread. The numbers are fractions of it.
+    ///
+    /// @param isLate whether the thread has not finished a task during the whole interval
+    /// @param busy the time in tasks
+    /// @param running the time on a processor
+    /// @param queued the time waiting for a processor; NaN if the system does not report it
+    /// @param collecting the time in pauses of the garbage collector
+    record Interval(
+            boolean isLate, double busy, double running, double queued, double collecting) {}
+
+    private final long shortWaitsMsMax;
+    private long stalledMs;
+    private long shortWaitsMs;
+    private int diskEvidence;
+    private long overloadMs;
+    private @Nullable OverloadCause overload;
+
+    /// @param shortWaitsMsMax the highest sum of short waits, which make a disk slow but not
+    ///   stalled
+    ShardWaits(long shortWaitsMsMax) {
+        this.shortWaitsMsMax = shortWaitsMsMax;
     }
 
-    /// Returns the sum after one more interval; always 0 if the system lacks the statistics.
-    long sample() {
-        long nowNanos = System.nanoTime();
-        long busyNanos = shard.busyNanos();
-        long runnableNanos = shard.runnableNanos();
-        double blocked = 0;
-        if (lastRunnableNanos >= 0 && runnableNanos >= 0) {
-            long blockedNanos = (busyNanos - lastBusyNanos) - (runnableNanos - lastRunnableNanos);
-            blocked = (double) blockedNanos / Math.max(1, nowNanos - lastNanos);
+    /// @param activity samples the thread; called only if it is delayed
+    void add(Interval interval, Supplier<ThreadActivity> activity) {
+        boolean isQueueKnown = !Double.isNaN(interval.queued());
+        double blocked =
+                (interval.isLate() ? 1 : interval.busy())
+                        - interval.running()
+                        - interval.collecting()
+                        - (isQueueKnown ? interval.queued() : 0);
+        boolean isBlocked = blocked > 0.5 && (isQueueKnown || interval.isLate());
+        var found = interval.isLate() || isBlocked ? activity.get() : ThreadActivity.RUNNING;
+        diskEvidence =
+                switch (found) {
+                    case DISK -> DISK_EVIDENCE_INTERVALS;
+                    case RUNNING -> Math.max(0, diskEvidence - 1);
+                    case DIRECT_MEMORY, WAITING -> 0;
+                };
+        // A collection does not excuse a disk that has not let the thread run at all.
+        boolean waitsForDisk =
+                diskEvidence > 0
+                        && (isBlocked || (found == ThreadActivity.DISK && interval.running() == 0));
+        if (!interval.isLate() || diskEvidence == 0) {
+            stalledMs = 0;
+        } else if (waitsForDisk) {
+            stalledMs += INTERVAL_MS;
         }
-        lastNanos = nowNanos;
-        lastBusyNanos = busyNanos;
-        lastRunnableNanos = runnableNanos;
-        sumMs =
+        addShortWaits(diskEvidence > 0 && isQueueKnown ? blocked : 0);
+        addOverload(waitsForDisk ? null : causeOf(interval, found));
+    }
+
+    /// If a disk delays every write a little, no task takes long, but a request needs several and
+    /// queues behind those of others. The sum grows while the thread waits for more than half of
+    /// the time, and shrinks otherwise.
+    private void addShortWaits(double waiting) {
+        shortWaitsMs =
                 Math.clamp(
-                        sumMs + Math.round((2 * blocked - 1) * DiskProbe.INTERVAL_MS), 0, limitMs);
-        return sumMs;
+                        shortWaitsMs + Math.round((2 * Math.max(0, waiting) - 1) * INTERVAL_MS),
+                        0,
+                        shortWaitsMsMax);
+    }
+
+    private static @Nullable OverloadCause causeOf(Interval interval, ThreadActivity found) {
+        if (found == ThreadActivity.DIRECT_MEMORY) {
+            return OverloadCause.DIRECT_MEMORY;
+        }
+        if (interval.collecting() > 0.5) {
+            return OverloadCause.GARBAGE_COLLECTION;
+        }
+        if (found == ThreadActivity.WAITING) {
+            return OverloadCause.OTHER_THREAD;
+        }
+        if (!interval.isLate()) {
+            return null;
+        }
+        return interval.running() > 0.5 ? OverloadCause.LONG_TASKS : OverloadCause.CPU_SHORTAGE;
+    }
+
+    private void addOverload(@Nullable OverloadCause cause) {
+        overloadMs =
+                Math.clamp(
+                        overloadMs + (cause == null ? -INTERVAL_MS / 4 : INTERVAL_MS),
+                        0,
+                        OVERLOAD_MS);
+        if (overloadMs == OVERLOAD_MS) {
+            overload = cause;
+        } else if (overloadMs == 0) {
+            overload = null;
+        }
+    }
+
+    /// Returns for how long the thread has been waiting for a disk.
+    long diskWaitMs() {
+        return Math.max(stalledMs, shortWaitsMs);
+    }
+
+    /// Returns null unless the shard is overloaded.
+    @Nullable OverloadCause overload() {
+        return overload;
     }
 }

@@ -248,6 +248,23 @@ class LeaderReplicaTest {
     }
 
     @Test
+    void theTimeThatTheLeadersShardIsLateDoesNotCountAsLag() {
+        LeaderTranscript.with(ListLog.of(""), 1, 2)
+                .check(
+                        """
+                        > open 2
+                          accept 2 from 0
+                        > ack 2 0
+                        > append 1
+                        > overloaded 400000
+                        > wait 400000
+                        > wait 30000
+                        > wait 1
+                          propose [1] in 0
+                        """);
+    }
+
+    @Test
     void aFollowerThatKeepsUpWithASteadyLoadStaysInTheIsr() {
         LeaderTranscript.with(ListLog.of(""), 1, 2)
                 .check(

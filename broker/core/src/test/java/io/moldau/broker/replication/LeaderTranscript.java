@@ -96,6 +96,7 @@ final class LeaderTranscript extends Transcript {
                 step(LeaderEvent.Tick.EVENT);
             }
             case "delayed" -> log.delay(arguments.nextLong());
+            case "overloaded" -> log.delayShard(arguments.nextLong());
             case "deposed" -> depose();
             default -> throw new IllegalArgumentException(command);
         }

@@ -15,6 +15,7 @@ final class ListLog implements ReplicaLog {
     private boolean flushesLater;
     private int batchRecords = 1;
     private long diskDelayMs;
+    private long shardDelayMs;
 
     /// Creates a log that starts at offset 0 from the epochs of its records, for example "1 1 1 2".
     static ListLog of(String epochs) {
@@ -34,6 +35,15 @@ final class ListLog implements ReplicaLog {
     @Override
     public long diskDelayMs() {
         return diskDelayMs;
+    }
+
+    void delayShard(long ms) {
+        shardDelayMs += ms;
+    }
+
+    @Override
+    public long shardDelayMs() {
+        return shardDelayMs;
     }
 
     ListLog startingAt(long offset) {

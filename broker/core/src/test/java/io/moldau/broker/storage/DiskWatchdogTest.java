@@ -17,6 +17,8 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
@@ -33,34 +35,71 @@ class DiskWatchdogTest {
     }
 
     @Test
-    void onlyAShardThatWaitsCountsInFullAsAStallOfItsDirectory() {
-        // given
-        var directories = List.of(waiting, running, idle);
+    void aShardInAFileOperationIsAStallOfItsDirectory() {
         var released = new CompletableFuture<Void>();
-        try (var shards = Shards.start(1, directories.size(), "shard", Clock.system())) {
-            shards.ofDirectory(0).getFirst().execute(released::join);
-            shards.ofDirectory(1)
-                    .getFirst()
-                    .execute(() -> {
-                        while (!released.isDone()) {
-                            Thread.onSpinWait();
-                        }
-                    });
+        whileBlocked(
+                () -> BlockedFileOperation.during(released::join),
+                released,
+                watchdog -> {
+                    await().atMost(1, TimeUnit.MINUTES).until(() -> waiting.stalledMs() >= 1_000);
+                    assertThat(idle.stalledMs()).isZero();
+                    released.complete(null);
+                    await().atMost(1, TimeUnit.MINUTES).until(() -> waiting.stalledMs() == 0);
+                    assertThat(watchdog.overload()).isEmpty();
+                });
+    }
 
-            // when
-            try (var _ =
+    @Test
+    void aShardThatWaitsForAThreadInAFileOperationIsAStall() {
+        var released = new CompletableFuture<Void>();
+        var held = new CompletableFuture<Void>();
+        var lock = new ReentrantLock();
+        Thread.ofPlatform()
+                .start(() -> {
+                    lock.lock();
+                    try {
+                        held.complete(null);
+                        BlockedFileOperation.during(released::join);
+                    } finally {
+                        lock.unlock();
+                    }
+                });
+        held.join();
+
+        whileBlocked(
+                lock::lock,
+                released,
+                _ -> await().atMost(1, TimeUnit.MINUTES).until(() -> waiting.stalledMs() >= 1_000));
+    }
+
+    @Test
+    void aShardThatSleepsIsOverloadedAndNoStall() {
+        var released = new CompletableFuture<Void>();
+        whileBlocked(
+                released::join,
+                released,
+                watchdog -> {
+                    await().atMost(1, TimeUnit.MINUTES)
+                            .until(() -> watchdog.overload().isPresent());
+                    assertThat(watchdog.overload()).contains(OverloadCause.OTHER_THREAD);
+                    assertThat(waiting.stalledMs()).isZero();
+                });
+    }
+
+    /// Runs `check` while the shard of [#waiting] runs `task`.
+    private void whileBlocked(
+            Runnable task, CompletableFuture<Void> released, Consumer<DiskWatchdog> check) {
+        var directories = List.of(waiting, idle);
+        try (var shards = Shards.start(1, directories.size(), "shard", Clock.system())) {
+            shards.ofDirectory(0).getFirst().execute(task);
+            try (var watchdog =
                     DiskWatchdog.start(
                             directories,
+                            shards.all(),
                             each -> shards.ofDirectory(directories.indexOf(each)),
                             () -> false,
                             1_000)) {
-                await().atMost(1, TimeUnit.MINUTES).until(() -> waiting.stalledMs() >= 1_600);
-
-                // then
-                assertThat(running.stalledMs()).isPositive().isLessThan(waiting.stalledMs() - 200);
-                assertThat(idle.stalledMs()).isLessThan(running.stalledMs());
-                released.complete(null);
-                await().atMost(1, TimeUnit.MINUTES).until(() -> waiting.stalledMs() == 0);
+                check.accept(watchdog);
             } finally {
                 released.complete(null);
             }
@@ -74,13 +113,17 @@ class DiskWatchdogTest {
         var directories = List.of(waiting, running);
         var released = new CompletableFuture<Void>();
         try (var shards = Shards.start(1, directories.size(), "shard", Clock.system())) {
-            repeat(shards.ofDirectory(0).getFirst(), released, LockSupport::parkNanos);
+            repeat(
+                    shards.ofDirectory(0).getFirst(),
+                    released,
+                    nanos -> BlockedFileOperation.during(() -> LockSupport.parkNanos(nanos)));
             repeat(shards.ofDirectory(1).getFirst(), released, _ -> Thread.onSpinWait());
 
             // when
             try (var _ =
                     DiskWatchdog.start(
                             directories,
+                            shards.all(),
                             each -> shards.ofDirectory(directories.indexOf(each)),
                             () -> false,
                             2_500)) {
@@ -91,7 +134,7 @@ class DiskWatchdogTest {
 
                 // then
                 assertThat(waiting.stalledMs()).isLessThanOrEqualTo(625L);
-                assertThat(running.stalledMs()).isLessThan(400);
+                assertThat(running.stalledMs()).isZero();
             } finally {
                 released.complete(null);
             }
@@ -126,7 +169,9 @@ class DiskWatchdogTest {
         var directory = DataDir.withoutLogs(root, disk, DiskSpaceThresholds.NONE, 0);
 
         // when
-        try (var _ = DiskWatchdog.start(List.of(directory), _ -> List.of(), () -> true, 100)) {
+        try (var _ =
+                DiskWatchdog.start(
+                        List.of(directory), List.of(), _ -> List.of(), () -> true, 100)) {
             // then
             await().atMost(1, TimeUnit.MINUTES).until(() -> directory.stalledMs() >= 1_000);
             released.complete(null);

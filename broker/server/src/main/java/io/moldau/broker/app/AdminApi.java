@@ -239,6 +239,7 @@ final class AdminApi implements RouteSecurity {
                         reporter.report(
                                 security.certificates(),
                                 health.stall(),
+                                health.overload(),
                                 (double) FileDescriptors.used() / FileDescriptors.limit(),
                                 security.auditor().isFailing(),
                                 tiering.store(),

@@ -196,7 +196,7 @@ public final class BrokerNode implements AutoCloseable {
                         network,
                         router,
                         monitoring,
-                        new LocalHealth(node, storage.directories()),
+                        new LocalHealth(node, storage.directories(), storage.watchdog()),
                         remoteStats,
                         backups);
         membership.link().ifPresent(adminApi::connect);

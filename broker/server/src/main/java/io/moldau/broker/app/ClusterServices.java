@@ -6,6 +6,7 @@ import io.moldau.broker.config.ConfigService;
 import io.moldau.broker.config.definition.ClusterSettings;
 import io.moldau.broker.config.definition.GroupSettings;
 import io.moldau.broker.config.definition.TransactionSettings;
+import io.moldau.broker.net.NetConfig;
 import io.moldau.broker.net.SocketServer;
 import io.moldau.broker.partition.ClusterAccess;
 import io.moldau.broker.partition.ReplicaManager;
@@ -133,12 +134,20 @@ final class ClusterServices implements Subsystem, AutoCloseable {
     }
 
     private final class PeerClusterAccess implements ClusterAccess {
+        /// Clients leave a third of the direct memory. A follower's buffers need as much again.
+        private static final int DIRECT_MEMORY_DIVISOR = 8;
+
         private final ReplicationTransport transport;
 
         PeerClusterAccess(ClusterMembership.PeerLink peers) {
             this.transport =
                     new MixedVersionTransport(
                             peers.server(), peers.channels(), replicaManager.shards());
+        }
+
+        @Override
+        public long bufferBytes() {
+            return NetConfig.directBytesMax() / DIRECT_MEMORY_DIVISOR;
         }
 
         @Override

@@ -35,7 +35,11 @@ record ClusterSubsystem(
                 new QuorumMetrics(
                         node.nodeId(), quorum::image, quorum::status, quorum::commitTimes),
                 new StallMetrics(
-                        node.nodeId(), storage.directories(), quorum::stalledMs, quorum::image));
+                        node.nodeId(),
+                        storage.directories(),
+                        quorum::stalledMs,
+                        storage.watchdog()::overload,
+                        quorum::image));
     }
 
     @Override
@@ -49,7 +53,7 @@ record ClusterSubsystem(
 
     @Override
     public List<Route> routes() {
-        var health = new LocalHealth(node, storage.directories());
+        var health = new LocalHealth(node, storage.directories(), storage.watchdog());
         return new HealthRoutes(
                         node.nodeId(),
                         node.quorum()::image,

@@ -1,6 +1,8 @@
 package io.moldau.broker.app;
 
 import io.moldau.broker.disk.DataDir;
+import io.moldau.broker.storage.DiskWatchdog;
+import io.moldau.broker.storage.OverloadCause;
 import io.moldau.log.explain.UnitFormat;
 import java.util.List;
 import java.util.Optional;
@@ -9,7 +11,12 @@ import java.util.Optional;
 /// works while a disk hangs.
 ///
 /// @param directories the log directories and the metadata directory
-record LocalHealth(NodeContext node, List<DataDir> directories) {
+record LocalHealth(NodeContext node, List<DataDir> directories, DiskWatchdog watchdog) {
+    /// Describes why a shard is overloaded. The node is still ready.
+    Optional<String> overload() {
+        return watchdog.overload().map(OverloadCause::description);
+    }
+
     /// Returns why the node is not ready, or an empty string.
     String problem() {
         var self = node.quorum().image().node(node.nodeId());

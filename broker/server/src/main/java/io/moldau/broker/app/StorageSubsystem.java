@@ -71,6 +71,7 @@ final class StorageSubsystem implements Subsystem {
         this.watchdog =
                 DiskWatchdog.start(
                         directories.watched(),
+                        shards.all(),
                         replicaManager::shardsOf,
                         () -> stopping || !isSingleNode(),
                         node.config().stallTimeoutMs());
@@ -89,6 +90,7 @@ final class StorageSubsystem implements Subsystem {
 
     static StorageSubsystem start(NodeContext node, DataDirectories directories) {
         var storage = new StorageSubsystem(node, directories);
+        storage.watchdog.onMeasured(new OverloadLog(storage.watchdog)::check);
         storage.startMaintenance();
         storage.startScrubber();
         storage.watchDisks();

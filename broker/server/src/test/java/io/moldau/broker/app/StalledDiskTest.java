@@ -12,6 +12,7 @@ import static org.awaitility.Awaitility.await;
 import io.moldau.broker.disk.DataDir;
 import io.moldau.broker.disk.DiskSpaceThresholds;
 import io.moldau.broker.partition.PartitionStats;
+import io.moldau.broker.storage.BlockedFileOperation;
 import io.moldau.env.Disk;
 import io.moldau.metadata.FeatureLevel;
 import io.moldau.metadata.PartitionId;
@@ -38,7 +39,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// A hung disk is represented by its effect: the shard threads that write to it do not return.
+/// A hung disk is represented by its effect: the shard threads that write to it stay in a file
+/// operation.
 class StalledDiskTest {
     private static final String TOPIC = "orders";
 
@@ -61,7 +63,9 @@ class StalledDiskTest {
         HungDisk(BrokerNode node, DataDir directory) {
             this.directory = directory;
             var replicas = node.storage().replicaManager();
-            replicas.shardsOf(directory).forEach(shard -> shard.execute(released::join));
+            replicas.shardsOf(directory)
+                    .forEach(shard ->
+                            shard.execute(() -> BlockedFileOperation.during(released::join)));
         }
 
         @Override

@@ -35,6 +35,7 @@ public enum ProblemKind {
     CERTIFICATE_EXPIRING(Severity.WARNING, Health.HEALTHY, "certificates"),
     AUDIT_LOG_FAILING(Severity.WARNING, Health.HEALTHY, "audit-log"),
     LINK_FAILING(Severity.WARNING, Health.HEALTHY, "links"),
+    OVERLOADED(Severity.WARNING, Health.HEALTHY, "overloaded-nodes"),
     NODE_BUSY(Severity.WARNING, Health.HEALTHY, "busy-nodes"),
     NODE_NEAR_LIMIT(Severity.WARNING, Health.HEALTHY, "node-limits"),
     GROUP_LAGGING(Severity.WARNING, Health.HEALTHY, "lagging-groups");
@@ -83,6 +84,7 @@ public enum ProblemKind {
                 Set.of(
                         DISK_FILLING,
                         CERTIFICATE_EXPIRING,
+                        OVERLOADED,
                         NODE_BUSY,
                         NODE_NEAR_LIMIT,
                         GROUP_LAGGING);

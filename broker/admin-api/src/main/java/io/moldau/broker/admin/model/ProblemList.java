@@ -131,6 +131,14 @@ public final class ProblemList {
                 new Problem(severity, CERTIFICATE_EXPIRING.id(), message, node, null, null, null));
     }
 
+    public void addOverloaded(int node, String cause) {
+        add(
+                ProblemKind.OVERLOADED,
+                node,
+                "Node %s is overloaded: %s. Run 'moldau top' to find the clients that cause it."
+                        .formatted(node, cause));
+    }
+
     /// Both values are fractions, and null if they are unknown.
     public void checkLoad(int node, @Nullable Double busy, @Nullable Double limitUsage) {
         var name = "Node " + node;

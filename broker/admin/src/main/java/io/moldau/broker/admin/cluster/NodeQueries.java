@@ -58,6 +58,7 @@ public final class NodeQueries {
 
     /// @param certificateDaysLeft that of the certificate that expires first
     /// @param stall describes the disk that the node is waiting for; null if there is none
+    /// @param overload why a shard thread is late; null if none is
     /// @param busy the fraction of time in which the shard threads were not idle
     /// @param limitUsage the used fraction of the open files or connections, whichever is higher
     /// @param backupProblem describes the node's work for backups that keeps failing
@@ -67,6 +68,7 @@ public final class NodeQueries {
             @Nullable Traffic traffic,
             @Nullable Long certificateDaysLeft,
             @Nullable String stall,
+            @Nullable String overload,
             @Nullable Double busy,
             @Nullable Double limitUsage,
             @Nullable String auditProblem,

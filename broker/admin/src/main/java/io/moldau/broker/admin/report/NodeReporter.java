@@ -56,6 +56,7 @@ public final class NodeReporter {
     public NodeReport report(
             List<CertificateValidity> certificates,
             Optional<String> stall,
+            Optional<String> overload,
             double fileUsage,
             boolean isAuditLogFailing,
             @Nullable StoreReport store,
@@ -72,6 +73,7 @@ public final class NodeReporter {
                         .min(Long::compare)
                         .orElse(null),
                 stall.orElse(null),
+                overload.orElse(null),
                 interval.map(samples -> samples.rate(Counters::busyNanos) / 1e9).orElse(null),
                 Math.max(fileUsage, connectionUsage),
                 isAuditLogFailing

@@ -92,6 +92,9 @@ public final class ProblemFinder {
                     }
                     report.disks().forEach(disk -> problems.checkDisk(id, disk));
                     problems.checkCertificate(id, report.certificateDaysLeft());
+                    if (report.overload() != null) {
+                        problems.addOverloaded(id, report.overload());
+                    }
                     problems.checkLoad(id, report.busy(), report.limitUsage());
                     if (report.backupProblem() != null) {
                         problems.add(ProblemKind.BACKUP_FAILING, id, report.backupProblem());

@@ -20,6 +20,7 @@ public final class FrameBuilder {
     private final List<ByteBuf> records = new ArrayList<>(4);
     private int recordsBytes;
     private int producerStateBytes;
+    private int catchUpBytes;
 
     FrameBuilder(int bytesMax) {
         this.bytesMax = bytesMax;
@@ -28,6 +29,15 @@ public final class FrameBuilder {
     /// Returns the record bytes that still fit. A first batch is accepted even if it is larger.
     public int remainingBytes() {
         return bytesMax - recordsBytes - producerStateBytes;
+    }
+
+    /// Records that `bytes` of this frame are for a follower that no commit waits for.
+    public void onCatchUp(int bytes) {
+        catchUpBytes += bytes;
+    }
+
+    int catchUpBytes() {
+        return catchUpBytes;
     }
 
     boolean isEmpty() {

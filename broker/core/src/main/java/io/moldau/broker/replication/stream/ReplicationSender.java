@@ -14,6 +14,8 @@ public final class ReplicationSender implements AutoCloseable {
     /// The maximum record bytes in flight on one stream.
     public static final int WINDOW_BYTES = 4 * 1024 * 1024;
 
+    private static final int WINDOW_BYTES_MIN = 32 * 1024;
+
     /// Looks up a partition on this node, and returns null if there is none. May be called from any
     /// thread.
     @FunctionalInterface
@@ -24,16 +26,27 @@ public final class ReplicationSender implements AutoCloseable {
     private final int nodeId;
     private final String clusterId;
     private final PartitionFinder partitions;
-    private final int windowBytes;
+    private final int windowBytesMax;
+    private final long bufferBytes;
     private final AtomicLong sessions = new AtomicLong();
     private final Set<FollowerStream> streams = new LinkedHashSet<>(); // Guarded by itself.
 
+    private volatile int windowBytes;
+
+    /// @param bufferBytes the record bytes in flight on all streams. Each stream has an equal
+    ///   share, so that a stalled follower takes nothing from the others.
     public ReplicationSender(
-            int nodeId, String clusterId, PartitionFinder partitions, int windowBytes) {
+            int nodeId,
+            String clusterId,
+            PartitionFinder partitions,
+            int windowBytesMax,
+            long bufferBytes) {
         this.nodeId = nodeId;
         this.clusterId = clusterId;
         this.partitions = partitions;
-        this.windowBytes = windowBytes;
+        this.windowBytesMax = windowBytesMax;
+        this.bufferBytes = bufferBytes;
+        this.windowBytes = windowBytesMax;
     }
 
     /// Serves a stream that a follower has opened, and returns the listener for its frames.
@@ -76,6 +89,7 @@ public final class ReplicationSender implements AutoCloseable {
                                     other.nodeId() == stream.nodeId() && stream.replaces(other))
                             .toList();
             streams.add(stream);
+            divideBuffer();
         }
         replaced.forEach(FollowerStream::disconnect);
     }
@@ -83,7 +97,18 @@ public final class ReplicationSender implements AutoCloseable {
     void onStreamClosed(FollowerStream stream) {
         synchronized (streams) {
             streams.remove(stream);
+            divideBuffer();
         }
+    }
+
+    /// A stream that waits for credit has records in flight, so it notices a larger window with
+    /// their acknowledgement.
+    private void divideBuffer() {
+        windowBytes =
+                Math.clamp(
+                        bufferBytes / Math.max(1, streams.size()),
+                        WINDOW_BYTES_MIN,
+                        windowBytesMax);
     }
 
     @Override

@@ -5,6 +5,7 @@ import io.moldau.broker.shard.ShardTimer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.RejectedExecutionException;
 import org.jspecify.annotations.Nullable;
 
 /// Builds the frames that one shard sends to a follower node, serving the queued cursors in
@@ -15,12 +16,21 @@ final class ShardSender {
     /// The time that an update without records waits to be sent together with records.
     private static final long LINGER_MS = 5;
 
+    /// After this many bytes for followers that are catching up, the shard polls its sockets. The
+    /// volume for in-sync followers is limited by what producers append.
+    private static final int CATCH_UP_BYTES_MAX = 512 * 1024;
+
+    /// The longest wait for a turn, because replication has priority over the turns of clients.
+    private static final long YIELD_MS_MAX = 1;
+
     private final Shard shard;
     private final FollowerStream stream;
     private final ArrayDeque<FollowerCursor> ready = new ArrayDeque<>();
     private final ArrayDeque<FollowerCursor> lowPriority = new ArrayDeque<>(0);
     private final List<FollowerCursor> delayed = new ArrayList<>();
     private @Nullable ShardTimer linger;
+    private @Nullable ShardTimer yielded;
+    private boolean isTurnQueued;
     private boolean scheduled;
     private volatile boolean blocked;
     private volatile boolean lowPriorityBlocked;
@@ -74,22 +84,52 @@ final class ShardSender {
     }
 
     private void send() {
+        if (yielded != null) {
+            return;
+        }
         scheduled = true;
         blocked = false;
+        int catchUpBytes = 0;
         try {
             enqueueAllDelayed(); // A frame is sent anyway.
-
-            while (!ready.isEmpty() && hasCredit()) {
-                sendOne(ready, ready.size());
+            while (!ready.isEmpty() && catchUpBytes < CATCH_UP_BYTES_MAX && hasCredit()) {
+                catchUpBytes += sendOne(ready, ready.size());
             }
             if (ready.isEmpty() && hasSpareCredit()) {
-                sendOne(lowPriority, 1);
+                catchUpBytes += sendOne(lowPriority, 1);
             }
         } finally {
             scheduled = false;
         }
         if (!blocked && (!ready.isEmpty() || hasSpareCredit())) {
-            scheduled = shard.offer(this::send);
+            scheduled =
+                    catchUpBytes < CATCH_UP_BYTES_MAX ? shard.offer(this::send) : sendAfterPoll();
+        }
+    }
+
+    /// Continues in a turn or after [#YIELD_MS_MAX], whichever comes first. Returns false if the
+    /// shard is closed.
+    private boolean sendAfterPoll() {
+        try {
+            if (!isTurnQueued) {
+                shard.executeInTurn(() -> {
+                    isTurnQueued = false;
+                    resume();
+                });
+                isTurnQueued = true;
+            }
+            yielded = shard.schedule(YIELD_MS_MAX, this::resume);
+            return true;
+        } catch (RejectedExecutionException _) {
+            return false;
+        }
+    }
+
+    private void resume() {
+        if (yielded != null) {
+            yielded.cancel();
+            yielded = null;
+            send();
         }
     }
 
@@ -108,12 +148,14 @@ final class ShardSender {
         return hasSpare;
     }
 
-    private void sendOne(ArrayDeque<FollowerCursor> queue, int cursors) {
+    /// Returns the bytes that were sent to catch up.
+    private int sendOne(ArrayDeque<FollowerCursor> queue, int cursors) {
         var frame = new FrameBuilder(Math.min(FrameBuilder.RECORDS_BYTES_MAX, stream.credit()));
         fill(frame, queue, cursors);
         if (!frame.isEmpty()) {
             stream.send(frame.build());
         }
+        return frame.catchUpBytes();
     }
 
     /// Checks the credit again after setting the flag, so that either this thread sees new credit

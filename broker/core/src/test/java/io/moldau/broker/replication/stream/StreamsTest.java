@@ -74,7 +74,9 @@ class StreamsTest {
         leaderPartition.log =
                 directory.openLog(
                         new TopicPartition("t", 0), Uuid.randomUuid(), LogConfig.defaults());
-        sender = new ReplicationSender(LEADER, "cluster", (_, _) -> leaderPartition, WINDOW_BYTES);
+        sender =
+                new ReplicationSender(
+                        LEADER, "cluster", (_, _) -> leaderPartition, WINDOW_BYTES, Long.MAX_VALUE);
         new MixedVersionTransport(server, channels, leaders).serve(sender);
         receiver =
                 new ReplicationReceiver(

@@ -1,0 +1,172 @@
+package io.moldau.broker.replication.stream;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.ByteString;
+import io.moldau.broker.shard.Shard;
+import io.moldau.broker.shard.Shards;
+import io.moldau.env.Clock;
+import io.moldau.proto.replication.FollowerFrame;
+import io.moldau.proto.replication.Hello;
+import io.moldau.proto.replication.Open;
+import io.netty.buffer.ByteBuf;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+
+/// Sends an endless backlog to followers that never acknowledge it.
+class ShardSenderTest {
+    private static final int MB = 1024 * 1024;
+    private static final int BUFFER_BYTES = 32 * MB;
+
+    private long nowNanos;
+    private final Shard shard =
+            Shards.driven(
+                            1,
+                            "leader",
+                            new Clock() {
+                                @Override
+                                public long wallMs() {
+                                    return 0;
+                                }
+
+                                @Override
+                                public long monotonicNanos() {
+                                    return nowNanos;
+                                }
+                            })
+                    .all()
+                    .getFirst();
+    private final ReplicationSender sender =
+            new ReplicationSender(
+                    1,
+                    "cluster",
+                    (_, _) -> new Backlog(),
+                    ReplicationSender.WINDOW_BYTES,
+                    BUFFER_BYTES);
+    private final List<Long> sentAtTurns = new ArrayList<>();
+    private boolean isCatchingUp;
+    private long sentBytes;
+
+    private void connect(int node, int followerShard) {
+        var hello =
+                Hello.newBuilder()
+                        .setClusterId("cluster")
+                        .setLeaderId(1)
+                        .setNodeId(node)
+                        .setShard(followerShard);
+        sender.accept(new Connection())
+                .onFrame(
+                        FollowerFrame.newBuilder()
+                                .setHello(hello)
+                                .addOpens(Open.newBuilder().setHandle(1))
+                                .build());
+    }
+
+    private void queueClientTurn() {
+        shard.executeInTurn(() -> {
+            sentAtTurns.add(sentBytes / MB);
+            nowNanos += TimeUnit.MILLISECONDS.toNanos(1);
+        });
+    }
+
+    @Test
+    void anInSyncFollowerWaitsForNoTurn() {
+        queueClientTurn();
+        connect(2, 0);
+
+        shard.runDue();
+
+        assertThat(sentAtTurns).containsExactly(4L);
+    }
+
+    @Test
+    void aCatchUpSendsOneFrameAtATimeAndOvertakesTheQueuedTurns() {
+        isCatchingUp = true;
+        for (int i = 0; i < 4; i++) {
+            queueClientTurn();
+        }
+        connect(2, 0);
+
+        shard.runDue();
+
+        assertThat(sentAtTurns).containsExactly(1L, 2L, 3L, 4L);
+    }
+
+    @Test
+    void aCatchUpDoesNotWaitOnAnIdleShard() {
+        isCatchingUp = true;
+        connect(2, 0);
+
+        shard.runDue();
+
+        assertThat(sentBytes).isEqualTo(ReplicationSender.WINDOW_BYTES);
+    }
+
+    @Test
+    void theStreamsOfTenNodesWith31ShardsShareOneBuffer() {
+        for (int i = 0; i < 310; i++) {
+            connect(2 + i / 31, i % 31);
+        }
+
+        shard.runDue();
+
+        assertThat(sentBytes).isBetween(BUFFER_BYTES / 2L, (long) BUFFER_BYTES);
+    }
+
+    private final class Connection implements StreamConnection<OutgoingFrame> {
+        @Override
+        public void send(OutgoingFrame frame) {
+            sentBytes += frame.recordsBytes();
+            frame.records().forEach(ByteBuf::release);
+        }
+
+        @Override
+        public boolean isWritable() {
+            return true;
+        }
+
+        @Override
+        public void close(String reason) {
+            throw new AssertionError(reason);
+        }
+    }
+
+    private final class Backlog implements LeaderPartition {
+        @Override
+        public Shard shard() {
+            return shard;
+        }
+
+        @Override
+        public void onOpened(
+                FollowerCursor follower, int leaderEpoch, long fetchOffset, int lastFetchedEpoch) {
+            follower.accept(fetchOffset, ByteString.EMPTY);
+        }
+
+        @Override
+        public void fill(FollowerCursor follower, FrameBuilder frame) {
+            int bytes = frame.remainingBytes();
+            frame.add(follower.nextUpdate(0, 0, 0, Long.MAX_VALUE), ByteBuffer.allocate(bytes));
+            frame.onCatchUp(isCatchingUp ? bytes : 0);
+            follower.scheduleSend();
+        }
+
+        @Override
+        public void onAcknowledged(FollowerCursor follower, long logEndOffset) {
+            throw new AssertionError();
+        }
+
+        @Override
+        public void onInvalidRecordsReported(FollowerCursor follower, long offset) {
+            throw new AssertionError();
+        }
+
+        @Override
+        public void onDisconnected(FollowerCursor follower) {
+            throw new AssertionError();
+        }
+    }
+}
