@@ -42,6 +42,10 @@ public final class LogCleanerManager implements AutoCloseable {
     /// How long a log is skipped after its compaction has failed.
     private static final long FAILURE_BACKOFF_MS = 300_000;
 
+    /// At the default dirty ratio, a byte is read for the offset map. It and a clean one are then
+    /// read, and one of them is written.
+    private static final double IO_PER_APPENDED_BYTE = 4;
+
     private record Candidate(ManagedLog managed, double dirtyRatio) {}
 
     private final Collection<? extends ManagedLog> logs;
@@ -54,6 +58,7 @@ public final class LogCleanerManager implements AutoCloseable {
     private final SecureRandom random = new SecureRandom();
     private final Map<ManagedLog, Thread> inProgress = new HashMap<>();
     private final Map<ManagedLog, Long> failedUntilMs = new HashMap<>();
+    private volatile @Nullable BackgroundRate background;
     private boolean stopped;
 
     /// @param logs a live view of this node's logs
@@ -69,7 +74,20 @@ public final class LogCleanerManager implements AutoCloseable {
         this.clock = clock;
         this.limits = limits;
         this.stats = logManager.cleanerStats();
-        this.throttler = new CleanerThrottler(clock, () -> limits.get().bytesPerSecond());
+        this.throttler = new CleanerThrottler(clock, this::bytesPerSecond);
+    }
+
+    /// Also limits the I/O by the rate of the node's background work.
+    public void yieldTo(BackgroundRate rate) {
+        background = rate;
+    }
+
+    private double bytesPerSecond() {
+        var rate = background;
+        double configured = limits.get().bytesPerSecond();
+        return rate == null
+                ? configured
+                : Math.min(configured, IO_PER_APPENDED_BYTE * rate.bytesPerSecond());
     }
 
     public void start() {

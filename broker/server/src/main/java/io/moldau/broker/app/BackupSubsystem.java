@@ -16,11 +16,13 @@ import io.moldau.broker.backup.work.BackupOptions;
 import io.moldau.broker.config.definition.BackupSettings;
 import io.moldau.broker.config.definition.TieringSettings;
 import io.moldau.broker.metrics.MetricSource;
-import io.moldau.broker.partition.ReplicaManager;
+import io.moldau.broker.objectstore.ObjectStore;
+import io.moldau.broker.objectstore.PacedStore;
 import io.moldau.broker.tiering.owner.StoreOwner;
 import io.moldau.proto.backup.BackupCall;
 import java.security.SecureRandom;
 import java.util.List;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -43,7 +45,7 @@ record BackupSubsystem(
     /// @param owner null if the node can only restore
     static BackupSubsystem open(
             NodeContext node,
-            ReplicaManager replicas,
+            StorageSubsystem storage,
             @Nullable StoreOwner owner,
             OtherStores others) {
         var config = node.config();
@@ -59,13 +61,16 @@ record BackupSubsystem(
                         DOWNLOADS,
                         () -> settings.current().getLong(BackupSettings.UPLOAD_RATE),
                         new ScheduleReader(settings));
+        var pace = storage.background().newPace();
+        UnaryOperator<ObjectStore> paced =
+                store -> new PacedStore(store, pace::awaitStep, pace::awaitStep);
         var context =
                 new BackupContext(
-                        replicas,
+                        storage.replicaManager(),
                         node.quorum(),
-                        owner == null ? null : owner.store(),
+                        owner == null ? null : paced.apply(owner.store()),
                         owner,
-                        others::at,
+                        url -> paced.apply(others.at(url)),
                         () -> KeyRing.read(BackupSetup.keyFile(config)),
                         overrides -> settings.current().topic(overrides),
                         options,

@@ -237,10 +237,7 @@ public final class BrokerNode implements AutoCloseable {
         backups =
                 add(
                         BackupSubsystem.open(
-                                node,
-                                storage.replicaManager(),
-                                tiering == null ? null : tiering.owner(),
-                                others));
+                                node, storage, tiering == null ? null : tiering.owner(), others));
         return tiering == null ? null : tiering.status()::snapshot;
     }
 

@@ -27,6 +27,7 @@ import io.moldau.broker.partition.PartitionStats;
 import io.moldau.broker.partition.ReplicaManager;
 import io.moldau.broker.replica.ReplicationQuotas;
 import io.moldau.broker.shard.Shards;
+import io.moldau.broker.storage.BackgroundRate;
 import io.moldau.broker.storage.CleanerLimits;
 import io.moldau.broker.storage.DiskWatchdog;
 import io.moldau.broker.storage.LogCleanerManager;
@@ -47,6 +48,7 @@ final class StorageSubsystem implements Subsystem {
     private final LogDirMover mover;
     private final FetchSessionCache fetchSessions;
     private final DiskWatchdog watchdog;
+    private final BackgroundRate background;
     private volatile boolean stopping;
 
     private StorageSubsystem(NodeContext node, DataDirectories directories) {
@@ -63,6 +65,18 @@ final class StorageSubsystem implements Subsystem {
         cordon(node.settings().current());
         node.settings().onBrokerConfigChanged(this::cordon);
         this.replicaManager = openReplicaManager(node, directories, shards);
+        this.background =
+                node.components()
+                        .add(
+                                new BackgroundRate(
+                                        () ->
+                                                node.settings()
+                                                        .current()
+                                                        .getLong(DiskSettings.BACKGROUND_RATE_MIN),
+                                        this::appendedBytes,
+                                        BackgroundRate::systemCpuLoad,
+                                        shards.all().getFirst().workers(),
+                                        node.clock()));
         this.fetchSessions =
                 new FetchSessionCache(
                         node.config().getInt(NetworkSettings.FETCH_SESSION_SLOTS),
@@ -200,6 +214,7 @@ final class StorageSubsystem implements Subsystem {
                             shards,
                             node.clock(),
                             () -> cleanerLimits(node.settings().current()));
+            cleaner.yieldTo(background);
             node.components().add(cleaner).start();
         }
     }
@@ -212,6 +227,15 @@ final class StorageSubsystem implements Subsystem {
                 config.getInt(CleanerSettings.IO_BUFFER_SIZE),
                 config.getDouble(CleanerSettings.IO_BUFFER_LOAD_FACTOR),
                 config.getDouble(CleanerSettings.IO_MAX_BYTES_PER_SECOND));
+    }
+
+    private long appendedBytes() {
+        var totals = replicaManager.traffic().totals();
+        return totals.bytesIn() + totals.replicationBytesIn();
+    }
+
+    BackgroundRate background() {
+        return background;
     }
 
     ReplicaManager replicaManager() {

@@ -12,6 +12,7 @@ import io.moldau.broker.disk.DataDir;
 import io.moldau.broker.disk.DiskSpaceLevel;
 import io.moldau.broker.metrics.MetricSource;
 import io.moldau.broker.objectstore.ObjectStores;
+import io.moldau.broker.objectstore.PacedStore;
 import io.moldau.broker.objectstore.StoreConfig;
 import io.moldau.broker.objectstore.StoreStats;
 import io.moldau.broker.tiering.TieredStorage;
@@ -55,6 +56,7 @@ record TieringSubsystem(
                         new SecureRandom()::nextLong);
         var cache = CacheDirectory.of(config);
         var cacheDirectory = cache.path();
+        var background = storage.background();
         var options =
                 new TieringOptions(
                         cacheDirectory,
@@ -71,7 +73,14 @@ record TieringSubsystem(
                         config.getLong(TieringSettings.LOOKUP_TIMEOUT_MS),
                         config.getInt(TieringSettings.COPIER_THREADS),
                         () -> node.settings().current().getLong(TieringSettings.COPY_RATE),
-                        () -> node.settings().current().getLong(TieringSettings.FETCH_RATE));
+                        // Downloads that exceed the rate wait in the cache's queue, without a
+                        // thread.
+                        () ->
+                                Math.min(
+                                        node.settings()
+                                                .current()
+                                                .getLong(TieringSettings.FETCH_RATE),
+                                        background.bytesPerSecond()));
         var owner =
                 new StoreOwner(
                         new OwnerContext(
@@ -81,15 +90,18 @@ record TieringSubsystem(
                                 next.orElse(null),
                                 options,
                                 workers));
-        var store = owner.store();
+        var store =
+                new PacedStore(
+                        new InheritingStore(owner.store(), node.quorum()::image, others::at),
+                        background.newPace()::awaitStep,
+                        background.newPace()::awaitStep);
         var tiering =
                 node.components()
                         .add(
                                 new TieredStorage(
                                         storage.replicaManager(),
                                         node.quorum(),
-                                        new InheritingStore(
-                                                store, node.quorum()::image, others::at),
+                                        store,
                                         owner,
                                         options,
                                         workers));

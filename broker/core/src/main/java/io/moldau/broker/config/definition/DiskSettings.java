@@ -47,6 +47,13 @@ public final class DiskSettings {
                             4 << 20,
                             "The limit on the bytes per second that a scrub reads.")
                     .withValidator(Range.atLeast(1));
+    public static final Setting BACKGROUND_RATE_MIN =
+            ofLong(
+                            "background.min.bytes.per.second",
+                            6 << 20,
+                            "The bytes per second to which backups, restores, uploads and reads of tiered storage each slow down while the node appends records and its CPUs are more than half busy. One and a half times the rate of the appends is added, and compaction gets four times the sum.")
+                    .withValidator(Range.atLeast(1 << 20))
+                    .clusterWide();
     public static final Setting CORDONED_LOG_DIRS =
             Setting.ofType(
                             "cordoned.log.dirs",
@@ -77,6 +84,7 @@ public final class DiskSettings {
                     RESERVE_BYTES,
                     LOG_SCRUB_INTERVAL_MS,
                     LOG_SCRUB_BYTES_PER_SECOND,
+                    BACKGROUND_RATE_MIN,
                     CORDONED_LOG_DIRS,
                     LOG_DIR_MOVE_RATE,
                     NUM_RECOVERY_THREADS_PER_DATA_DIR);

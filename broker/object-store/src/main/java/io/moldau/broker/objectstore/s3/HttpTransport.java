@@ -70,7 +70,9 @@ final class HttpTransport implements AutoCloseable {
         try {
             while (!exchange.isDone()) {
                 long remainingMs = progress.remainingMs();
+                long beforeNanos = Clock.system().monotonicNanos();
                 if (requestBody.sendChunk()) {
+                    progress.exclude(Clock.system().monotonicNanos() - beforeNanos);
                     progress.record();
                 } else {
                     var _ = wakeUps.tryAcquire(remainingMs, TimeUnit.MILLISECONDS);
@@ -100,6 +102,7 @@ final class HttpTransport implements AutoCloseable {
         private final long allowedMs;
         private final long startMs = Clock.system().monotonicMs();
         private volatile long lastMs = startMs;
+        private long excludedNanos;
 
         Progress(long allowedMs) {
             this.allowedMs = allowedMs;
@@ -109,10 +112,16 @@ final class HttpTransport implements AutoCloseable {
             lastMs = Clock.system().monotonicMs();
         }
 
+        /// The time for reading the payload is not the server's. Background work pauses there.
+        void exclude(long nanos) {
+            excludedNanos += nanos;
+        }
+
         long remainingMs() throws HttpTimeoutException {
             long nowMs = Clock.system().monotonicMs();
             long untilStalledMs = lastMs + timeoutMs - nowMs;
-            long untilDeadlineMs = startMs + allowedMs - nowMs;
+            long untilDeadlineMs =
+                    startMs + allowedMs + TimeUnit.NANOSECONDS.toMillis(excludedNanos) - nowMs;
             if (untilStalledMs <= 0) {
                 throw new HttpTimeoutException(
                         "nothing was transferred for %s ms".formatted(timeoutMs));
