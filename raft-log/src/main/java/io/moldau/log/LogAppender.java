@@ -7,18 +7,16 @@ import io.moldau.log.AppendResult.RecordRejection;
 import io.moldau.log.AppendResult.Rejected;
 import io.moldau.log.batch.BatchEditor;
 import io.moldau.log.batch.BatchLayout;
-import io.moldau.log.batch.BatchRules;
+import io.moldau.log.batch.BatchPolicy;
+import io.moldau.log.batch.BatchPreparer;
 import io.moldau.log.batch.BatchValidationError;
-import io.moldau.log.batch.BatchValidator;
-import io.moldau.log.batch.CodecMissingException;
-import io.moldau.log.batch.DecompressionLimits;
+import io.moldau.log.batch.PreparedBatch;
 import io.moldau.log.batch.ReplicaBatchValidator;
 import io.moldau.log.batch.TxnEndMarker;
 import io.moldau.log.segment.CorruptLogException;
 import io.moldau.log.segment.LogCorruption;
 import io.moldau.log.segment.Segment;
 import java.nio.ByteBuffer;
-import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
@@ -36,9 +34,7 @@ final class LogAppender {
     private final int jitterSeed;
 
     private LogConfig config;
-    private BatchRules rules;
-    private BatchRules transactionRules;
-    private @Nullable Compression codec;
+    private BatchPolicy policy;
     private long segmentMsMax;
     private long lastAppendMs;
 
@@ -65,22 +61,12 @@ final class LogAppender {
 
     void reconfigure(LogConfig newConfig) {
         config = newConfig;
-        codec = newConfig.codec();
+        policy = newConfig.batchPolicy();
         segmentMsMax = newConfig.segmentMsMax();
-        rules =
-                new BatchRules(
-                        newConfig.compacts(),
-                        newConfig.usesLogAppendTime(),
-                        newConfig.messageTimestampBeforeMaxMs(),
-                        newConfig.messageTimestampAfterMaxMs(),
-                        newConfig.maxMessageBytes(),
-                        false,
-                        new DecompressionLimits(
-                                newConfig.maxDecompressedMessageBytes(),
-                                Math.max(
-                                        newConfig.maxDecompressedBatchBytes(),
-                                        newConfig.maxMessageBytes())));
-        transactionRules = rules.forTransactions();
+    }
+
+    BatchPolicy policy() {
+        return policy;
     }
 
     /// Returns the time of the last append, or the time when the log was opened.
@@ -89,23 +75,35 @@ final class LogAppender {
     }
 
     /// See [PartitionLog#append].
-    AppendResult append(ByteBuffer records, AppendMode mode, int leaderEpoch, long nowMs) {
-        return switch (mode) {
-            case CLIENT -> appendFromClient(records, rules, leaderEpoch, nowMs);
-            case TRANSACTION -> appendFromClient(records, transactionRules, leaderEpoch, nowMs);
-            case REPLICA -> appendFromLeader(records, leaderEpoch, nowMs);
-        };
+    AppendResult append(
+            ByteBuffer records,
+            @Nullable PreparedBatch prepared,
+            AppendMode mode,
+            int leaderEpoch,
+            long nowMs) {
+        if (mode == AppendMode.REPLICA) {
+            return appendFromLeader(records, leaderEpoch, nowMs);
+        }
+        var current =
+                prepared != null && prepared.isFor(policy)
+                        ? prepared
+                        : BatchPreparer.prepare(records, policy, nowMs, null);
+        return appendFromClient(
+                records, current, mode == AppendMode.TRANSACTION, leaderEpoch, nowMs);
     }
 
     private AppendResult appendFromClient(
-            ByteBuffer records, BatchRules batchRules, int leaderEpoch, long nowMs) {
+            ByteBuffer records,
+            PreparedBatch prepared,
+            boolean transactional,
+            int leaderEpoch,
+            long nowMs) {
         Invariant.check(
                 leaderEpoch >= latestEpoch(),
                 "leader epoch %s is lower than the latest epoch %s",
                 leaderEpoch,
                 latestEpoch());
-        var validator = BatchValidator.forCurrentThread();
-        var fault = validator.check(records, batchRules, nowMs);
+        var fault = prepared.validationError(records, transactional);
         if (fault != null) {
             return toRejection(fault);
         }
@@ -114,18 +112,19 @@ final class LogAppender {
         if (result != null) {
             return result;
         }
-        boolean useLogAppendTime = rules.usesLogAppendTime();
-        long maxTimestamp = useLogAppendTime ? nowMs : validator.maxTimestampMs();
-        BatchEditor.setTimestamp(records, maxTimestamp, useLogAppendTime);
-        ByteBuffer batch;
-        try {
-            batch = recompressed(records);
-        } catch (CodecMissingException e) {
-            return Rejected.of(Errors.UNSUPPORTED_COMPRESSION_TYPE, e.getMessage());
+        if (prepared.rewriteError() != null) {
+            return toRejection(prepared.rewriteError());
         }
-        if (batch.remaining() > Math.min(config.maxMessageBytes(), config.segmentBytes())) {
-            return tooLarge(batch.remaining());
+        var batch = prepared.rewritten() == null ? records : prepared.rewritten();
+        if (batch.remaining() > config.segmentBytes()) {
+            return Rejected.of(
+                    Errors.RECORD_LIST_TOO_LARGE,
+                    "batch of %s bytes exceeds segment.bytes %s"
+                            .formatted(batch.remaining(), config.segmentBytes()));
         }
+        boolean useLogAppendTime = policy.rules().usesLogAppendTime();
+        long maxTimestamp = useLogAppendTime ? nowMs : prepared.maxTimestampMs();
+        BatchEditor.setTimestamp(batch, maxTimestamp, useLogAppendTime);
         long baseOffset = bounds.endOffset();
         BatchLayout.putOffsetAndEpoch(batch, batch.position(), baseOffset, leaderEpoch);
         write(batch, prepareWrite(batch, leaderEpoch, nowMs), states, nowMs);
@@ -149,7 +148,7 @@ final class LogAppender {
             return rejection;
         }
         var batch = marker.toBatch(nowMs);
-        BatchEditor.setTimestamp(batch, nowMs, rules.usesLogAppendTime());
+        BatchEditor.setTimestamp(batch, nowMs, policy.rules().usesLogAppendTime());
         long offset = bounds.endOffset();
         BatchLayout.putOffsetAndEpoch(batch, batch.position(), offset, leaderEpoch);
         write(batch, prepareWrite(batch, leaderEpoch, nowMs), states, nowMs);
@@ -206,25 +205,9 @@ final class LogAppender {
                 producerId,
                 duplicate.lastOffset(),
                 bounds.endOffset());
-        return rules.usesLogAppendTime()
+        return policy.rules().usesLogAppendTime()
                 ? duplicate
                 : new Duplicate(duplicate.baseOffset(), duplicate.lastOffset(), -1);
-    }
-
-    private ByteBuffer recompressed(ByteBuffer batch) {
-        return codec == null || codec.type().id == BatchLayout.codec(batch, batch.position())
-                ? batch
-                : BatchEditor.recompressed(batch, codec);
-    }
-
-    private Rejected tooLarge(int batchBytes) {
-        if (batchBytes > config.maxMessageBytes()) {
-            return toRejection(BatchValidator.tooLarge(batchBytes, config.maxMessageBytes()));
-        }
-        return Rejected.of(
-                Errors.RECORD_LIST_TOO_LARGE,
-                "batch of %s bytes exceeds segment.bytes %s"
-                        .formatted(batchBytes, config.segmentBytes()));
     }
 
     private AppendResult appendFromLeader(ByteBuffer records, int leaderEpoch, long nowMs) {

@@ -1,5 +1,8 @@
 package io.moldau.log;
 
+import io.moldau.log.batch.BatchPolicy;
+import io.moldau.log.batch.BatchRules;
+import io.moldau.log.batch.DecompressionLimits;
 import io.moldau.log.clean.RetentionPolicy;
 import java.util.Map;
 import org.apache.kafka.common.compress.Compression;
@@ -160,6 +163,31 @@ public record LogConfig(
                     throw new IllegalArgumentException(
                             "unknown compression.type " + compressionType);
         };
+    }
+
+    /// Returns the settings that apply to the batches of clients.
+    public BatchPolicy batchPolicy() {
+        var limits =
+                new DecompressionLimits(
+                        maxDecompressedMessageBytes,
+                        Math.max(maxDecompressedBatchBytes, maxMessageBytes));
+        var rules =
+                new BatchRules(
+                        compacts(),
+                        usesLogAppendTime(),
+                        messageTimestampBeforeMaxMs,
+                        messageTimestampAfterMaxMs,
+                        maxMessageBytes,
+                        false,
+                        limits);
+        int level =
+                switch (compressionType) {
+                    case "gzip" -> compressionGzipLevel;
+                    case "lz4" -> compressionLz4Level;
+                    case "zstd" -> compressionZstdLevel;
+                    default -> 0;
+                };
+        return new BatchPolicy(rules, codec(), level);
     }
 
     /// Returns true if the cleanup policy includes `compact`, in which case records must have a

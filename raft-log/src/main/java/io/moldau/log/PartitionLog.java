@@ -1,6 +1,8 @@
 package io.moldau.log;
 
 import io.moldau.env.Disk;
+import io.moldau.log.batch.BatchPolicy;
+import io.moldau.log.batch.PreparedBatch;
 import io.moldau.log.batch.TxnEndMarker;
 import io.moldau.log.segment.LogCorruption;
 import io.moldau.log.segment.PooledFile;
@@ -104,10 +106,26 @@ public final class PartitionLog {
     ///   append
     /// @throws UncheckedIOException if the write fails; nothing was appended
     public AppendResult append(ByteBuffer records, AppendMode mode, int leaderEpoch, long nowMs) {
+        return append(records, null, mode, leaderEpoch, nowMs);
+    }
+
+    /// Like [#append(ByteBuffer, AppendMode, int, long)], for a client's batch that may have been
+    /// prepared for [#batchPolicy()]. If it was not, it is prepared on the calling thread.
+    public AppendResult append(
+            ByteBuffer records,
+            @Nullable PreparedBatch prepared,
+            AppendMode mode,
+            int leaderEpoch,
+            long nowMs) {
         checkWritable();
         maintenance.onChange();
         prefetcher.onAppend(records.remaining());
-        return appender.append(records, mode, leaderEpoch, nowMs);
+        return appender.append(records, prepared, mode, leaderEpoch, nowMs);
+    }
+
+    /// Returns the [LogConfig#batchPolicy()] of the current configuration.
+    public BatchPolicy batchPolicy() {
+        return appender.policy();
     }
 
     /// Appends the control record that ends a producer's transaction in this partition. If the

@@ -29,6 +29,7 @@ enum Library {
     GUAVA("com.google.common"),
     RE2J("com.google.re2j"),
     CAFFEINE("com.github.benmanes.caffeine"),
+    CODECS("com.github.luben.zstd", "net.jpountz", "org.xerial.snappy"),
     JACKSON("com.fasterxml.jackson"),
     MICROMETER("io.micrometer", "io.prometheus"),
     OPENTELEMETRY("io.opentelemetry"),

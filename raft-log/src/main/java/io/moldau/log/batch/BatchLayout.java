@@ -212,4 +212,9 @@ public final class BatchLayout {
         crc.update(buffer.slice(at + ATTRIBUTES_AT, sizeBytes - ATTRIBUTES_AT));
         return (int) crc.getValue();
     }
+
+    /// Returns the bytes after the header of the batch between the buffer's position and limit.
+    static ByteBuffer payload(ByteBuffer batch) {
+        return batch.slice(batch.position() + HEADER_BYTES, batch.remaining() - HEADER_BYTES);
+    }
 }

@@ -33,16 +33,4 @@ public record BatchRules(
                 transactional,
                 DecompressionLimits.NONE);
     }
-
-    /// Returns these rules for transactional batches.
-    public BatchRules forTransactions() {
-        return new BatchRules(
-                keysRequired,
-                usesLogAppendTime,
-                beforeMaxMs,
-                afterMaxMs,
-                maxBytes,
-                true,
-                decompression);
-    }
 }

@@ -18,18 +18,18 @@ public final class BatchValidator {
     private static final ThreadLocal<BatchValidator> PER_THREAD =
             ThreadLocal.withInitial(BatchValidator::new);
 
-    private static final int CODEC_MAX = 4;
+    static final int CODEC_MAX = 4;
     private static final int ATTRIBUTES_AT = 21;
 
     /// The maximum number of record errors that are reported to the client.
     private static final int RECORD_ERRORS_MAX = 1000;
 
     private final CRC32C crc = new CRC32C();
-    private final RecordReader reader = new RecordReader();
+    private final RecordReader reader = new RecordReader(new SmallBufferCache());
     private long maxTimestampMs;
 
     /// Returns the calling thread's instance.
-    public static BatchValidator forCurrentThread() {
+    static BatchValidator forCurrentThread() {
         return PER_THREAD.get();
     }
 
@@ -37,7 +37,7 @@ public final class BatchValidator {
     public @Nullable BatchValidationError check(ByteBuffer batch, BatchRules rules, long nowMs) {
         var error = checkFrame(batch, rules.maxBytes());
         if (error == null) {
-            error = checkHeader(batch, rules);
+            error = checkHeader(batch, rules, rules.transactional());
         }
         return error != null ? error : checkRecords(batch, rules, nowMs);
     }
@@ -48,7 +48,7 @@ public final class BatchValidator {
         return maxTimestampMs;
     }
 
-    private @Nullable BatchValidationError checkFrame(ByteBuffer batch, int maxBytes) {
+    @Nullable BatchValidationError checkFrame(ByteBuffer batch, int maxBytes) {
         int at = batch.position();
         int remaining = batch.remaining();
         if (remaining < BatchLayout.PREFIX_BYTES + Integer.BYTES + 1) {
@@ -94,20 +94,21 @@ public final class BatchValidator {
                         computed));
     }
 
-    private static @Nullable BatchValidationError checkHeader(ByteBuffer batch, BatchRules rules) {
+    static @Nullable BatchValidationError checkHeader(
+            ByteBuffer batch, BatchRules rules, boolean transactional) {
         int at = batch.position();
         if (BatchLayout.isControl(batch, at)) {
             return invalid("clients may not write control records");
         }
-        if (BatchLayout.isTransactional(batch, at) != rules.transactional()) {
+        if (BatchLayout.isTransactional(batch, at) != transactional) {
             return BatchValidationError.of(
                     Errors.INVALID_TXN_STATE,
-                    rules.transactional()
+                    transactional
                             ? "expected a transactional batch, but the batch is not transactional"
                             : "the batch is transactional, but the producer has no open transaction"
                                     + " in this partition");
         }
-        if (rules.transactional() && BatchLayout.producerId(batch, at) < 0) {
+        if (transactional && BatchLayout.producerId(batch, at) < 0) {
             return invalid("a transactional batch must have a producer id");
         }
         if (BatchLayout.codec(batch, at) > CODEC_MAX) {
@@ -137,8 +138,19 @@ public final class BatchValidator {
         return null;
     }
 
-    private @Nullable BatchValidationError checkRecords(
-            ByteBuffer batch, BatchRules rules, long nowMs) {
+    /// Returns true if `records`, which were decompressed from the batch, are valid.
+    boolean areValid(ByteBuffer records, ByteBuffer batch, BatchRules rules, long nowMs) {
+        try {
+            reader.open(records);
+            return checkEachRecord(batch, rules, nowMs) == null;
+        } catch (MalformedBatchException _) {
+            return false;
+        } finally {
+            reader.close();
+        }
+    }
+
+    @Nullable BatchValidationError checkRecords(ByteBuffer batch, BatchRules rules, long nowMs) {
         try {
             reader.setLimits(rules.decompression());
             reader.open(batch, batch.position(), batch.remaining());
@@ -174,8 +186,10 @@ public final class BatchValidator {
             } else if (timestamp != BatchLayout.NO_TIMESTAMP
                     && (timestamp < oldest || timestamp > newest)) {
                 String message =
-                        "timestamp %s is outside the allowed range %s to %s"
-                                .formatted(timestamp, oldest, newest);
+                        errors != null && errors.isFull()
+                                ? ""
+                                : "timestamp %s is outside the allowed range %s to %s"
+                                        .formatted(timestamp, oldest, newest);
                 errors = RecordErrors.add(errors, i, message, true);
             }
         }
@@ -206,7 +220,7 @@ public final class BatchValidator {
     }
 
     /// Also used for a batch that exceeds the limit after recompression.
-    public static BatchValidationError tooLarge(long size, int maxBytes) {
+    static BatchValidationError tooLarge(long size, int maxBytes) {
         return BatchValidationError.of(
                 Errors.MESSAGE_TOO_LARGE,
                 "batch of %s bytes exceeds max.message.bytes %s".formatted(size, maxBytes));
@@ -221,10 +235,14 @@ public final class BatchValidator {
                 RecordErrors existing, int index, String message, boolean isTimestampError) {
             var errors = existing == null ? new RecordErrors() : existing;
             errors.hasTimestampError |= isTimestampError;
-            if (errors.errors.size() < RECORD_ERRORS_MAX) {
+            if (!errors.isFull()) {
                 errors.errors.add(new RecordError(index, message));
             }
             return errors;
+        }
+
+        private boolean isFull() {
+            return errors.size() == RECORD_ERRORS_MAX;
         }
 
         private BatchValidationError toBatchError() {

@@ -9,6 +9,11 @@ public record DecompressionLimits(int recordBytes, long batchBytes) {
     public static final DecompressionLimits NONE =
             new DecompressionLimits(Integer.MAX_VALUE, Long.MAX_VALUE);
 
+    /// Returns true if no records of this total size can exceed a limit.
+    boolean allowAnyRecords(int totalBytes) {
+        return totalBytes <= recordBytes && totalBytes <= batchBytes;
+    }
+
     /// Checks a record's declared length, before the record is decompressed.
     ///
     /// @param end the offset of the record's end among the decompressed bytes

@@ -16,15 +16,19 @@ public final class Decompressor {
     public static byte[] decompress(ByteBuffer compressed, CompressionType codec, int bytesMax) {
         var payload = compressed.slice();
         Codecs.require(codec.id);
-        if (codec == CompressionType.SNAPPY) {
-            SnappyFrames.check(payload);
+        if (codec == CompressionType.SNAPPY) { // The codec allocates what a block declares.
+            SnappyFrames.check(payload, (_, declared) -> checkSize(declared, bytesMax));
         }
         byte[] bytes = read(payload, codec, bytesMax);
-        if (bytes.length > bytesMax) {
+        checkSize(bytes.length, bytesMax);
+        return bytes;
+    }
+
+    private static void checkSize(int bytes, int bytesMax) {
+        if (bytes > bytesMax) {
             throw new MalformedBatchException(
                     "decompressed size exceeds %s bytes".formatted(bytesMax));
         }
-        return bytes;
     }
 
     private static byte[] read(ByteBuffer payload, CompressionType codec, int bytesMax) {

@@ -43,7 +43,7 @@ public final class RecordReader {
 
     private static final CompressionType[] CODECS = CompressionType.values();
 
-    private final BufferSupplier buffers = BufferSupplier.create();
+    private final BufferSupplier buffers;
     private @Nullable ByteBuffer uncompressed;
     private @Nullable InputStream compressed;
     private DecompressionLimits limits = DecompressionLimits.NONE;
@@ -58,6 +58,15 @@ public final class RecordReader {
     private int keyAt;
     private int keyLength;
     private boolean hasValue;
+
+    public RecordReader() {
+        this(BufferSupplier.create());
+    }
+
+    /// @param buffers provides the buffers of the codecs' streams
+    RecordReader(BufferSupplier buffers) {
+        this.buffers = buffers;
+    }
 
     /// Opens the batch at index `at`. Its header must have been validated.
     ///
@@ -94,6 +103,12 @@ public final class RecordReader {
     public void open(byte[] records, int from, int to) {
         reset(from, to);
         uncompressed = ByteBuffer.wrap(records).order(ByteOrder.LITTLE_ENDIAN);
+    }
+
+    /// Opens the uncompressed records between the buffer's position and limit.
+    void open(ByteBuffer records) {
+        reset(0, records.remaining());
+        uncompressed = records.slice().order(ByteOrder.LITTLE_ENDIAN);
     }
 
     private void reset(int from, int to) {

@@ -2,34 +2,32 @@ package io.moldau.broker.partition;
 
 import io.moldau.broker.shard.WorkTime;
 import io.moldau.broker.traffic.TopicTraffic;
-import io.moldau.env.Tasks;
 import io.moldau.log.AppendResult;
 import io.moldau.metadata.ProducerEpoch;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /// The appends of one Produce request. The job is split by shard and completes when every partition
 /// has a result.
 public final class AppendJob {
-    private static final Logger LOGGER = LoggerFactory.getLogger(AppendJob.class);
+    /// The response for more partitions than this is built on a worker.
+    private static final int INLINE_RESPONSE_ITEMS_MAX = 1_000;
 
-    /// The result of an unexpected exception. The details are logged.
-    private static final AppendResult FAILED =
-            LeaderAppender.rejected(
-                    Errors.UNKNOWN_SERVER_ERROR,
-                    "the append failed unexpectedly; see the broker log for details");
+    /// The client of the appends that the node makes itself.
+    private static final Object THIS_NODE = new Object();
 
     private final List<Item> items;
     private final AppendOptions options;
     private final CompletableFuture<List<Item>> result = new CompletableFuture<>();
     private final AtomicInteger pendingItems;
     private @Nullable WorkTime workTime;
+    private Object client = THIS_NODE;
+    private Executor completer = Runnable::run;
 
     /// The records for one partition and the result of appending them. Written by the partition's
     /// shard thread and read by the thread that completes the job.
@@ -95,65 +93,81 @@ public final class AppendJob {
         this.pendingItems = new AtomicInteger(items.size() + 1);
     }
 
-    /// Adds the time that the shard threads spend on this job to `requestWorkTime`, if it is not
-    /// null.
+    /// Adds the time that the shards and workers spend on this job to `requestWorkTime`, if it is
+    /// not null.
     public AppendJob withWorkTime(@Nullable WorkTime requestWorkTime) {
         workTime = requestWorkTime;
         return this;
     }
 
-    /// Submits every item to its shard in call order, so that two requests of one connection are
-    /// appended in the order in which they were sent. The last shard to finish completes the
-    /// future.
+    /// Sets the connection that sent the request. Its batches for a partition are appended in the
+    /// order of the calls of [#start()], and it shares the workers equally with other connections.
+    public AppendJob withClient(Object connection) {
+        client = connection;
+        return this;
+    }
+
+    /// Submits every item to its shard. The future completes when no thread reads the records any
+    /// more and every item has its result.
     public CompletableFuture<List<Item>> start() {
-        var byShard = new ItemsByShard<Item>();
+        var byShard = new ItemsByShard<PendingAppend>();
+        AppendScheduler scheduler = null;
         for (var item : items) {
-            if (item.lookup instanceof PartitionLookup.Found found) {
-                byShard.add(found.partition().shard(), item);
+            if (item.lookup instanceof PartitionLookup.Found(var partition)) {
+                scheduler = partition.appendScheduler();
+                var listener = new ItemListener(item, partition);
+                byShard.add(
+                        partition.shard(),
+                        new PendingAppend(partition, item.records, options, workTime, listener));
             } else {
                 onItemCompleted();
             }
         }
-        for (var group : byShard.all()) {
-            group.shard().execute(() -> appendOnShard(group.items()));
+        if (scheduler != null) {
+            submit(scheduler, byShard.all());
         }
         onItemCompleted();
         return result;
     }
 
-    private static Partition partitionOf(Item item) {
-        return ((PartitionLookup.Found) item.lookup).partition();
-    }
-
-    private void appendOnShard(List<Item> group) {
-        long startNanos = WorkTime.begin(workTime);
-        for (var item : group) {
-            var partition = partitionOf(item);
-            boolean succeeded =
-                    Tasks.runSafely(
-                            () ->
-                                    partition.append(
-                                            item.records,
-                                            options,
-                                            appendResult ->
-                                                    completeItem(item, partition, appendResult)),
-                            LOGGER,
-                            "append failed");
-            if (!succeeded) {
-                completeItem(item, partition, FAILED);
+    private void submit(AppendScheduler scheduler, List<ItemsByShard.Group<PendingAppend>> groups) {
+        if (items.size() > INLINE_RESPONSE_ITEMS_MAX) {
+            completer = groups.getFirst().shard().workers();
+        }
+        for (var group : groups) {
+            var shard = group.shard();
+            if (!shard.offer(() -> scheduler.submit(shard, client, group.items()))) {
+                // Other shards may be reading the request, so the job must not fail at once.
+                group.items().forEach(PendingAppend::abandon);
             }
         }
-        WorkTime.end(workTime, startNanos);
     }
 
     /// Records the first result of an item. A result that arrives after the append has thrown is
     /// ignored.
-    private void completeItem(Item item, Partition partition, AppendResult appendResult) {
-        if (!item.completed) {
-            item.completed = true;
+    private final class ItemListener implements PendingAppend.Listener {
+        private final Item item;
+        private final Partition partition;
+
+        ItemListener(Item item, Partition partition) {
+            this.item = item;
+            this.partition = partition;
+        }
+
+        @Override
+        public void accept(AppendResult appendResult) {
+            if (!item.completed) {
+                item.completed = true;
+                item.result = appendResult;
+                item.logStartOffset = partition.logStartOffset();
+                recordMetrics(partition.traffic(), item, appendResult);
+                onItemCompleted();
+            }
+        }
+
+        @Override
+        public void onAbandoned(AppendResult appendResult) {
             item.result = appendResult;
-            item.logStartOffset = partition.logStartOffset();
-            recordMetrics(partition.traffic(), item, appendResult);
             onItemCompleted();
         }
     }
@@ -176,7 +190,7 @@ public final class AppendJob {
 
     private void onItemCompleted() {
         if (pendingItems.decrementAndGet() == 0) {
-            result.complete(items);
+            completer.execute(() -> result.complete(items));
         }
     }
 }

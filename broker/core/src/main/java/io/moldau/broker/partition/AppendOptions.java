@@ -1,9 +1,22 @@
 package io.moldau.broker.partition;
 
-/// The parts of a produce request that apply to each of its batches.
+import io.moldau.log.batch.PreparedBatch;
+import org.jspecify.annotations.Nullable;
+
+/// How a batch of a produce request is appended.
 ///
 /// @param acksAll whether the response waits until the records are committed
 /// @param timeoutMs the longest wait for that
 /// @param transactionV2 whether each transaction has its own producer epoch (KIP-890), so that its
 ///   first batch in a partition has sequence 0
-public record AppendOptions(boolean acksAll, int timeoutMs, boolean transactionV2) {}
+/// @param prepared null if the log has to prepare the batch itself
+public record AppendOptions(
+        boolean acksAll, int timeoutMs, boolean transactionV2, @Nullable PreparedBatch prepared) {
+    public AppendOptions(boolean acksAll, int timeoutMs, boolean transactionV2) {
+        this(acksAll, timeoutMs, transactionV2, null);
+    }
+
+    AppendOptions with(PreparedBatch batch) {
+        return new AppendOptions(acksAll, timeoutMs, transactionV2, batch);
+    }
+}

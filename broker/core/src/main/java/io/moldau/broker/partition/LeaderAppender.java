@@ -70,8 +70,8 @@ final class LeaderAppender {
             return rejection;
         }
         return TransactionAppender.isTransactional(records)
-                ? transactions.append(records, options.transactionV2())
-                : replica.append(records, AppendMode.CLIENT);
+                ? transactions.append(records, options)
+                : replica.append(records, options.prepared(), AppendMode.CLIENT);
     }
 
     /// See [Partition#writeMarker]. This node must be the leader.

@@ -14,6 +14,7 @@ import io.moldau.log.AppendResult;
 import io.moldau.log.LogConfig;
 import io.moldau.log.LogTiering;
 import io.moldau.log.PartitionLog;
+import io.moldau.log.batch.BatchPolicy;
 import io.moldau.log.segment.CorruptLogException;
 import io.moldau.log.segment.LogCorruption;
 import io.moldau.metadata.ClusterImage;
@@ -45,6 +46,8 @@ public final class Partition implements MovableLog {
     private final ReplicaContext context;
     private final LogManager logManager;
     private final TopicTraffic traffic;
+    private final AppendScheduler appendScheduler;
+    private final Supplier<LogConfig> config;
     private final Replica replica;
     private final DelayedFetches delayedFetches = new DelayedFetches();
     private final TransactionAppender transactionAppender;
@@ -62,6 +65,7 @@ public final class Partition implements MovableLog {
             ReplicaContext context,
             LogManager logManager,
             TopicTraffic traffic,
+            AppendScheduler appendScheduler,
             Supplier<LogConfig> config,
             Supplier<ClusterImage> image,
             Supplier<@Nullable RemoteLogs> remoteLogs,
@@ -69,6 +73,8 @@ public final class Partition implements MovableLog {
         this.context = context;
         this.logManager = logManager;
         this.traffic = traffic;
+        this.appendScheduler = appendScheduler;
+        this.config = config;
         this.replica = new Replica(context, logManager, config, new DelayedRequestNotifier(), view);
         this.transactionAppender = new TransactionAppender(context, replica, image, pendingCut);
         this.linkCheck = new LinkWriteCheck(context.name().topic(), replica, image);
@@ -203,6 +209,20 @@ public final class Partition implements MovableLog {
     /// catch up with what earlier leaders committed. Must run on the shard thread.
     public boolean isHighWatermarkCurrent() {
         return replica.isHighWatermarkCurrent() && !tier.isAdopting();
+    }
+
+    AppendScheduler appendScheduler() {
+        return appendScheduler;
+    }
+
+    /// Returns the settings that [#append] would apply now, or null if it would not read the batch.
+    /// Does not open the log. Must run on the shard thread.
+    @Nullable BatchPolicy batchPolicy() {
+        if (!replica.isLeader() && !replica.mayBecomeLeader()) {
+            return null;
+        }
+        var log = openLog();
+        return log == null ? config.get().batchPolicy() : log.batchPolicy();
     }
 
     /// Appends a producer's batch and passes the result to `callback`. The result is delayed until

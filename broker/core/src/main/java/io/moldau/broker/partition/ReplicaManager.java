@@ -50,6 +50,7 @@ public final class ReplicaManager {
     private final Function<String, LogConfig> configOf;
     private final ToIntBiFunction<String, ClusterImage> minInsyncReplicasIn;
     private final Clock clock;
+    private final AppendScheduler appendScheduler;
     private final Map<TopicPartition, Partition> partitions = new ConcurrentHashMap<>();
 
     /// The removed partitions whose shards have not deleted them yet.
@@ -81,6 +82,7 @@ public final class ReplicaManager {
         this.configOf = configOf;
         this.minInsyncReplicasIn = minInsyncReplicasIn;
         this.clock = clock;
+        this.appendScheduler = new AppendScheduler(shards.all().size(), clock);
     }
 
     /// Initializes the partitions from the image that the node starts with; see
@@ -110,6 +112,10 @@ public final class ReplicaManager {
     /// Must be called before [#start]. By default, each log is recovered on first use.
     public void setRecoveryThreads(int threads) {
         recoveryThreads = threads;
+    }
+
+    public AppendScheduler appendScheduler() {
+        return appendScheduler;
     }
 
     Clock clock() {
@@ -277,6 +283,7 @@ public final class ReplicaManager {
                         context,
                         logManager,
                         traffic.of(name.topic()),
+                        appendScheduler,
                         () -> configOf.apply(name.topic()),
                         this::image,
                         () -> remoteLogs,

@@ -80,18 +80,18 @@ final class TransactionAppender {
     /// Appends a transactional batch.
     ///
     /// @throws KafkaStorageException see [Replica#append]
-    AppendResult append(ByteBuffer records, boolean transactionV2) {
+    AppendResult append(ByteBuffer records, AppendOptions options) {
         var producer = producerOf(records);
         var log = replica.logHandle().log().transactions();
         short openEpoch = log.openEpochOf(producer.producerId());
         if (openEpoch >= 0 && openEpoch == producer.epoch()) {
-            return replica.append(records, AppendMode.TRANSACTION);
+            return replica.append(records, options.prepared(), AppendMode.TRANSACTION);
         }
-        var result = appendFirst(records, producer, openEpoch, transactionV2);
+        var result = appendFirst(records, producer, openEpoch, options);
         if (!(result instanceof AppendResult.Rejected)) {
             firstSequences.remove(producer);
         } else if (!log.hasBatchesOf(producer.producerId())) {
-            onRejected(producer, sequenceOf(records), transactionV2);
+            onRejected(producer, sequenceOf(records), options.transactionV2());
         }
         return result;
     }
@@ -105,7 +105,7 @@ final class TransactionAppender {
     ///
     /// @param openEpoch the epoch of the producer's transaction that is open in the log, or -1
     private AppendResult appendFirst(
-            ByteBuffer records, ProducerEpoch producer, short openEpoch, boolean transactionV2) {
+            ByteBuffer records, ProducerEpoch producer, short openEpoch, AppendOptions options) {
         long producerId = producer.producerId();
         short epoch = producer.epoch();
         var transactions = image.get().transactions();
@@ -116,15 +116,17 @@ final class TransactionAppender {
             }
             int sequence = sequenceOf(records);
             boolean skipsBatch =
-                    transactionV2 ? sequence != 0 : !firstSequences.allows(producer, sequence);
+                    options.transactionV2()
+                            ? sequence != 0
+                            : !firstSequences.allows(producer, sequence);
             if (skipsBatch && !replica.logHandle().log().transactions().hasBatchesOf(producerId)) {
-                return rejectSequenceGap(records);
+                return rejectSequenceGap(records, options);
             }
-            return replica.append(records, AppendMode.TRANSACTION);
+            return replica.append(records, options.prepared(), AppendMode.TRANSACTION);
         }
         // The log rejects this batch. It validates the batch first, so that the producer of a
         // corrupt batch gets an error that makes it resend.
-        var rejected = replica.append(records, AppendMode.CLIENT);
+        var rejected = replica.append(records, options.prepared(), AppendMode.CLIENT);
         var current = transactions.byProducerId(producerId);
         return current != null && current.producer().epoch() > epoch && isNotOpen(rejected)
                 ? LeaderAppender.rejected(
@@ -136,9 +138,9 @@ final class TransactionAppender {
 
     /// An earlier batch of the transaction has failed. If this one were appended, the retry of that
     /// batch would be out of order.
-    private AppendResult rejectSequenceGap(ByteBuffer records) {
+    private AppendResult rejectSequenceGap(ByteBuffer records, AppendOptions options) {
         // This mode rejects every transactional batch, but reports a corrupt one as corrupt.
-        var rejected = replica.append(records, AppendMode.CLIENT);
+        var rejected = replica.append(records, options.prepared(), AppendMode.CLIENT);
         return isNotOpen(rejected)
                 ? LeaderAppender.rejected(
                         Errors.OUT_OF_ORDER_SEQUENCE_NUMBER,

@@ -7,6 +7,7 @@ import io.moldau.log.AppendMode;
 import io.moldau.log.AppendResult;
 import io.moldau.log.LogConfig;
 import io.moldau.log.PartitionLog;
+import io.moldau.log.batch.PreparedBatch;
 import io.moldau.log.batch.TxnEndMarker;
 import io.moldau.log.segment.LogCorruption;
 import io.moldau.proto.tiering.TieredLog;
@@ -128,8 +129,14 @@ public final class Replica {
     /// @throws KafkaStorageException if the log cannot be opened
     /// @throws UncheckedIOException on a disk error; see [ReplicaLogHandle#handleAppendFailure]
     public AppendResult append(ByteBuffer records, AppendMode mode) {
+        return append(records, null, mode);
+    }
+
+    /// Like [#append(ByteBuffer, AppendMode)], for a batch that may have been prepared.
+    public AppendResult append(
+            ByteBuffer records, @Nullable PreparedBatch prepared, AppendMode mode) {
         long nowMs = context.clock().wallMs();
-        return afterAppend(logHandle.log().append(records, mode, leaderEpoch(), nowMs));
+        return afterAppend(logHandle.log().append(records, prepared, mode, leaderEpoch(), nowMs));
     }
 
     /// Appends a transaction marker. This replica must be the leader.

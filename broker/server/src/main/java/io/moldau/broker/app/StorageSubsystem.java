@@ -35,6 +35,7 @@ import io.moldau.broker.storage.LogDirMover;
 import io.moldau.broker.storage.MaintenanceScheduler;
 import io.moldau.broker.storage.ScrubScheduler;
 import io.moldau.env.Clock;
+import io.moldau.env.MemoryUse;
 import io.moldau.metadata.CordonedLogDirs;
 import io.moldau.metadata.decision.PartitionRules;
 import java.util.List;
@@ -137,6 +138,11 @@ final class StorageSubsystem implements Subsystem {
                                                 ReplicaSettings
                                                         .FOLLOWER_REPLICATION_THROTTLED_RATE),
                         () -> settings.current().getLong(BalancerSettingDefinitions.THROTTLE)));
+        var appends = replicaManager.appendScheduler();
+        appends.setResources(
+                node.memory().account(MemoryUse.DECOMPRESSION),
+                Runtime.getRuntime().availableProcessors());
+        node.components().<AutoCloseable>add(appends::awaitQueued);
         replicaManager.setRecoveryThreads(
                 settings.current().getInt(DiskSettings.NUM_RECOVERY_THREADS_PER_DATA_DIR));
         settings.onTopicConfigChanged(replicaManager::reconfigure);

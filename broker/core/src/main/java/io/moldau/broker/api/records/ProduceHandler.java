@@ -74,8 +74,8 @@ public record ProduceHandler(
         return true;
     }
 
-    /// Requests reach each shard in order, so a request need not wait for the disk write of the
-    /// previous one.
+    /// A connection's batches are appended in order, so a request need not wait for the
+    /// decompression or the disk write of the previous one.
     @Override
     public boolean pipelines() {
         return true;
@@ -155,6 +155,7 @@ public record ProduceHandler(
                         request.timeoutMs(),
                         context.apiVersion() >= IMPLICIT_ADD_VERSION);
         return new AppendJob(items, options)
+                .withClient(context.connection())
                 .withWorkTime(context.connection().workTime())
                 .start()
                 .thenApply(

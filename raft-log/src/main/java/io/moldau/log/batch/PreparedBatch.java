@@ -1,0 +1,42 @@
+package io.moldau.log.batch;
+
+import java.nio.ByteBuffer;
+import org.jspecify.annotations.Nullable;
+
+/// What the [BatchPreparer] has determined about a client's batch.
+///
+/// @param frameError an invalid size, format or CRC
+/// @param recordsError an error in the header or the records
+/// @param maxTimestampMs the largest timestamp of the records, if they are valid
+/// @param rewritten the batch in the topic's codec; null if it is stored as it was sent
+/// @param rewriteError why a valid batch cannot be stored in the topic's codec
+public record PreparedBatch(
+        BatchPolicy policy,
+        @Nullable BatchValidationError frameError,
+        @Nullable BatchValidationError recordsError,
+        long maxTimestampMs,
+        @Nullable ByteBuffer rewritten,
+        @Nullable BatchValidationError rewriteError) {
+
+    /// Returns false if the topic's settings have changed, so that the batch must be prepared
+    /// again.
+    public boolean isFor(BatchPolicy current) {
+        return policy.equals(current);
+    }
+
+    /// Returns why the batch is invalid, or null if it is valid.
+    ///
+    /// @param transactional true if the batch must be transactional, false if it must not be
+    public @Nullable BatchValidationError validationError(ByteBuffer batch, boolean transactional) {
+        if (frameError != null) {
+            return frameError;
+        }
+        var error = BatchValidator.checkHeader(batch, policy.rules(), transactional);
+        return error != null ? error : recordsError;
+    }
+
+    /// Returns the heap that this object holds until the batch is appended.
+    public long memoryBytes() {
+        return rewritten == null ? 0 : rewritten.capacity();
+    }
+}
