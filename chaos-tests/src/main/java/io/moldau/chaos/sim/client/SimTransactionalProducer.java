@@ -5,6 +5,7 @@ import static io.moldau.chaos.sim.world.InvariantViolation.require;
 import io.moldau.broker.partition.AppendOptions;
 import io.moldau.chaos.sim.cluster.SimCluster;
 import io.moldau.chaos.sim.cluster.SimTransactionApis;
+import io.moldau.chaos.sim.disk.CompressedBatches;
 import io.moldau.chaos.sim.disk.KeyedBatches;
 import io.moldau.chaos.sim.disk.SimBatches;
 import io.moldau.chaos.sim.disk.SimRecords;
@@ -360,13 +361,14 @@ public final class SimTransactionalProducer {
                                 reply));
     }
 
-    private static ByteBuffer batchOf(
-            String topic, long first, ProducerEpoch producer, int sequence) {
-        return topic.equals(Scenario.COMPACTED_TOPIC)
-                ? KeyedBatches.inTransaction(
-                        first, producer.producerId(), producer.epoch(), sequence)
-                : SimBatches.inTransaction(
-                        first, producer.producerId(), producer.epoch(), sequence);
+    private ByteBuffer batchOf(String topic, long first, ProducerEpoch producer, int sequence) {
+        var batch =
+                topic.equals(Scenario.COMPACTED_TOPIC)
+                        ? KeyedBatches.inTransaction(
+                                first, producer.producerId(), producer.epoch(), sequence)
+                        : SimBatches.inTransaction(
+                                first, producer.producerId(), producer.epoch(), sequence);
+        return cluster.scenario().compressesBatches() ? CompressedBatches.of(batch) : batch;
     }
 
     private void onAppended(

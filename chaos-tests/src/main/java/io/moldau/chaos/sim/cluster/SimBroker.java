@@ -26,11 +26,13 @@ import io.moldau.broker.tiering.TieredStorage;
 import io.moldau.broker.tiering.owner.StoreOwner;
 import io.moldau.broker.txn.TransactionLimits;
 import io.moldau.chaos.sim.controller.SimBalancer;
+import io.moldau.chaos.sim.disk.CompressedBatches;
 import io.moldau.chaos.sim.world.SimContext;
 import io.moldau.chaos.sim.world.SimFault;
 import io.moldau.chaos.sim.world.SimRandom;
 import io.moldau.env.Clock;
 import io.moldau.env.HostPort;
+import io.moldau.env.MemoryAccount;
 import io.moldau.log.LogDirectory;
 import io.moldau.log.PartitionLog;
 import io.moldau.log.ScrubTicket;
@@ -60,6 +62,8 @@ import org.jspecify.annotations.Nullable;
 public final class SimBroker implements ClusterAccess, ReplicationTransport {
     private static final int SCRUB_BYTES = 64 * 1024;
     private static final BrokerConfig DEFAULTS = BrokerConfig.load(SettingSources.of(Map.of()));
+    private static final BrokerConfig STORES_UNCOMPRESSED =
+            BrokerConfig.load(SettingSources.of(Map.of("compression.type", "uncompressed")));
 
     private final BrokerHost node;
     private final NodeEnvironment environment;
@@ -93,7 +97,8 @@ public final class SimBroker implements ClusterAccess, ReplicationTransport {
         Clock clock = ShardDriver.clockOf(node);
         directory = node.disk().open(clock);
         dataDir = DataDir.of(directory, node.disk().visibleDisk(), node.disk().thresholds(), 0);
-        settings = new ConfigService(DEFAULTS.withNodeId(node.id()));
+        var defaults = context.scenario().compressesBatches() ? STORES_UNCOMPRESSED : DEFAULTS;
+        settings = new ConfigService(defaults.withNodeId(node.id()));
         settings.start(image);
         var shards = Shards.driven(1, "node-" + node.id(), clock);
         driver = new ShardDriver(node, context.scheduler(), shards, this::observeReplicas);
@@ -110,6 +115,9 @@ public final class SimBroker implements ClusterAccess, ReplicationTransport {
         settings.onTopicConfigChanged(replicaManager::reconfigure);
         settings.onBrokerConfigChanged(_ -> replicaManager.reconfigureAll());
         replicaManager.setQuotas(SimBalancer.quotasOf(context.scenario()));
+        replicaManager
+                .appendScheduler()
+                .setResources(new MemoryAccount(CompressedBatches.MEMORY_BYTES), 2);
         replicaManager.start(image);
         var stores =
                 context.scenario().hasTiering() || context.scenario().hasBackups()
@@ -330,7 +338,10 @@ public final class SimBroker implements ClusterAccess, ReplicationTransport {
             Consumer<AppendJob.Item> reply) {
         var item =
                 new AppendJob.Item(
-                        replicaManager.findLeader(topicPartitions.get(logIndex), -1), batch);
+                        replicaManager.findLeader(topicPartitions.get(logIndex), -1),
+                        context.scenario().compressesBatches()
+                                ? CompressedBatches.of(batch)
+                                : batch);
         var _ =
                 new AppendJob(List.of(item), new AppendOptions(acksAll, timeoutMs, true))
                         .start()

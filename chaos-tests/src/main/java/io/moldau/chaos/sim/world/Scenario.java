@@ -284,6 +284,11 @@ public record Scenario(
                 && new SimRandom(seed, 85).chance(0.5);
     }
 
+    /// Returns whether producers compress their batches, which the nodes' workers then decompress.
+    public boolean compressesBatches() {
+        return new SimRandom(seed, 7810).chance(0.1);
+    }
+
     /// Returns whether the balancer runs. It needs the current feature level from the start.
     public boolean hasBalancer() {
         return hasBalancer(seed);
