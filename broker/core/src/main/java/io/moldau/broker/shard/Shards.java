@@ -1,7 +1,6 @@
 package io.moldau.broker.shard;
 
 import io.moldau.env.Clock;
-import io.moldau.env.DaemonThreads;
 import io.netty.channel.IoEventLoop;
 import io.netty.channel.IoEventLoopGroup;
 import io.netty.channel.IoHandlerFactory;
@@ -24,8 +23,6 @@ import org.jspecify.annotations.Nullable;
 /// has shards of its own, and the sockets are served by shards that use no disk. With one, the same
 /// shards serve the sockets and the partitions, which saves a thread switch per request.
 public final class Shards implements AutoCloseable {
-    private static final long WORKER_IDLE_SECONDS = 10;
-
     private final List<Shard> shards;
     private final List<Shard> socketShards;
 
@@ -33,17 +30,20 @@ public final class Shards implements AutoCloseable {
     private final List<List<Shard>> directoryShards;
 
     private final @Nullable IoEventLoopGroup loops;
+    private final @Nullable Workers workers;
 
     private Shards(
             List<Shard> socketShards,
             List<List<Shard>> directoryShards,
-            @Nullable IoEventLoopGroup loops) {
+            @Nullable IoEventLoopGroup loops,
+            @Nullable Workers workers) {
         this.shards =
                 Stream.concat(socketShards.stream(), directoryShards.stream().flatMap(List::stream))
                         .toList();
         this.socketShards = socketShards;
         this.directoryShards = directoryShards;
         this.loops = loops;
+        this.workers = workers;
     }
 
     /// Starts `count` threads named `name-0`, `name-1`, ….
@@ -54,10 +54,7 @@ public final class Shards implements AutoCloseable {
     /// Starts `count` shards for the sockets. If there are several directories, as many again are
     /// divided among them, and each gets at least one.
     public static Shards start(int count, int directories, String name, Clock clock) {
-        // The pool needs no closing: its threads exit when they are idle.
-        var workers =
-                DaemonThreads.pool(
-                        "worker", Runtime.getRuntime().availableProcessors(), WORKER_IDLE_SECONDS);
+        var workers = new Workers(clock);
         var socketShards = create(0, count, name, clock, workers);
         var directoryShards = new ArrayList<List<Shard>>();
         int countEach = Math.ceilDiv(count, directories);
@@ -65,7 +62,7 @@ public final class Shards implements AutoCloseable {
             directoryShards.add(create(count + i * countEach, countEach, name, clock, workers));
             startLoops(directoryShards.getLast());
         }
-        return new Shards(socketShards, directoryShards, startLoops(socketShards));
+        return new Shards(socketShards, directoryShards, startLoops(socketShards), workers);
     }
 
     private static IoEventLoopGroup startLoops(List<Shard> shards) {
@@ -87,7 +84,7 @@ public final class Shards implements AutoCloseable {
     /// Creates shards without threads, for a simulation. The caller runs their tasks with
     /// [Shard#runDue()].
     public static Shards driven(int count, String name, Clock clock) {
-        return new Shards(create(0, count, name, clock, null), List.of(), null);
+        return new Shards(create(0, count, name, clock, null), List.of(), null, null);
     }
 
     private static List<Shard> create(
@@ -140,9 +137,11 @@ public final class Shards implements AutoCloseable {
         return shards;
     }
 
-    /// Returns the average of the shards' total busy times. Thread-safe.
+    /// Returns the average of the shards' total busy times, including the work that they passed to
+    /// the workers. Thread-safe.
     public double busyNanos() {
-        return shards.stream().mapToLong(Shard::busyNanos).average().orElse(0);
+        double ownNanos = shards.stream().mapToLong(Shard::busyNanos).average().orElse(0);
+        return workers == null ? ownNanos : workers.addBusyTime(ownNanos, shards.size());
     }
 
     @Override

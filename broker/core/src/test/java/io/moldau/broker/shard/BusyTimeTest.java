@@ -14,6 +14,33 @@ class BusyTimeTest {
     private final BusyTime busy = new BusyTime(START);
 
     @Test
+    void theWorkersTimeCountsAsFarAsTheShardsWereIdle() {
+        var nowNanos = new AtomicLong();
+        var workers =
+                new Workers(
+                        new Clock() {
+                            @Override
+                            public long wallMs() {
+                                return 0;
+                            }
+
+                            @Override
+                            public long monotonicNanos() {
+                                return nowNanos.get();
+                            }
+                        });
+
+        workers.execute(() -> nowNanos.addAndGet(100));
+
+        await().until(() -> nowNanos.get() == 100);
+        await().until(() -> {
+            nowNanos.addAndGet(1);
+            return workers.addBusyTime(0, 1) > 0;
+        });
+        assertThat(workers.addBusyTime(0, 1)).isBetween(100.0, (double) nowNanos.get());
+    }
+
+    @Test
     void countsBusyTimeButNotIdleTime() {
         busy.onBusy(START + 10);
         busy.onIdle(START + 13);
