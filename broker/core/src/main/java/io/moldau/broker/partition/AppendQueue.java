@@ -3,7 +3,7 @@ package io.moldau.broker.partition;
 import io.moldau.broker.shard.Shard;
 import java.util.ArrayDeque;
 import java.util.Deque;
-import java.util.IdentityHashMap;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -28,7 +28,7 @@ final class AppendQueue {
     private final Deque<PendingAppend> estimated = new ArrayDeque<>();
 
     private final Deque<PendingAppend> added = new ArrayDeque<>();
-    private final Map<PendingAppend, PreparationQueue.Task> atWorkers = new IdentityHashMap<>(8);
+    private final Map<PendingAppend, PreparationQueue.Task> atWorkers = new HashMap<>();
     private final CompletableFuture<Void> finished = new CompletableFuture<>();
     private boolean hasTurn;
     private boolean isAbandoned;

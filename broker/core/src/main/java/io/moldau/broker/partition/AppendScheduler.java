@@ -52,7 +52,10 @@ public final class AppendScheduler {
         if (queue == null) {
             queue =
                     new AppendQueue(
-                            shard, client, resources, () -> unfinishedQueues.remove(queues.remove(client)));
+                            shard,
+                            client,
+                            resources,
+                            () -> unfinishedQueues.remove(queues.remove(client)));
             unfinishedQueues.add(queue);
             queues.put(client, queue);
         }

@@ -28,6 +28,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.ToIntBiFunction;
@@ -116,6 +117,11 @@ public final class ReplicaManager {
 
     public AppendScheduler appendScheduler() {
         return appendScheduler;
+    }
+
+    /// See [Shard#workers()].
+    public Executor workers() {
+        return shards.all().getFirst().workers();
     }
 
     Clock clock() {

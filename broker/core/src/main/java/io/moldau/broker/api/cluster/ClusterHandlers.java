@@ -26,7 +26,7 @@ public final class ClusterHandlers {
         return List.of(
                 new DescribeClusterHandler(metadata, node.addresses()),
                 new GetTelemetrySubscriptionsHandler(telemetry),
-                new PushTelemetryHandler(telemetry),
+                new PushTelemetryHandler(telemetry, replicaManager.workers()),
                 new DescribeLogDirsHandler(LogDirs.of(replicaManager, mover::moves)),
                 new AlterReplicaLogDirsHandler(metadata, mover::move),
                 new DescribeQuorumHandler(metadata, quorumStatus, node.addresses()),

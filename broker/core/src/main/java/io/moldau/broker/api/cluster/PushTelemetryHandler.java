@@ -5,12 +5,15 @@ import io.moldau.broker.api.RequestHandler;
 import io.moldau.broker.telemetry.ClientTelemetry;
 import io.moldau.broker.telemetry.TelemetryPush;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import org.apache.kafka.common.message.PushTelemetryRequestData;
 import org.apache.kafka.common.message.PushTelemetryResponseData;
 import org.apache.kafka.common.protocol.Errors;
 
 /// `PushTelemetry`, API key 72, version 0: receives client metrics (KIP-714).
-public record PushTelemetryHandler(ClientTelemetry telemetry)
+///
+/// @param workers decompress and parse the metrics
+public record PushTelemetryHandler(ClientTelemetry telemetry, Executor workers)
         implements RequestHandler<PushTelemetryRequestData, PushTelemetryResponseData> {
     @Override
     public boolean keepsRequestBuffer() {
@@ -31,8 +34,9 @@ public record PushTelemetryHandler(ClientTelemetry telemetry)
                         request.terminating(),
                         request.compressionType(),
                         request.metrics());
-        var error = telemetry.push(context.telemetrySender(request.clientInstanceId()), push);
-        return CompletableFuture.completedFuture(errorResponse(request, error, ""));
+        var sender = context.telemetrySender(request.clientInstanceId());
+        return CompletableFuture.supplyAsync(
+                () -> errorResponse(request, telemetry.push(sender, push), ""), workers);
     }
 
     @Override
