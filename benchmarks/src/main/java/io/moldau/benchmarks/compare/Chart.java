@@ -6,7 +6,7 @@ import java.util.Locale;
 /// Draws the main metrics of a [Comparison] as SVG: a bar for each median, a line for each range.
 final class Chart {
     static final String METRICS =
-            ".*_per_s|end_to_end.*_p99_ms|ack_gap_ms|.*first_ack_s|all_written_s";
+            ".*_per_s|end_to_end.*_p99_ms|quiet_ack_p99_ms|ack_gap_ms|.*first_ack_s|all_written_s";
 
     private static final int WIDTH = 760;
     private static final int BAR_LEFT = 170;

@@ -53,7 +53,9 @@ final class Clients implements AutoCloseable {
     private Map<String, Object> settings(Map<String, ?> specific) {
         var settings = new HashMap<String, Object>(specific);
         settings.put("bootstrap.servers", bootstrapServers);
-        options.certificate.ifPresent(certificate -> settings.putAll(certificate.clientSettings()));
+        if (options.tls) {
+            settings.putAll(options.certificate.orElseThrow().clientSettings());
+        }
         settings.putAll(options.clientSettings);
         return settings;
     }
@@ -118,15 +120,19 @@ final class Clients implements AutoCloseable {
         var topic = newTopicName();
         admin.createTopics(List.of(newTopic(topic, partitions).configs(configs))).all().get();
         awaitInSync(topic);
-        // If Kafka rejects a producer's first batch because the log does not exist yet, it accepts
-        // the second one, and the producer retries the first one until it times out.
-        var latest = new HashMap<TopicPartition, OffsetSpec>();
-        partitions(topic, partitions)
-                .forEach(partition -> latest.put(partition, OffsetSpec.latest()));
-        await(
-                "the leaders of " + topic,
-                () -> admin.listOffsets(latest).all().get().size() == partitions);
+        awaitLogs(partitions(topic, partitions));
         return topic;
+    }
+
+    /// Waits until the leaders have created their logs. If Kafka rejects a producer's first batch
+    /// because the log does not exist yet, it accepts the second one, and the producer retries the
+    /// first one until it times out.
+    void awaitLogs(List<TopicPartition> partitions) throws Exception {
+        var latest = new HashMap<TopicPartition, OffsetSpec>();
+        partitions.forEach(partition -> latest.put(partition, OffsetSpec.latest()));
+        await(
+                "the leaders of " + partitions.getFirst().topic(),
+                () -> admin.listOffsets(latest).all().get().size() == latest.size());
     }
 
     void deleteTopics(List<String> topics) throws ExecutionException, InterruptedException {

@@ -32,8 +32,14 @@ final class Cluster implements AutoCloseable {
     private final Map<Integer, BrokerProcess> running = new HashMap<>();
     private boolean closed;
 
-    /// Creates the cluster's directory but starts no process.
     Cluster(BrokerType type, Options options, Path home) throws IOException {
+        this(type, options, home, /* isBesideLoad= */ false);
+    }
+
+    /// Creates the cluster's directory but starts no process.
+    ///
+    /// @param isBesideLoad see [Workload#isBesideLoad()]
+    Cluster(BrokerType type, Options options, Path home, boolean isBesideLoad) throws IOException {
         this.type = type;
         this.options = options;
         this.size = options.nodes;
@@ -41,7 +47,7 @@ final class Cluster implements AutoCloseable {
         this.processes =
                 ClusterProcess.of(
                         options.moldau, home, size + ScaleOutWorkload.ADDED_NODES, FreePorts::next);
-        this.commands = new NodeCommands(type, options, home, processes);
+        this.commands = new NodeCommands(type, options, home, processes, isBesideLoad);
         Runtime.getRuntime().addShutdownHook(shutdownHook);
     }
 
@@ -51,6 +57,15 @@ final class Cluster implements AutoCloseable {
 
     String bootstrapServers() {
         return commands.bootstrapServers();
+    }
+
+    String address(int id) {
+        return processes.node(id).bootstrap();
+    }
+
+    /// Needs `--tls`, or a cluster for the workloads beside a load.
+    String tlsAddress(int id) {
+        return commands.tlsAddress(id);
     }
 
     /// Formats and starts the stopped nodes, and waits until all have registered.
@@ -183,8 +198,14 @@ final class Cluster implements AutoCloseable {
                 .sum();
     }
 
+    /// Bounds the disk use, and keeps the deletion of topics out of the next measurement.
+    Void awaitFileRemoval() throws Exception {
+        Clients.await("the removal of the deleted topics' files", () -> !hasTopicFiles());
+        return null;
+    }
+
     /// Returns whether a node still has files of a workload's topic.
-    boolean hasTopicFiles() throws IOException {
+    private boolean hasTopicFiles() throws IOException {
         for (int id = 1; id <= size; id++) {
             try (var partitions =
                     Files.newDirectoryStream(

@@ -57,7 +57,7 @@ public final class Compare implements Callable<Integer> {
         System.err.println("Logs are in " + directory);
         var parameters = options.describe();
         System.err.println("Commit " + parameters.get("commit"));
-        if (options.tls) {
+        if (options.tls || options.selectedWorkloads().stream().anyMatch(Workload::isBesideLoad)) {
             options.certificate = Optional.of(TlsCertificate.create(directory));
         }
         if (options.steady) {

@@ -34,22 +34,34 @@ final class NodeCommands {
     private final Path home;
     private final ClusterProcess processes;
 
-    /// Kafka's listeners for replication, if the client listener uses TLS.
-    private final List<String> replicationAddresses;
+    private final boolean isBesideLoad;
+
+    /// With `--tls`, Kafka's listeners for replication. Otherwise, the TLS listeners of the loads.
+    private final List<String> secondAddresses;
 
     private final String clusterId = Uuid.randomUuid().toString();
 
-    NodeCommands(BrokerType type, Options options, Path home, ClusterProcess processes) {
+    NodeCommands(
+            BrokerType type,
+            Options options,
+            Path home,
+            ClusterProcess processes,
+            boolean isBesideLoad) {
         this.type = type;
         this.options = options;
         this.home = home;
         this.processes = processes;
-        this.replicationAddresses =
+        this.isBesideLoad = isBesideLoad;
+        this.secondAddresses =
                 processes.nodes().stream().map(_ -> "127.0.0.1:" + FreePorts.next()).toList();
     }
 
     String bootstrapServers() {
         return joinNodes(id -> processes.node(id).bootstrap());
+    }
+
+    String tlsAddress(int id) {
+        return options.tls ? processes.node(id).bootstrap() : secondAddresses.get(id - 1);
     }
 
     /// Returns the command that prepares an empty data directory; empty if none is needed.
@@ -123,24 +135,31 @@ final class NodeCommands {
         settings.put("transaction.state.log.min.isr", minIsr);
         settings.put("share.coordinator.state.topic.replication.factor", options.nodes);
         settings.put("share.coordinator.state.topic.min.isr", minIsr);
-        if (options.steady) {
+        if (options.steady || isBesideLoad) {
             // Each round waits until the files of its topics are removed.
             settings.put("log.segment.delete.delay.ms", 1000);
             if (type == BrokerType.KAFKA) {
                 settings.put("log.initial.task.delay.ms", 1000);
             }
         }
-        if (options.selectedWorkloads().contains(Workload.PRODUCE_AFTER_START)) {
+        if (isBesideLoad || options.selectedWorkloads().contains(Workload.PRODUCE_AFTER_START)) {
             settings.put("log.retention.check.interval.ms", 5000);
         }
-        options.certificate.ifPresent(certificate -> settings.putAll(certificate.brokerSettings()));
+        if (options.tls || isBesideLoad) {
+            settings.putAll(options.certificate.orElseThrow().brokerSettings());
+        }
         var clientListener =
                 (options.tls ? "SSL://" : "PLAINTEXT://") + processes.node(id).bootstrap();
+        if (isBesideLoad && !options.tls) {
+            clientListener += ",SSL://" + tlsAddress(id);
+            settings.put(
+                    "listener.security.protocol.map",
+                    "PLAINTEXT:PLAINTEXT,SSL:SSL,CONTROLLER:PLAINTEXT");
+        }
         var quorum = joinNodes(this::quorumAddress);
         switch (type) {
             case KAFKA -> {
-                var replication =
-                        options.tls ? ",INTERNAL://" + replicationAddresses.get(id - 1) : "";
+                var replication = options.tls ? ",INTERNAL://" + secondAddresses.get(id - 1) : "";
                 settings.put("process.roles", "broker,controller");
                 settings.put(
                         "listeners",
@@ -159,6 +178,10 @@ final class NodeCommands {
                 settings.put("listeners", clientListener);
                 settings.put("admin.listen", processes.adminUri(id).getAuthority());
                 settings.put("cluster.listen", quorumAddress(id));
+                if (isBesideLoad) {
+                    // The first node must remain the leader of the load's partitions.
+                    settings.put("balancer.enable", false);
+                }
                 if (options.nodes > 1) {
                     settings.put("cluster.join", quorum);
                 }

@@ -78,7 +78,7 @@ final class Options {
     @Option(names = "--tls-replication", description = "With --tls, also uses TLS for replication.")
     boolean tlsReplication;
 
-    /// Created for `--tls` before the first cluster starts.
+    /// Created before the first cluster starts, if one has a TLS listener.
     Optional<TlsCertificate> certificate = Optional.empty();
 
     @Option(
@@ -99,7 +99,7 @@ final class Options {
             names = "--duration",
             paramLabel = "SECONDS",
             description =
-                    "Measured time of the latency, commit, transaction, failover and after-start workloads.")
+                    "Measured time of the latency, commit, transaction, failover, after-start and beside workloads.")
     int durationSeconds = 20;
 
     @Option(
@@ -114,6 +114,12 @@ final class Options {
             paramLabel = "N",
             description = "Partitions in the partitions workload; a multiple of 10.")
     int partitions = 1000;
+
+    @Option(
+            names = "--crowd",
+            paramLabel = "N",
+            description = "Multiplies the clients of the heavy load in the beside workloads.")
+    int crowd = 1;
 
     @Option(
             names = "--rounds",
@@ -197,6 +203,7 @@ final class Options {
         requireRange("--warmup", warmupSeconds, 0, 3600);
         requireRange("--duration", durationSeconds, 1, 3600);
         requireRange("--records", records, 1, 100_000_000);
+        requireRange("--crowd", crowd, 1, 10);
         requireRange("--rounds", measuredRounds(), 1, 1000);
         requireRange("--warmup-limit", warmupLimitSeconds, 1, 86_400);
         if (workloads.contains(Workload.PUBSUB_LATENCY)) {
@@ -278,6 +285,7 @@ final class Options {
         parameters.put("tls", tls);
         parameters.put("tlsReplication", tlsReplication);
         parameters.put("rates", rates);
+        parameters.put("crowd", crowd);
         return parameters;
     }
 

@@ -25,14 +25,18 @@ final class RecordSender {
         this.values = values(recordBytes);
     }
 
-    /// Returns 1,000 values that are the same in every run and compress about as well as text.
     static byte[][] values(int recordBytes) {
+        return values(recordBytes, 1000);
+    }
+
+    /// Returns values that are the same in every run and compress about as well as text.
+    static byte[][] values(int recordBytes, int count) {
         var random = new Random(1);
         var words = new String[1000];
         Arrays.setAll(
                 words,
                 _ -> Long.toString(random.nextLong(1L << (10 + random.nextInt(30))), 36) + " ");
-        var values = new byte[1000][];
+        var values = new byte[count][];
         for (int i = 0; i < values.length; i++) {
             var text = new StringBuilder();
             while (text.length() < recordBytes) {

@@ -8,6 +8,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.consumer.CloseOptions;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.common.record.internal.CompressionType;
 
 /// The workloads that measure produce and fetch throughput and latency.
 record RecordWorkloads(Options options, Clients clients, Measurement metrics) {
@@ -42,6 +43,10 @@ record RecordWorkloads(Options options, Clients clients, Measurement metrics) {
 
         clients.expectRecords(topic, PARTITIONS, warmupRecords + records);
         clients.deleteTopics(List.of(topic));
+    }
+
+    void produceCompressed(CompressionType codec) throws Exception {
+        produce(options.records, RECORD_BYTES, Map.of("compression.type", codec.name));
     }
 
     void consume() throws Exception {

@@ -48,6 +48,9 @@ final class ResultsPage {
         if (options.tls) {
             parts.add(options.tlsReplication ? "TLS with replication" : "TLS");
         }
+        if (workload.isBesideLoad() && options.crowd > 1) {
+            parts.add("crowd " + options.crowd);
+        }
         Stream.concat(
                         options.brokerSettings.keySet().stream(),
                         options.clientSettings.keySet().stream())

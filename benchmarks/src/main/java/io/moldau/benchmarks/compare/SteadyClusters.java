@@ -30,7 +30,7 @@ final class SteadyClusters implements SteadySchedule.Systems, AutoCloseable {
             var metrics = WorkloadRunner.supervise(cluster, () -> measure(cluster));
             double seconds = Measurement.secondsSince(startNs);
             printProgress(system, metrics);
-            WorkloadRunner.supervise(cluster, () -> awaitFileRemoval(cluster));
+            WorkloadRunner.supervise(cluster, cluster::awaitFileRemoval);
             return new SteadySchedule.Round(Result.success(system, workload, metrics), seconds);
         } catch (ExecutionException e) {
             var error = WorkloadRunner.saveError(home, e.getCause());
@@ -40,7 +40,7 @@ final class SteadyClusters implements SteadySchedule.Systems, AutoCloseable {
 
     private Cluster start(BrokerType system, Path home)
             throws IOException, InterruptedException, ExecutionException {
-        var cluster = new Cluster(system, options, home);
+        var cluster = new Cluster(system, options, home, workload.isBesideLoad());
         clusters.put(system, cluster);
         System.err.println("Starting " + system + " on " + cluster.bootstrapServers());
         WorkloadRunner.supervise(cluster, cluster::startEmpty);
@@ -55,12 +55,6 @@ final class SteadyClusters implements SteadySchedule.Systems, AutoCloseable {
                 "other_system_cores",
                 (cpuSecondsExcept(cluster) - otherCpuSeconds) / Measurement.secondsSince(startNs));
         return metrics;
-    }
-
-    /// Bounds the disk use, and keeps the deletion out of the next round.
-    private static Map<String, Double> awaitFileRemoval(Cluster cluster) throws Exception {
-        Clients.await("the removal of the deleted topics' files", () -> !cluster.hasTopicFiles());
-        return Map.of();
     }
 
     private double cpuSecondsExcept(Cluster measured) {

@@ -7,6 +7,10 @@ enum Workload {
     PRODUCE,
     PRODUCE_SMALL,
     PRODUCE_LARGE_BATCHES,
+    PRODUCE_GZIP,
+    PRODUCE_LZ4,
+    PRODUCE_ZSTD,
+    PRODUCE_SNAPPY,
     CONSUME,
     LATENCY,
     LATENCY_UNBATCHED,
@@ -27,7 +31,22 @@ enum Workload {
     TRANSACTIONS_AFTER_START,
     SCALE_OUT,
     PUBSUB,
-    PUBSUB_LATENCY;
+    PUBSUB_LATENCY,
+    BESIDE_NOTHING,
+    BESIDE_GZIP,
+    BESIDE_ZSTD,
+    BESIDE_LZ4,
+    BESIDE_SNAPPY,
+    BESIDE_ZSTD_SMALL,
+    BESIDE_LZ4_SMALL,
+    BESIDE_PRODUCERS,
+    BESIDE_FAN_OUT,
+    BESIDE_HANDSHAKES,
+    BESIDE_REPLAY,
+    BESIDE_PAUSED,
+    BESIDE_SLOW_UPLOADS,
+    BESIDE_METADATA,
+    BESIDE_REBALANCES;
 
     /// Returns false if the workload measures a single event instead of a continuous load.
     boolean hasSteadyState() {
@@ -35,6 +54,10 @@ enum Workload {
             case PRODUCE,
                     PRODUCE_LARGE_BATCHES,
                     PRODUCE_SMALL,
+                    PRODUCE_GZIP,
+                    PRODUCE_LZ4,
+                    PRODUCE_ZSTD,
+                    PRODUCE_SNAPPY,
                     CONSUME,
                     LATENCY,
                     LATENCY_UNBATCHED,
@@ -44,7 +67,22 @@ enum Workload {
                     SHARE,
                     SHARE_SINGLE,
                     PUBSUB,
-                    PUBSUB_LATENCY ->
+                    PUBSUB_LATENCY,
+                    BESIDE_NOTHING,
+                    BESIDE_GZIP,
+                    BESIDE_ZSTD,
+                    BESIDE_LZ4,
+                    BESIDE_SNAPPY,
+                    BESIDE_ZSTD_SMALL,
+                    BESIDE_LZ4_SMALL,
+                    BESIDE_PRODUCERS,
+                    BESIDE_FAN_OUT,
+                    BESIDE_HANDSHAKES,
+                    BESIDE_REPLAY,
+                    BESIDE_PAUSED,
+                    BESIDE_SLOW_UPLOADS,
+                    BESIDE_METADATA,
+                    BESIDE_REBALANCES ->
                     true;
             case COLD_READ,
                     PARTITIONS,
@@ -67,6 +105,12 @@ enum Workload {
         return this == PRODUCE_AFTER_START
                 || this == COMMITS_AFTER_START
                 || this == TRANSACTIONS_AFTER_START;
+    }
+
+    /// Returns true if the workload measures a quiet producer beside a heavy load. Its cluster has
+    /// a TLS listener and a short retention, which would change the results of other workloads.
+    boolean isBesideLoad() {
+        return name().startsWith("BESIDE_");
     }
 
     boolean supports(int nodes) {

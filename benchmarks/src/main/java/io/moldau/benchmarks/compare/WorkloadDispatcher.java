@@ -1,6 +1,7 @@
 package io.moldau.benchmarks.compare;
 
 import java.util.Map;
+import org.apache.kafka.common.record.internal.CompressionType;
 
 /// Connects each [Workload] to its implementation.
 final class WorkloadDispatcher {
@@ -19,11 +20,16 @@ final class WorkloadDispatcher {
             var share = new ShareWorkloads(options, clients, metrics);
             var availability = new AvailabilityWorkloads(options, cluster, clients, metrics);
             var restart = new RestartWorkloads(options, cluster, clients, metrics);
+            var beside = new BesideWorkloads(options, cluster, clients, metrics);
             switch (workload) {
                 case PRODUCE -> records.produce(options.records, 1000, Map.of());
                 case PRODUCE_LARGE_BATCHES ->
                         records.produce(options.records, 1000, Map.of("batch.size", 170_000));
                 case PRODUCE_SMALL -> records.produce(options.records * 4, 100, Map.of());
+                case PRODUCE_GZIP -> records.produceCompressed(CompressionType.GZIP);
+                case PRODUCE_LZ4 -> records.produceCompressed(CompressionType.LZ4);
+                case PRODUCE_ZSTD -> records.produceCompressed(CompressionType.ZSTD);
+                case PRODUCE_SNAPPY -> records.produceCompressed(CompressionType.SNAPPY);
                 case CONSUME -> records.consume();
                 case LATENCY -> records.latency(Map.of());
                 case LATENCY_UNBATCHED -> records.latency(Map.of("linger.ms", 0));
@@ -56,6 +62,26 @@ final class WorkloadDispatcher {
                 case SCALE_OUT -> new ScaleOutWorkload(options, cluster, clients, metrics).run();
                 case PUBSUB -> new PubSubWorkloads(options, clients, metrics).throughput();
                 case PUBSUB_LATENCY -> new PubSubWorkloads(options, clients, metrics).latency();
+                case BESIDE_NOTHING -> beside.measure(_ -> {});
+                case BESIDE_GZIP ->
+                        beside.measure(loads -> loads.largeBatches(CompressionType.GZIP));
+                case BESIDE_ZSTD ->
+                        beside.measure(loads -> loads.largeBatches(CompressionType.ZSTD));
+                case BESIDE_LZ4 -> beside.measure(loads -> loads.largeBatches(CompressionType.LZ4));
+                case BESIDE_SNAPPY ->
+                        beside.measure(loads -> loads.largeBatches(CompressionType.SNAPPY));
+                case BESIDE_ZSTD_SMALL ->
+                        beside.measure(loads -> loads.smallBatches(CompressionType.ZSTD));
+                case BESIDE_LZ4_SMALL ->
+                        beside.measure(loads -> loads.smallBatches(CompressionType.LZ4));
+                case BESIDE_PRODUCERS -> beside.measure(HeavyLoads::manyProducers);
+                case BESIDE_FAN_OUT -> beside.measure(HeavyLoads::fanOut);
+                case BESIDE_HANDSHAKES -> beside.measure(HeavyLoads::handshakes);
+                case BESIDE_REPLAY -> beside.measure(HeavyLoads::replay);
+                case BESIDE_PAUSED -> beside.measure(HeavyLoads::pausedConsumers);
+                case BESIDE_SLOW_UPLOADS -> beside.measure(HeavyLoads::slowUploads);
+                case BESIDE_METADATA -> beside.measure(HeavyLoads::metadata);
+                case BESIDE_REBALANCES -> beside.measure(HeavyLoads::rebalances);
             }
         }
         return metrics.values();

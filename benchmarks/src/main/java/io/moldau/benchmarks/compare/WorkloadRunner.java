@@ -37,13 +37,15 @@ final class WorkloadRunner {
         return results;
     }
 
-    /// Runs workloads until one fails, because the state of the cluster is unknown after that.
+    /// Runs workloads until one fails, because the state of the cluster is unknown after that, or
+    /// until one needs a cluster with other settings.
     ///
     /// @return the index in the schedule at which to continue
     private int runOnNewCluster(BrokerType system, int first)
             throws IOException, InterruptedException {
         var home = directory.resolve(system + "-" + (results.size() + 1));
-        try (var cluster = new Cluster(system, options, home)) {
+        boolean isBesideLoad = schedule.get(first).isBesideLoad();
+        try (var cluster = new Cluster(system, options, home, isBesideLoad)) {
             System.err.println("Starting " + system + " on " + cluster.bootstrapServers());
             try {
                 supervise(cluster, cluster::startEmpty);
@@ -55,6 +57,9 @@ final class WorkloadRunner {
             }
             for (int i = first; i < schedule.size(); i++) {
                 var workload = schedule.get(i);
+                if (workload.isBesideLoad() != isBesideLoad) {
+                    return i;
+                }
                 System.err.printf(
                         Locale.ROOT,
                         "[%d/%d] %s: %s%n",

@@ -45,6 +45,7 @@ class OptionsTest {
     void invalidValuesAreRejected() {
         assertThatThrownBy(() -> parse("--write-docs=page.md")).hasMessageContaining("--steady");
         assertThatThrownBy(() -> parse("--rates=0")).hasMessageContaining("--rates");
+        assertThatThrownBy(() -> parse("--crowd=0")).hasMessageContaining("--crowd");
         assertThatThrownBy(() -> parse("--nodes=2")).hasMessage("--nodes must be 1 or 3");
         assertThatThrownBy(() -> parse("--duration=0")).hasMessageContaining("--duration");
         assertThatThrownBy(() -> parse("--partitions=15")).hasMessageContaining("multiple of 10");
