@@ -18,6 +18,7 @@ public final class FrameAllocator extends DefaultMaxMessagesRecvByteBufAllocator
     private final int guessBytesMax;
     private int guessBytes = 2048;
     private boolean readWasSmall;
+    private int lastReadBytes;
 
     /// @param partialFrame supplies the partial frame's buffer if it is writable, otherwise null;
     ///   the buffer must have no space for bytes of the next frame
@@ -31,6 +32,11 @@ public final class FrameAllocator extends DefaultMaxMessagesRecvByteBufAllocator
     /// suffices to get its length and leaves little to copy into the frame's buffer.
     public void expectLargeFrame() {
         guessBytes = GUESS_BYTES_MIN;
+    }
+
+    /// Returns the size of the latest socket read.
+    public int lastReadBytes() {
+        return lastReadBytes;
     }
 
     @Override
@@ -71,6 +77,7 @@ public final class FrameAllocator extends DefaultMaxMessagesRecvByteBufAllocator
 
         @Override
         public void lastBytesRead(int bytes) {
+            lastReadBytes = bytes;
             if (!intoPartialFrame) {
                 adjustGuess(attemptedBytesRead(), bytes);
             }

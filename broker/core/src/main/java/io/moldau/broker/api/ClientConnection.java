@@ -3,6 +3,7 @@ package io.moldau.broker.api;
 import io.moldau.broker.quota.FetchQuota;
 import io.moldau.broker.quota.MutationQuota;
 import io.moldau.broker.security.SaslAuthenticator;
+import io.moldau.broker.shard.ResponseMemory;
 import io.moldau.broker.shard.WorkTime;
 import java.net.InetSocketAddress;
 import java.util.Optional;
@@ -61,6 +62,16 @@ public interface ClientConnection {
     /// time is not measured. Valid while the request is being handled.
     default @Nullable WorkTime workTime() {
         return null;
+    }
+
+    /// The memory of the records that are copied for this client's responses.
+    default ResponseMemory responseMemory() {
+        return ResponseMemory.UNLIMITED;
+    }
+
+    /// Runs the parts of a request that are too long for the event loop.
+    default Executor workers() {
+        return Runnable::run;
     }
 
     /// The client's `consumer_byte_rate`. Valid while a Fetch request is being handled.

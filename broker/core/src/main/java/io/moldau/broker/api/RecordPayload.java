@@ -3,11 +3,13 @@ package io.moldau.broker.api;
 import io.moldau.log.segment.FileSlice;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.util.concurrent.Executor;
 import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.message.ShareFetchResponseData;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.record.internal.BaseRecords;
 import org.apache.kafka.common.record.internal.RecordsSend;
+import org.jspecify.annotations.Nullable;
 
 /// The records of a response, which stay in their segment file until they are written to the
 /// socket.
@@ -25,6 +27,11 @@ public interface RecordPayload extends BaseRecords {
 
     void release();
 
+    /// Returns the threads that must read the file, or null if an event loop may.
+    default @Nullable Executor reader() {
+        return null;
+    }
+
     @Override
     default RecordsSend<RecordPayload> toSend() {
         throw new UnsupportedOperationException(
@@ -32,8 +39,10 @@ public interface RecordPayload extends BaseRecords {
     }
 
     /// Takes ownership of the caller's reference to `slice`.
-    static RecordPayload of(FileSlice slice) {
-        return new SliceRecords(slice);
+    ///
+    /// @param reader see [#reader()]
+    static RecordPayload of(FileSlice slice, @Nullable Executor reader) {
+        return new SliceRecords(slice, reader);
     }
 
     /// Releases the payloads of a response that will not be sent.

@@ -7,8 +7,9 @@ import org.apache.kafka.common.protocol.Errors;
 
 /// Handles one API key, at every version from [#minVersion()] to [#maxVersion()].
 ///
-/// Called on the connection's event loop, so it must not block. Any thread may complete the
-/// response; the connection writes responses in request order.
+/// Called on the connection's event loop, or on a worker if the request or its response is large,
+/// so it must not block. Any thread may complete the response; the connection writes responses in
+/// request order.
 ///
 /// @param <Q> the schema's request class
 /// @param <S> the schema's response class

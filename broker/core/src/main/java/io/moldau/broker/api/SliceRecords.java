@@ -3,9 +3,11 @@ package io.moldau.broker.api;
 import io.moldau.log.segment.FileSlice;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
 
 /// A [RecordPayload] backed by a slice of a log segment.
-record SliceRecords(FileSlice slice) implements RecordPayload {
+record SliceRecords(FileSlice slice, @Nullable Executor reader) implements RecordPayload {
     @Override
     public FileChannel channel() {
         return slice.channel();

@@ -6,7 +6,6 @@ import io.moldau.broker.api.LoginFailure;
 import io.moldau.broker.quota.ClientQuotas;
 import io.moldau.broker.security.ListenerSecurity;
 import io.moldau.broker.security.SaslAuthenticator;
-import io.moldau.broker.shard.WorkTime;
 import io.moldau.broker.traffic.ClientObserver.ConnectionEvent;
 import io.moldau.broker.traffic.RequestTimes;
 import io.moldau.env.FailureCauses;
@@ -49,9 +48,22 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter implements Fr
     private static final Logger LOGGER = LoggerFactory.getLogger(ConnectionHandler.class);
     private static final RateLimitedLogger FAILURES = new RateLimitedLogger(LOGGER, Level.ERROR);
 
+    /// Expected costs, by which connections share a pass of the event loop.
+    private static final long REQUEST_NANOS = 5_000;
+
+    private static final int PLAIN_NANOS_PER_BYTE = 1;
+    private static final int TLS_NANOS_PER_BYTE = 3;
+
+    /// A connection that sends less than both of these at a time never waits for a turn.
+    private static final int SMALL_READ_BYTES = 4 * 1024;
+
+    private static final int FEW_REQUESTS = 16;
+
     private final ListenerSecurity security;
     private final RequestDecoder decoder;
-    private final MemoryBudget budget;
+    private final SharedResources resources;
+    private final ConnectionWork work;
+    private final ResponseBudget.Share responseMemory;
     private final int requestBytesMax;
     private RequestTimes times = new RequestTimes();
     private final ReadGate gate;
@@ -66,21 +78,29 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter implements Fr
     private ChannelHandlerContext handlerContext;
     private ConnectionShutdown shutdown;
     private ResponseWriter responses;
-    private RequestPipeline requests;
+    private ResponseQueue unsent;
+    private volatile RequestPipeline requests;
+    private int requestsInTurn;
+    private boolean awaitsTurn;
 
     ConnectionHandler(
             ListenerSecurity security,
             Channel channel,
             RequestDecoder decoder,
-            MemoryBudget budget,
+            SharedResources resources,
             NetConfig config) {
         this.security = security;
         this.decoder = decoder;
-        this.budget = budget;
+        this.resources = resources;
+        this.work = new ConnectionWork(channel.eventLoop(), resources.workers());
+        this.responseMemory = resources.responses().new Share();
         this.gate = new ReadGate(channel.config());
         this.frames =
                 new FrameReader(
-                        this, gate, budget, security.requestBytesMax(config.requestBytesMax()));
+                        this,
+                        gate,
+                        resources.requests(),
+                        security.requestBytesMax(config.requestBytesMax()));
         this.requestBytesMax = config.requestBytesMax();
         this.idleTracker = new IdleTracker(channel, config.idleMsMax());
         if (security.tls().isEmpty()) {
@@ -116,7 +136,22 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter implements Fr
     /// Returns a snapshot of the connection; empty until it is initialized. May be called from any
     /// thread.
     Optional<ConnectedClient> client(String id) {
-        return Optional.ofNullable(connection).map(info -> stats.snapshot(id, info));
+        return Optional.ofNullable(connection)
+                .map(info ->
+                        stats.snapshot(id, info, frames.heldBytes() + responseMemory.heldBytes()));
+    }
+
+    ConnectionWork work() {
+        return work;
+    }
+
+    ResponseBudget.Share responseMemory() {
+        return responseMemory;
+    }
+
+    /// Thread-safe.
+    @Nullable InFlightRequest oldestRequest() {
+        return requests == null ? null : requests.oldest();
     }
 
     /// Handles the completion of the TLS handshake.
@@ -199,17 +234,33 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter implements Fr
                         security.newAuthenticator(
                                 client.getAddress(), local.getAddress(), this::onAuthenticated),
                         auditor,
+                        work,
+                        responseMemory,
                         () -> shutdown.endInput());
+        unsent =
+                new ResponseQueue(
+                        context,
+                        work,
+                        responseMemory,
+                        security.tls().isPresent(),
+                        this::onResponsesSent);
         shutdown =
                 new ConnectionShutdown(
-                        context, connection, gate, frames, () -> requests.isDone(), finished);
-        responses = new ResponseWriter(context, connection, shutdown, idleTracker);
+                        context,
+                        connection,
+                        gate,
+                        frames,
+                        unsent,
+                        () -> requests.isDone(),
+                        finished);
+        responses = new ResponseWriter(context.alloc(), work, unsent, shutdown, idleTracker);
         requests =
                 new RequestPipeline(
                         context,
                         connection,
                         decoder,
-                        budget,
+                        new LargeRequests(decoder, resources.listings(), work, responseMemory),
+                        work,
                         frames,
                         shutdown,
                         responses,
@@ -245,33 +296,58 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter implements Fr
     @Override
     public void channelRead(ChannelHandlerContext context, Object message) {
         responses.onReadStart();
-        var time = connection.workTime();
-        long startNanos = WorkTime.begin(time);
-        frames.onBytes(context, (ByteBuf) message);
-        WorkTime.end(time, startNanos);
+        var bytes = (ByteBuf) message;
+        int count = frames.newBytesIn(bytes);
+        work.begin();
+        try {
+            frames.onBytes(context, bytes);
+        } finally {
+            work.end();
+        }
+        long nanos =
+                (long) count
+                        * (security.tls().isEmpty() ? PLAIN_NANOS_PER_BYTE : TLS_NANOS_PER_BYTE);
+        if (!work.spend(nanos) && count >= SMALL_READ_BYTES) {
+            awaitTurn(nanos);
+        }
+    }
+
+    /// Stops reading until the other connections have had their turns.
+    ///
+    /// @param expectedNanos the cost of the next read, which counts against the turn that allows it
+    private void awaitTurn(long expectedNanos) {
+        if (!awaitsTurn && work.offerTurn(() -> onTurn(expectedNanos))) {
+            awaitsTurn = true;
+            frames.pause(ReadGate.NOT_ITS_TURN);
+        }
+    }
+
+    private void onTurn(long expectedNanos) {
+        awaitsTurn = false;
+        requestsInTurn = 0;
+        var _ = work.spend(expectedNanos);
+        frames.unpause(ReadGate.NOT_ITS_TURN, handlerContext);
     }
 
     @Override
     public void channelReadComplete(ChannelHandlerContext context) {
+        requestsInTurn = 0;
         idleTracker.recordActivity();
         responses.onReadComplete();
     }
 
-    /// Pauses reading while responses back up, so that a client that stops reading slows only
-    /// itself.
-    @Override
-    public void channelWritabilityChanged(ChannelHandlerContext context) {
-        if (shutdown.isOutputEnded() || context.channel().isWritable()) {
-            frames.unpause(ReadGate.RESPONSE_BACKLOG, context);
-        } else {
-            frames.pause(ReadGate.RESPONSE_BACKLOG);
-        }
-        context.fireChannelWritabilityChanged();
+    private void onResponsesSent() {
+        idleTracker.recordActivity();
+        requests.startPending();
     }
 
     @Override
     public void onFrame(ByteBuf frame) {
         requests.add(frame);
+        requestsInTurn++;
+        if (!work.spend(REQUEST_NANOS) && requestsInTurn >= FEW_REQUESTS) {
+            awaitTurn(0);
+        }
     }
 
     @Override
@@ -292,7 +368,8 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter implements Fr
 
     /// See [SocketServer#disconnectClientsWaitingFor].
     void closeIfWaitingFor(long ms) {
-        if (requests.isWaitingSince(System.nanoTime() - TimeUnit.MILLISECONDS.toNanos(ms))) {
+        long nanos = System.nanoTime() - TimeUnit.MILLISECONDS.toNanos(ms);
+        if (requests.isWaitingSince(nanos) || unsent.isReadingSince(nanos)) {
             shutdown.abort();
         }
     }
@@ -302,6 +379,11 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter implements Fr
     void closeIfStalled(long idleMsMax) {
         requests.onMemoryPressure();
         shutdown.closeIfStalled(idleTracker, idleMsMax);
+    }
+
+    /// See [ConnectionShutdown#closeForMemory].
+    void closeForMemory(long bytes) {
+        shutdown.closeForMemory(bytes);
     }
 
     @Override

@@ -32,6 +32,7 @@ final class ConnectionShutdown {
     private final NettyClientConnection connection;
     private final ReadGate gate;
     private final FrameReader frames;
+    private final ResponseQueue responses;
     private final BooleanSupplier allDone;
     private final CompletableFuture<Void> finished;
 
@@ -52,12 +53,14 @@ final class ConnectionShutdown {
             NettyClientConnection connection,
             ReadGate gate,
             FrameReader frames,
+            ResponseQueue responses,
             BooleanSupplier allDone,
             CompletableFuture<Void> finished) {
         this.ctx = ctx;
         this.connection = connection;
         this.gate = gate;
         this.frames = frames;
+        this.responses = responses;
         this.allDone = allDone;
         this.finished = finished;
     }
@@ -80,13 +83,9 @@ final class ConnectionShutdown {
         }
     }
 
-    /// Discards all further responses, and resumes reading if it was paused because of unread
-    /// responses.
+    /// Discards all further responses.
     void endOutput() {
-        if (!outputEnded) {
-            outputEnded = true;
-            frames.unpause(ReadGate.RESPONSE_BACKLOG, ctx);
-        }
+        outputEnded = true;
     }
 
     /// Records that no more frames will arrive.
@@ -109,7 +108,9 @@ final class ConnectionShutdown {
     private void closeAfterFlush() {
         if (!closeStarted) {
             closeStarted = true;
-            ctx.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(ChannelFutureListener.CLOSE);
+            responses.whenEmpty(() ->
+                    ctx.writeAndFlush(Unpooled.EMPTY_BUFFER)
+                            .addListener(ChannelFutureListener.CLOSE));
         }
     }
 
@@ -155,6 +156,22 @@ final class ConnectionShutdown {
                             "closing the connection: its incomplete request holds memory that other"
                                     + " connections are waiting for");
             ctx.close();
+        }
+    }
+
+    /// Closes the connection because it has held `bytes` of scarce memory without progress.
+    void closeForMemory(long bytes) {
+        REJECTIONS
+                .event()
+                .addKeyValue("client", ctx.channel().remoteAddress())
+                .addKeyValue("heldBytes", bytes)
+                .log(
+                        "closing the connection: it has received nothing for a long time, and its"
+                                + " responses hold memory that other connections need");
+        // Bypass TLS, which would wait for seconds to send close_notify.
+        var first = ctx.pipeline().firstContext();
+        if (first != null) {
+            first.close();
         }
     }
 

@@ -12,8 +12,7 @@ final class ConnectionStats {
     private final AtomicLong requests = new AtomicLong();
     private final AtomicLong receivedBytes = new AtomicLong();
     private final AtomicLong sentBytes = new AtomicLong();
-    private final AtomicLong workNanos = new AtomicLong();
-    private final AtomicLong memoryBytes = new AtomicLong();
+
     private volatile String clientId = "";
 
     void onRequest(String requestClientId, int bytes) {
@@ -31,7 +30,7 @@ final class ConnectionStats {
         sentBytes.lazySet(sentBytes.getPlain() + bytes);
     }
 
-    ConnectedClient snapshot(String id, NettyClientConnection connection) {
+    ConnectedClient snapshot(String id, NettyClientConnection connection, long memoryBytes) {
         return new ConnectedClient(
                 id,
                 connection.listener(),
@@ -45,7 +44,7 @@ final class ConnectionStats {
                 requests.get(),
                 receivedBytes.get(),
                 sentBytes.get(),
-                workNanos.get(),
-                memoryBytes.get());
+                connection.workTime().totalNanos(),
+                memoryBytes);
     }
 }

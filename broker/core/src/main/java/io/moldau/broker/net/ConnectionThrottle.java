@@ -3,7 +3,6 @@ package io.moldau.broker.net;
 import io.moldau.broker.api.RequestContext;
 import io.moldau.broker.quota.ClientQuotaUsage;
 import io.moldau.broker.quota.ClientQuotas;
-import io.moldau.broker.shard.WorkTime;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
@@ -19,6 +18,7 @@ final class ConnectionThrottle {
     private final NettyClientConnection connection;
     private final FrameReader frames;
     private final ClientQuotaUsage usage;
+    private final ConnectionWork work;
     private final Runnable onUnthrottled;
     private @Nullable Future<?> timer;
     private long throttleEndNanos;
@@ -31,30 +31,19 @@ final class ConnectionThrottle {
             NettyClientConnection connection,
             FrameReader frames,
             ClientQuotas quotas,
+            ConnectionWork work,
             Runnable onUnthrottled) {
+        this.work = work;
         this.ctx = ctx;
         this.connection = connection;
         this.frames = frames;
-        this.usage = new ClientQuotaUsage(quotas);
+        this.usage = new ClientQuotaUsage(quotas, work.time());
         this.onUnthrottled = onUnthrottled;
     }
 
     /// Returns true while the connection is throttled and no request may start.
     boolean isThrottled() {
         return timer != null;
-    }
-
-    /// Starts measuring this thread's time for the client's request quota.
-    ///
-    /// @return the value to pass to [#endWork]
-    long beginWork() {
-        return WorkTime.begin(usage.time());
-    }
-
-    void endWork(long startNanos) {
-        if (startNanos != 0) {
-            WorkTime.end(usage.time(), startNanos);
-        }
     }
 
     /// Resolves the quotas of a request that is about to start.
@@ -115,10 +104,10 @@ final class ConnectionThrottle {
 
     private void unthrottle() {
         timer = null;
-        long startNanos = beginWork(); // The pending requests are processed here.
+        work.begin(); // The pending requests are processed here.
         frames.unpause(ReadGate.THROTTLED, ctx);
         onUnthrottled.run();
-        endWork(startNanos);
+        work.end();
     }
 
     /// Ends the current throttling early, so that received requests are processed and release the

@@ -1,5 +1,7 @@
 package io.moldau.broker.net;
 
+import io.moldau.broker.net.RequestMemory.Priority;
+import io.moldau.broker.net.RequestMemory.Reservation;
 import io.moldau.peer.FrameAllocator;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
@@ -7,6 +9,8 @@ import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /// Splits a connection's byte stream into frames: a 4-byte length followed by that many bytes.
@@ -18,22 +22,38 @@ import org.jspecify.annotations.Nullable;
 /// delivered a large frame, frames of up to twice that size are allocated in full, so only a
 /// producer's first requests are copied.
 ///
+/// While memory is scarce, a frame that arrives slowly reserves its remaining bytes at once, with a
+/// lower priority. Otherwise slow frames would hold all memory and none could complete.
+///
 /// Bytes that arrive while the [ReadGate] is closed are queued and parsed later, even after the end
 /// of the stream.
 final class FrameReader {
     /// The most that is allocated for a frame on the basis of its declared length alone.
-    static final int INITIAL_BUFFER_BYTES_MAX = 64 * 1024;
+    static final int INITIAL_BUFFER_BYTES_MAX = RequestMemory.LARGE_FRAME_BYTES;
 
     /// From this frame size on, an additional small read for the next frame's length costs less
     /// than copying the start of that frame.
     private static final int LARGE_FRAME_BYTES = 32 * 1024;
+
+    /// A frame is slow if it takes longer than this plus [#SLOW_NANOS_PER_BYTE], which is 1 MB/s.
+    private static final long SLOW_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
+    private static final long SLOW_NANOS_PER_BYTE = 1_000;
+
+    /// The most that a slow frame reserves before it has delivered half as much.
+    private static final int SLOW_FRAME_BYTES = 2 * 1024 * 1024;
 
     private static final int READ_BYTES_MAX = 64 * 1024;
     private static final int LENGTH_UNKNOWN = -1;
 
     private final Receiver receiver;
     private final ReadGate gate;
-    private final MemoryBudget budget;
+    private final RequestMemory budget;
+    private final RequestMemory.Reservation reservation;
+
+    /// The memory of this connection's frames, including those that have been delivered.
+    private final AtomicLong heldBytes = new AtomicLong();
+
     private int frameBytesMax;
     private final FrameAllocator allocator =
             new FrameAllocator(this::writablePartialFrame, READ_BYTES_MAX);
@@ -43,8 +63,9 @@ final class FrameReader {
     private int lengthSoFar;
     private int frameBytes = LENGTH_UNKNOWN;
     private int reservedBytes; // Budget reserved for the current frame.
-    private int requestedBytes;
-    private MemoryBudget.@Nullable PendingReservation pendingReservation;
+    private @Nullable ChannelHandlerContext waitingContext;
+    private long receivingSinceNanos;
+    private boolean isSlow;
     private @Nullable ByteBuf partial;
     private int trustedBytes = INITIAL_BUFFER_BYTES_MAX;
     private boolean parsing;
@@ -53,7 +74,7 @@ final class FrameReader {
 
     /// Receives the frames.
     interface Receiver {
-        /// Takes ownership of the frame and of its reservation in the memory budget.
+        /// Takes ownership of the frame, and must pass it to [FrameReader#release].
         void onFrame(ByteBuf frame);
 
         /// Reports an invalid frame, or one that cannot be buffered. The rest of the stream cannot
@@ -64,7 +85,8 @@ final class FrameReader {
         void onNoMoreFrames();
     }
 
-    FrameReader(Receiver receiver, ReadGate gate, MemoryBudget budget, int frameBytesMax) {
+    FrameReader(Receiver receiver, ReadGate gate, RequestMemory budget, int frameBytesMax) {
+        this.reservation = budget.new Reservation(this::scheduleGranted);
         this.receiver = receiver;
         this.gate = gate;
         this.budget = budget;
@@ -78,6 +100,29 @@ final class FrameReader {
 
     FrameAllocator allocator() {
         return allocator;
+    }
+
+    /// Thread-safe.
+    long heldBytes() {
+        return heldBytes.get();
+    }
+
+    /// Releases a delivered frame and its memory.
+    void release(ByteBuf frame) {
+        int bytes = frame.capacity();
+        frame.release();
+        addHeld(-bytes);
+        budget.release(bytes);
+    }
+
+    private void addHeld(int bytes) {
+        heldBytes.lazySet(heldBytes.getPlain() + bytes);
+    }
+
+    /// Returns how many bytes the socket has just read into the argument of [#onBytes].
+    @SuppressWarnings("ReferenceEquality") // Tests for the buffer given to the socket.
+    int newBytesIn(ByteBuf bytes) {
+        return bytes == partial ? allocator.lastReadBytes() : bytes.readableBytes();
     }
 
     /// Returns true while a buffer is allocated for an incomplete frame.
@@ -180,10 +225,23 @@ final class FrameReader {
             fillPartial(ctx, bytes);
         } else if (frameBytes == LENGTH_UNKNOWN) {
             readLength(bytes);
-        } else if (reserve(
-                ctx, Math.min(frameBytes, Math.max(trustedBytes, bytes.readableBytes())))) {
+        } else if (reserveFirst(ctx, bytes.readableBytes())) {
             startFrame(ctx.alloc(), bytes);
         }
+    }
+
+    private boolean reserveFirst(ChannelHandlerContext ctx, int arrivedBytes) {
+        if (frameBytes >= RequestMemory.LARGE_FRAME_BYTES) {
+            int wanted = Math.min(frameBytes, trustedBytes);
+            int bytes = budget.isScarce(wanted) ? INITIAL_BUFFER_BYTES_MAX : wanted;
+            return reserve(
+                    ctx, Math.min(frameBytes, Math.max(bytes, arrivedBytes)), Priority.PROMPT);
+        }
+        if (arrivedBytes >= frameBytes && heldBytes.getPlain() == 0) {
+            reservation.takeSmall(frameBytes);
+            onReserved();
+        }
+        return reserve(ctx, frameBytes, Priority.SMALL);
     }
 
     private void fillPartial(ChannelHandlerContext ctx, ByteBuf bytes) {
@@ -200,17 +258,28 @@ final class FrameReader {
     ///
     /// @return false if the memory is not available; the gate is then closed
     private boolean growPartial(ChannelHandlerContext ctx) {
-        int bytes = (int) Math.min(frameBytes, 2L * partial.capacity());
-        if (!reserve(ctx, bytes)) {
+        if (reservedBytes == partial.capacity() && !reserveMore(ctx)) {
             return false;
         }
         try {
-            partial.capacity(bytes);
+            partial.capacity(reservedBytes);
             return true;
         } catch (OutOfMemoryError e) {
             rejectOutOfMemory();
             return false;
         }
+    }
+
+    private boolean reserveMore(ChannelHandlerContext ctx) {
+        isSlow |=
+                System.nanoTime() - receivingSinceNanos
+                        > SLOW_NANOS + SLOW_NANOS_PER_BYTE * reservedBytes;
+        long bytes = 2L * reservedBytes;
+        if (isSlow && budget.isScarce(reservedBytes)) {
+            bytes = Math.max(bytes, SLOW_FRAME_BYTES);
+        }
+        return reserve(
+                ctx, (int) Math.min(frameBytes, bytes), isSlow ? Priority.SLOW : Priority.PROMPT);
     }
 
     private void readLength(ByteBuf bytes) {
@@ -243,28 +312,35 @@ final class FrameReader {
 
     /// Ensures that the current frame has reserved `bytes` of the budget. If that is not possible
     /// now, pauses reading, queues for the memory and returns false.
-    private boolean reserve(ChannelHandlerContext ctx, int bytes) {
+    private boolean reserve(ChannelHandlerContext ctx, int bytes, Priority priority) {
         if (reservedBytes >= bytes) {
             return true;
         }
-        int missing = bytes - reservedBytes;
-        if (reservedBytes == 0 ? budget.tryReserve(missing) : budget.tryReserveMore(missing)) {
-            reservedBytes = bytes;
+        waitingContext = ctx;
+        if (reservation.growTo(bytes, priority)) {
+            onReserved();
             return true;
         }
         gate.close(ReadGate.NO_MEMORY);
-        requestedBytes = bytes;
-        pendingReservation =
-                budget.enqueue(missing, reservedBytes, ctx.executor(), () -> onGranted(ctx));
         return false;
+    }
+
+    private void onReserved() {
+        addHeld(reservation.bytes() - reservedBytes);
+        reservedBytes = reservation.bytes();
+    }
+
+    private void scheduleGranted() {
+        var ctx = waitingContext;
+        ctx.executor().execute(() -> onGranted(ctx));
     }
 
     private void onGranted(ChannelHandlerContext ctx) {
         if (closed) {
-            return; // close() could not cancel this grant and has already released its bytes.
+            return; // close() has already released the granted bytes.
         }
-        pendingReservation = null;
-        reservedBytes = requestedBytes;
+        onReserved();
+        receivingSinceNanos = System.nanoTime();
         if (partial != null) {
             growPartial(ctx); // The next socket read uses it, unless bytes are already queued.
         }
@@ -284,6 +360,7 @@ final class FrameReader {
             rejectOutOfMemory();
             return;
         }
+        receivingSinceNanos = System.nanoTime();
         partial.writeBytes(bytes);
     }
 
@@ -306,6 +383,8 @@ final class FrameReader {
     private void endFrame() {
         frameBytes = LENGTH_UNKNOWN;
         reservedBytes = 0;
+        isSlow = false;
+        reservation.transferToFrame();
     }
 
     /// Releases all buffers and reserved memory. Idempotent.
@@ -314,9 +393,8 @@ final class FrameReader {
             return;
         }
         closed = true;
-        // If the grant is already scheduled on this event loop, its bytes are released here.
-        boolean grantedTooLate = pendingReservation != null && !pendingReservation.cancel();
-        budget.release(grantedTooLate ? requestedBytes : reservedBytes);
+        reservation.cancel();
+        addHeld(-reservedBytes);
         if (partial != null) {
             partial.release();
             partial = null;

@@ -6,7 +6,13 @@ import io.moldau.broker.api.security.SaslAuthenticateHandler;
 import io.moldau.broker.traffic.ClientObserver;
 import io.moldau.broker.traffic.RequestTimes;
 import io.netty.buffer.ByteBuf;
+import java.util.concurrent.TimeUnit;
+import org.apache.kafka.common.message.DeleteRecordsRequestData;
+import org.apache.kafka.common.message.FetchRequestData;
+import org.apache.kafka.common.message.ListOffsetsRequestData;
 import org.apache.kafka.common.message.ProduceRequestData;
+import org.apache.kafka.common.message.ShareFetchRequestData;
+import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.jspecify.annotations.Nullable;
 
@@ -35,6 +41,16 @@ final class InFlightRequest {
     /// The observer at the start of the request, which also receives its other events.
     ClientObserver observer = ClientObserver.NONE;
 
+    /// The part of the [ResponseBudget] that the request holds; see [LargeRequests].
+    long reservedBytes;
+
+    boolean isOffloaded;
+    boolean isListing;
+
+    /// Accessed only by [ConnectionMonitor].
+    private boolean isOverdue;
+
+    private @Nullable EncodedResponse encoded;
     private State state = State.IN_PROGRESS;
     private @Nullable ApiMessage response;
     private @Nullable ByteBuf frame;
@@ -78,6 +94,27 @@ final class InFlightRequest {
         return startedNanos;
     }
 
+    /// Returns true, once, if the request has a deadline of its own that is before `nanos`.
+    boolean becomesOverdue(long nanos) {
+        int timeoutMs =
+                switch (request) {
+                    case FetchRequestData fetch -> fetch.maxWaitMs();
+                    case ShareFetchRequestData fetch -> fetch.maxWaitMs();
+                    case ProduceRequestData produce -> produce.timeoutMs();
+                    case DeleteRecordsRequestData delete -> delete.timeoutMs();
+                    case ListOffsetsRequestData list when list.timeoutMs() > 0 -> list.timeoutMs();
+                    default -> Integer.MAX_VALUE;
+                };
+        boolean wasOverdue = isOverdue;
+        isOverdue |= nanos - startedNanos > TimeUnit.MILLISECONDS.toNanos(Math.max(0, timeoutMs));
+        return isOverdue && !wasOverdue;
+    }
+
+    /// Returns true for the requests of a rebalance.
+    static boolean waitsForOtherClients(ApiKeys api) {
+        return api == ApiKeys.JOIN_GROUP || api == ApiKeys.SYNC_GROUP;
+    }
+
     void markCompleted(long nowNanos) {
         completedNanos = nowNanos;
     }
@@ -103,6 +140,19 @@ final class InFlightRequest {
     void setResponse(ApiMessage message) {
         state = State.RESPONSE_READY;
         response = message;
+    }
+
+    /// @param bytes null if the response could not be encoded
+    void setEncoded(@Nullable EncodedResponse bytes) {
+        state = bytes == null ? State.FAILED : State.RESPONSE_READY;
+        encoded = bytes;
+    }
+
+    /// Like [#takeResponse()], for a response that is already encoded.
+    @Nullable EncodedResponse takeEncoded() {
+        var taken = encoded;
+        encoded = null;
+        return taken;
     }
 
     void setNoResponse() {

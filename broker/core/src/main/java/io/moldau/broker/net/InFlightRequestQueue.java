@@ -3,6 +3,7 @@ package io.moldau.broker.net;
 import io.moldau.broker.api.RequestHandler;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.jspecify.annotations.Nullable;
@@ -21,6 +22,7 @@ final class InFlightRequestQueue {
     static final int LENGTH_MAX = 100;
 
     private final Deque<InFlightRequest> queue = new ArrayDeque<>(4);
+    private final AtomicReference<@Nullable InFlightRequest> oldest = new AtomicReference<>();
     private ApiKeys runningApiKey = ApiKeys.API_VERSIONS;
 
     /// Returns true if a request for `handler` may start now.
@@ -33,6 +35,7 @@ final class InFlightRequestQueue {
 
     void add(InFlightRequest inFlight) {
         queue.addLast(inFlight);
+        oldest.lazySet(queue.peekFirst());
         runningApiKey = inFlight.context.apiKey();
     }
 
@@ -45,14 +48,16 @@ final class InFlightRequestQueue {
                 first != null && !first.isInProgress();
                 first = queue.peekFirst()) {
             queue.pollFirst();
+            oldest.lazySet(queue.peekFirst());
             out.accept(first);
             drained = true;
         }
         return drained;
     }
 
+    /// Thread-safe.
     @Nullable InFlightRequest oldest() {
-        return queue.peekFirst();
+        return oldest.get();
     }
 
     boolean isEmpty() {

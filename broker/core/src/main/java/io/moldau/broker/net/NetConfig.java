@@ -10,7 +10,7 @@ import java.util.Map;
 /// @param networkThreads the number of event loops that serve the connections
 /// @param requestBytesMax `socket.request.max.bytes`: a larger frame closes its connection
 /// @param queuedRequestBytesMax `queued.max.request.bytes`: the total memory of request frames; see
-///   [MemoryBudget]
+///   [RequestMemory]
 /// @param connectionsMax `max.connections`: further connections wait in the listen backlog
 /// @param connectionsPerIpMax `max.connections.per.ip`: further connections are closed immediately
 /// @param connectionsPerIpOverrides `max.connections.per.ip.overrides`: by address or host name
@@ -34,12 +34,6 @@ public record NetConfig(
     public NetConfig {
         listeners = List.copyOf(listeners);
         connectionsPerIpOverrides = Map.copyOf(connectionsPerIpOverrides);
-    }
-
-    /// Returns a third of the direct memory, which leaves most of it for responses, but at least
-    /// enough for several requests of typical size. Kafka's default is unlimited.
-    public static long defaultQueuedRequestBytes() {
-        return Math.max(16L * 1024 * 1024, PlatformDependent.estimateMaxDirectMemory() / 3);
     }
 
     /// Returns the JVM's limit for direct buffers.

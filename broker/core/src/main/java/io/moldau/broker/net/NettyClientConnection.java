@@ -6,6 +6,7 @@ import io.moldau.broker.quota.ClientQuotaUsage;
 import io.moldau.broker.quota.FetchQuota;
 import io.moldau.broker.quota.MutationQuota;
 import io.moldau.broker.security.SaslAuthenticator;
+import io.moldau.broker.shard.ResponseMemory;
 import io.moldau.broker.shard.WorkTime;
 import io.netty.channel.Channel;
 import io.netty.util.concurrent.Future;
@@ -16,10 +17,12 @@ import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
-import org.jspecify.annotations.Nullable;
 
 /// The [ClientConnection] that request handlers see for a Netty channel.
 final class NettyClientConnection implements ClientConnection {
+    /// The expected cost of a timer, which usually sends a response. Thousands can be due at once.
+    private static final long TIMER_NANOS = 25_000;
+
     private final String listener;
     private final Channel channel;
     private final InetSocketAddress clientAddress;
@@ -29,7 +32,8 @@ final class NettyClientConnection implements ClientConnection {
     private final Promise<Void> ended;
     private final Auditor auditor;
     private volatile KafkaPrincipal principal = KafkaPrincipal.ANONYMOUS;
-    private @Nullable WorkTime workTime;
+    private final ConnectionWork work;
+    private final ResponseMemory responseMemory;
     private FetchQuota fetchQuota = FetchQuota.UNLIMITED;
     private MutationQuota mutationQuota = MutationQuota.UNLIMITED;
     private volatile String softwareName = "unknown";
@@ -43,7 +47,11 @@ final class NettyClientConnection implements ClientConnection {
             InetSocketAddress localAddress,
             Optional<SaslAuthenticator> saslAuthenticator,
             Auditor auditor,
+            ConnectionWork work,
+            ResponseMemory responseMemory,
             Runnable closeAfterResponses) {
+        this.work = work;
+        this.responseMemory = responseMemory;
         this.auditor = auditor;
         this.listener = listener;
         this.channel = channel;
@@ -96,7 +104,8 @@ final class NettyClientConnection implements ClientConnection {
 
     @Override
     public Runnable schedule(long delayMs, Runnable task) {
-        var timer = channel.eventLoop().schedule(task, delayMs, TimeUnit.MILLISECONDS);
+        Runnable due = () -> work.runOrYield(TIMER_NANOS, task);
+        var timer = channel.eventLoop().schedule(due, delayMs, TimeUnit.MILLISECONDS);
         return () -> timer.cancel(false);
     }
 
@@ -118,7 +127,7 @@ final class NettyClientConnection implements ClientConnection {
 
     /// Sets the quotas of the request that is about to be handled. Must run on the event loop.
     void setQuotas(ClientQuotaUsage usage) {
-        workTime = usage.time();
+
         fetchQuota = usage.fetchQuota();
         mutationQuota = usage.mutationQuota();
     }
@@ -134,8 +143,18 @@ final class NettyClientConnection implements ClientConnection {
     }
 
     @Override
-    public @Nullable WorkTime workTime() {
-        return workTime;
+    public WorkTime workTime() {
+        return work.time();
+    }
+
+    @Override
+    public ResponseMemory responseMemory() {
+        return responseMemory;
+    }
+
+    @Override
+    public Executor workers() {
+        return work.workers();
     }
 
     @Override

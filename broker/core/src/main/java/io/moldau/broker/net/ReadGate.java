@@ -8,13 +8,13 @@ import io.netty.channel.ChannelConfig;
 /// When the socket is not read, its buffer fills and the client's sends block. This is the only
 /// back pressure in the Kafka protocol.
 final class ReadGate {
-    /// The client is not reading its responses.
-    static final int RESPONSE_BACKLOG = 1;
+    /// The connection has used its part of the event loop's pass, and waits for a turn.
+    static final int NOT_ITS_TURN = 1;
 
     /// The current frame is waiting for memory.
     static final int NO_MEMORY = 2;
 
-    /// Requests that were already read are waiting to start.
+    /// Requests that were already read are waiting to start, for earlier requests or responses.
     static final int REQUEST_BACKLOG = 4;
 
     /// The client is throttled because it exceeded a quota.

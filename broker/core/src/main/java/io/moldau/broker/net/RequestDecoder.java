@@ -24,12 +24,26 @@ import org.jspecify.annotations.Nullable;
 final class RequestDecoder {
     private static final int KEY_AND_VERSION_BYTES = 2 * Short.BYTES;
 
+    /// A request that needs more heap is [Decoded.Large].
+    private static final int SMALL_HEAP_BYTES_MAX = 64 * 1024;
+
+    /// The largest request that an event loop decodes, in a fraction of a millisecond.
+    private static final int INLINE_ENTRIES_MAX = 1024;
+
+    private static final int INLINE_FIELD_BYTES_MAX = 256 * 1024;
+
     private final RequestRouter router;
+    private final RequestLimits inlineLimits;
     private final RequestLimits limits;
 
     RequestDecoder(RequestRouter router, RequestLimits limits) {
         this.router = router;
         this.limits = limits;
+        this.inlineLimits =
+                new RequestLimits(
+                        Math.min(limits.entries(), INLINE_ENTRIES_MAX),
+                        limits.keyedEntries(),
+                        Math.min(limits.fieldBytes(), INLINE_FIELD_BYTES_MAX));
     }
 
     /// The result of decoding a frame.
@@ -45,6 +59,15 @@ final class RequestDecoder {
         record UnsupportedApiVersions(
                 RequestHandler<ApiMessage, ApiMessage> handler, RequestContext context)
                 implements Decoded {}
+
+        /// An acceptable header of a request that is not decoded until its memory is reserved.
+        ///
+        /// @param heapBytes negative if even measuring it is too slow for an event loop
+        record Large(long heapBytes) implements Decoded {
+            boolean isMeasured() {
+                return heapBytes >= 0;
+            }
+        }
 
         /// A malformed, unsupported or disallowed request. As in Kafka, the connection is closed
         /// without a response.
@@ -75,7 +98,7 @@ final class RequestDecoder {
                             .formatted(frame.readableBytes()));
         }
         short apiKey = frame.getShort(frame.readerIndex());
-        short version = frame.getShort(frame.readerIndex() + Short.BYTES);
+        short version = versionOf(frame);
         var handler = handler(apiKey);
         if (handler == null) {
             return new Decoded.Rejected("API key " + apiKey + " is not supported");
@@ -91,18 +114,56 @@ final class RequestDecoder {
         }
         try {
             var bytes = frame.nioBuffer();
-            if (supported) {
-                RequestScanner.check(bytes, key, version, limits);
-            }
-            return decode(bytes, handler, key, version, supported, connection);
+            long heapBytes =
+                    supported ? RequestScanner.check(bytes, key, version, inlineLimits) : 0;
+            return heapBytes > SMALL_HEAP_BYTES_MAX
+                    ? new Decoded.Large(heapBytes)
+                    : decode(bytes, handler, key, version, supported, connection);
+        } catch (RequestScanner.LimitExceededException _) {
+            return new Decoded.Large(-1);
+        } catch (RuntimeException e) {
+            return malformed(frame, e);
+        }
+    }
+
+    /// Checks a [Decoded.Large] request against the limits, and returns it measured or rejected.
+    /// Thread-safe.
+    Decoded measure(ByteBuf frame) {
+        try {
+            return new Decoded.Large(
+                    RequestScanner.check(
+                            frame.nioBuffer(), keyOf(frame), versionOf(frame), limits));
         } catch (RequestScanner.LimitExceededException e) {
             // Most responses carry errors per entry only, so none can be built without decoding.
-            return new Decoded.Rejected(key + " request " + e.getMessage());
+            return new Decoded.Rejected(keyOf(frame) + " request " + e.getMessage());
         } catch (RuntimeException e) {
-            // The generated readers throw various exceptions: underflow, schema, negative size.
-            return new Decoded.Rejected(
-                    key + " version " + version + " request is malformed: " + e);
+            return malformed(frame, e);
         }
+    }
+
+    /// Decodes a [Decoded.Large] request that has been measured. Thread-safe.
+    Decoded decodeMeasured(ByteBuf frame, ClientConnection connection) {
+        var handler = Objects.requireNonNull(peekHandler(frame));
+        try {
+            return decode(
+                    frame.nioBuffer(), handler, keyOf(frame), versionOf(frame), true, connection);
+        } catch (RuntimeException e) {
+            return malformed(frame, e);
+        }
+    }
+
+    /// The generated readers throw various exceptions: underflow, schema, negative size.
+    private static Decoded malformed(ByteBuf frame, RuntimeException cause) {
+        return new Decoded.Rejected(
+                keyOf(frame) + " version " + versionOf(frame) + " request is malformed: " + cause);
+    }
+
+    private static ApiKeys keyOf(ByteBuf frame) {
+        return ApiKeys.forId(frame.getShort(frame.readerIndex()));
+    }
+
+    private static short versionOf(ByteBuf frame) {
+        return frame.getShort(frame.readerIndex() + Short.BYTES);
     }
 
     /// Wraps a raw SASL token, which follows SaslHandshake v0, in a SaslAuthenticate request.

@@ -9,8 +9,6 @@ import io.netty.channel.ChannelHandlerContext;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.RejectedExecutionException;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
@@ -29,7 +27,8 @@ final class RequestPipeline {
     private final ChannelHandlerContext ctx;
     private final NettyClientConnection connection;
     private final RequestDecoder decoder;
-    private final MemoryBudget budget;
+    private final LargeRequests large;
+    private final ConnectionWork work;
     private final FrameReader frames;
     private final ConnectionShutdown shutdown;
     private final ResponseWriter responses;
@@ -40,16 +39,19 @@ final class RequestPipeline {
     private final Deque<ByteBuf> pendingFrames = new ArrayDeque<>(1);
     private boolean starting;
 
+    /// Whether a worker is decoding the next request.
+    private boolean decoding;
+
     /// The arrival time of the first pending frame. The other pending frames arrived in the same
     /// read.
     private long arrivedNanos;
 
-    /// @param budget the budget to which the memory of processed frames is released
     RequestPipeline(
             ChannelHandlerContext ctx,
             NettyClientConnection connection,
             RequestDecoder decoder,
-            MemoryBudget budget,
+            LargeRequests large,
+            ConnectionWork work,
             FrameReader frames,
             ConnectionShutdown shutdown,
             ResponseWriter responses,
@@ -59,18 +61,20 @@ final class RequestPipeline {
         this.ctx = ctx;
         this.connection = connection;
         this.decoder = decoder;
-        this.budget = budget;
+        this.large = large;
+        this.work = work;
         this.frames = frames;
         this.shutdown = shutdown;
         this.responses = responses;
         this.stats = stats;
-        this.throttle = new ConnectionThrottle(ctx, connection, frames, quotas, this::startPending);
+        this.throttle =
+                new ConnectionThrottle(ctx, connection, frames, quotas, work, this::startPending);
         this.times = times;
     }
 
     /// Returns true if the client has no request in flight and is not throttled.
     boolean isIdle() {
-        return inFlightRequests.isEmpty() && !throttle.isThrottled();
+        return inFlightRequests.isEmpty() && !decoding && !throttle.isThrottled();
     }
 
     /// Ends throttling early if this connection holds memory while other connections are waiting
@@ -91,16 +95,20 @@ final class RequestPipeline {
     boolean isWaitingSince(long nanos) {
         var oldest = inFlightRequests.oldest();
         return oldest != null
-                && oldest.context.apiKey() != ApiKeys.JOIN_GROUP
-                && oldest.context.apiKey() != ApiKeys.SYNC_GROUP
+                && !InFlightRequest.waitsForOtherClients(oldest.context.apiKey())
                 && oldest.startedNanos() - nanos <= 0;
     }
 
-    boolean isDone() {
-        return inFlightRequests.isEmpty() && pendingFrames.isEmpty();
+    /// Thread-safe.
+    @Nullable InFlightRequest oldest() {
+        return inFlightRequests.oldest();
     }
 
-    /// Takes ownership of a frame and of its reservation in the memory budget.
+    boolean isDone() {
+        return inFlightRequests.isEmpty() && !decoding && pendingFrames.isEmpty();
+    }
+
+    /// Takes ownership of a frame.
     void add(ByteBuf frame) {
         if (pendingFrames.isEmpty()) {
             arrivedNanos = System.nanoTime();
@@ -116,7 +124,7 @@ final class RequestPipeline {
     }
 
     /// Starts pending requests in order as far as possible, and pauses reading while any remain.
-    private void startPending() {
+    void startPending() {
         if (starting) {
             return; // Reentered by a synchronous response; the outer loop continues.
         }
@@ -137,7 +145,7 @@ final class RequestPipeline {
     }
 
     private boolean mayStart(ByteBuf frame) {
-        if (throttle.isThrottled()) {
+        if (throttle.isThrottled() || decoding || responses.hasBacklog()) {
             return false;
         }
         if (inFlightRequests.isEmpty()) {
@@ -148,24 +156,64 @@ final class RequestPipeline {
     }
 
     private void start(ByteBuf frame) {
-        switch (decoder.decode(frame, connection)) {
-            case RequestDecoder.Decoded.Request decoded -> dispatch(decoded, frame);
+        start(decoder.decode(frame, connection), frame, 0, false);
+    }
+
+    /// @param reservedBytes the memory that [LargeRequests] has reserved for the request
+    private void start(
+            RequestDecoder.Decoded decoded, ByteBuf frame, long reservedBytes, boolean offloaded) {
+        switch (decoded) {
+            case RequestDecoder.Decoded.Request request ->
+                    dispatch(request, frame, reservedBytes, offloaded);
+            case RequestDecoder.Decoded.Large request -> decodeLarge(request, frame);
             case RequestDecoder.Decoded.UnsupportedApiVersions unsupported -> {
                 release(frame);
                 rejectApiVersions(unsupported);
             }
             case RequestDecoder.Decoded.Rejected(var reason) -> {
-                release(frame);
-                // A rejected request closes the connection.
+                release(frame); // A rejected request closes the connection.
+                large.release(reservedBytes);
                 discardPending();
                 shutdown.reject(reason);
             }
         }
     }
 
-    private void dispatch(RequestDecoder.Decoded.Request decoded, ByteBuf frame) {
-        boolean wasTimed = connection.workTime() != null;
+    private void decodeLarge(RequestDecoder.Decoded.Large request, ByteBuf frame) {
+        var admission = large.decode(request, frame, connection);
+        if (admission.isDone()) {
+            start(admission.join(), frame);
+            return;
+        }
+        decoding = true;
+        var _ =
+                admission.thenAccept(admitted -> {
+                    if (!work.offerTurn(() -> onDecoded(admitted, frame))) {
+                        release(frame);
+                    }
+                });
+    }
+
+    private void onDecoded(LargeRequests.Admitted admitted, ByteBuf frame) {
+        try {
+            start(admitted, frame);
+        } finally {
+            decoding = false;
+        }
+        startPending();
+    }
+
+    private void start(LargeRequests.Admitted admitted, ByteBuf frame) {
+        start(admitted.decoded(), frame, admitted.reservedBytes(), admitted.isOffloaded());
+    }
+
+    private void dispatch(
+            RequestDecoder.Decoded.Request decoded,
+            ByteBuf frame,
+            long reservedBytes,
+            boolean offloaded) {
         if (!throttle.tryStart(decoded.context(), decoded.request(), frame.readableBytes())) {
+            large.release(reservedBytes);
             pendingFrames.addFirst(frame);
             return;
         }
@@ -178,17 +226,19 @@ final class RequestPipeline {
                         decoded.request(),
                         decoded.context().apiVersion(),
                         frame.readableBytes(),
-                        retainFrame ? frame : null);
+                        frame);
+        inFlight.reservedBytes = reservedBytes;
+        inFlight.isOffloaded = offloaded;
         inFlight.markStarted(arrivedNanos, System.nanoTime(), times.observer());
         inFlightRequests.add(inFlight);
         shutdown.onRequest(inFlight.expectsResponse());
         stats.onRequest(inFlight.context.clientId(), inFlight.requestBytes);
-        // The callers measure thread time only once an earlier request has resolved the quota.
-        long startNanos = wasTimed ? 0 : throttle.beginWork();
-        var future = handle(decoded);
-        throttle.endWork(startNanos);
+        var future = large.handle(inFlight, () -> handle(decoded));
         if (!retainFrame) {
-            release(frame);
+            release(inFlight.takeFrame());
+        }
+        if (InFlightRequest.waitsForOtherClients(inFlight.context.apiKey())) {
+            large.release(inFlight); // The other members may need the memory to join.
         }
         if (future.isDone()) {
             var _ =
@@ -226,17 +276,8 @@ final class RequestPipeline {
 
     private void completeOnEventLoop(
             InFlightRequest inFlight, ApiMessage response, Throwable failure) {
-        try {
-            ctx.executor()
-                    .execute(() -> {
-                        long startNanos = throttle.beginWork();
-                        complete(inFlight, response, failure);
-                        throttle.endWork(startNanos);
-                    });
-        } catch (RejectedExecutionException e) {
-            // The event loop has terminated and closed the connection, so no other thread accesses
-            // this request.
-            LOGGER.atDebug().setCause(e).log("discarding a response: the socket server is closed");
+        if (!work.offer(() -> complete(inFlight, response, failure))) {
+            // The connection is closed, so no other thread accesses this request.
             release(inFlight.takeFrame());
             ResponseWriter.discard(response);
         }
@@ -245,17 +286,37 @@ final class RequestPipeline {
     private void complete(
             InFlightRequest inFlight, ApiMessage response, @Nullable Throwable failure) {
         release(inFlight.takeFrame());
+        long nowNanos = System.nanoTime();
+        work.addElapsed(nowNanos);
         throttle.onRequestCompleted(inFlight, response);
-        inFlight.markCompleted(System.nanoTime());
+        inFlight.markCompleted(nowNanos);
         if (failure != null) {
             fail(inFlight, failure);
         } else if (response == null && !inFlight.mayOmitResponse()) {
             inFlight.setFailed();
         } else if (response == null) {
             inFlight.setNoResponse();
+        } else if (LargeRequests.isLarge(inFlight, response)) {
+            work.workers().execute(() -> encodeOnWorker(inFlight, response));
         } else {
             inFlight.setResponse(response);
         }
+        writeCompleted();
+    }
+
+    private void encodeOnWorker(InFlightRequest inFlight, ApiMessage response) {
+        var encoded = responses.encode(inFlight, response);
+        Runnable write =
+                () -> {
+                    inFlight.setEncoded(encoded);
+                    writeCompleted();
+                };
+        if (!work.offer(write) && encoded != null) {
+            encoded.release();
+        }
+    }
+
+    private void writeCompleted() {
         if (inFlightRequests.drainTo(this::write)) {
             responses.scheduleFlush();
             startPending();
@@ -263,7 +324,9 @@ final class RequestPipeline {
     }
 
     private void write(InFlightRequest inFlight) {
-        stats.onResponse(responses.write(inFlight));
+        int bytes = responses.write(inFlight);
+        large.onWritten(inFlight, bytes);
+        stats.onResponse(bytes);
         inFlight.recordTimes(times, System.nanoTime());
     }
 
@@ -299,9 +362,7 @@ final class RequestPipeline {
 
     private void release(@Nullable ByteBuf frame) {
         if (frame != null) {
-            int bytes = frame.capacity();
-            frame.release();
-            budget.release(bytes);
+            frames.release(frame);
         }
     }
 }

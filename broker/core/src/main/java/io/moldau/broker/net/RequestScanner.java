@@ -28,6 +28,9 @@ final class RequestScanner {
                     ApiKeys.OFFSET_DELETE,
                     ApiKeys.ADD_PARTITIONS_TO_TXN);
 
+    /// What a partition of a Fetch needs in the request, on its shard and in the response.
+    private static final int HEAP_BYTES_PER_ENTRY = 400;
+
     private static final Map<ApiKeys, WireLayout[]> LAYOUTS = new ConcurrentHashMap<>();
 
     private final ByteBuffer frame;
@@ -52,13 +55,15 @@ final class RequestScanner {
 
     /// Scans the header and body. The position of `frame` does not change.
     ///
+    /// @return an estimate of the heap that the request and its response need
     /// @throws LimitExceededException if the request exceeds a limit
     /// @throws RuntimeException if the request is malformed
-    static void check(ByteBuffer frame, ApiKeys key, short version, RequestLimits limits) {
+    static long check(ByteBuffer frame, ApiKeys key, short version, RequestLimits limits) {
         int position = frame.position();
         try {
-            new RequestScanner(frame, limits, KEYED_RESPONSES.contains(key))
-                    .scan(layoutOf(key, version));
+            var scanner = new RequestScanner(frame, limits, KEYED_RESPONSES.contains(key));
+            scanner.scan(layoutOf(key, version));
+            return scanner.entries * HEAP_BYTES_PER_ENTRY + scanner.fieldBytes;
         } finally {
             frame.position(position);
         }

@@ -10,8 +10,9 @@ import org.apache.kafka.common.protocol.Writable;
 import org.apache.kafka.common.record.internal.BaseRecords;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 
-/// The [Writable] to which a response is serialized. Small record sets are copied into the buffer
-/// with the other fields. Large ones are not copied: the buffer is split at their positions.
+/// The [Writable] to which a response is serialized. The first small record sets are copied into
+/// the buffer with the other fields. The buffer is split at the positions of the others, and of
+/// large byte buffers, which [ResponseQueue] reads as the client receives them.
 ///
 /// ```
 /// buffer    |length|header|topic…partition…|topic…partition…|…|
@@ -23,12 +24,21 @@ final class ResponseBuffer implements Writable {
     /// the preceding bytes, which is more than a copy of this size costs.
     static final int OUT_OF_LINE_BYTES_MIN = 32 * 1024;
 
+    /// The most bytes of records that are copied.
+    static final int COPIED_BYTES_MAX = 96 * 1024;
+
+    /// The heap of the objects that represent a split until it is sent.
+    private static final int SPLIT_BYTES = 256;
+
     private final ByteBuf out;
     private final List<Split> splits = new ArrayList<>(0);
     private final List<RecordPayload> copied = new ArrayList<>(0);
     private int bytesOutOfLine;
 
-    private record Split(int position, BaseRecords records) {}
+    private int copiedBytes;
+    private long referencedBytes;
+
+    private record Split(int position, ResponsePart part) {}
 
     ResponseBuffer(ByteBuf out) {
         this.out = out;
@@ -39,68 +49,75 @@ final class ResponseBuffer implements Writable {
         return out.readableBytes() + bytesOutOfLine;
     }
 
-    /// Returns the messages to write to the channel, in order, and transfers their ownership to the
-    /// caller. Called once, after the whole response has been serialized.
-    List<Object> parts() {
-        var parts = splits.isEmpty() ? List.<Object>of(out) : splitParts();
+    /// Transfers the ownership of the buffer and the records to the result. Called once, after the
+    /// whole response has been serialized.
+    EncodedResponse finish() {
+        int sizeBytes = sizeBytes();
+        long memoryBytes = out.capacity() + referencedBytes + (long) SPLIT_BYTES * splits.size();
+        List<ResponsePart> parts =
+                splits.isEmpty() ? List.of(new ResponsePart.Bytes(out)) : splitParts();
         copied.forEach(RecordPayload::release);
-        return parts;
+        return new EncodedResponse(parts, sizeBytes, memoryBytes);
     }
 
-    private List<Object> splitParts() {
-        List<Object> parts = new ArrayList<>(2 * splits.size() + 1);
+    private List<ResponsePart> splitParts() {
+        List<ResponsePart> parts = new ArrayList<>(2 * splits.size() + 1);
         for (var split : splits) {
-            if (split.position() > out.readerIndex()) {
-                parts.add(out.readRetainedSlice(split.position() - out.readerIndex()));
+            int bytes = split.position() - out.readerIndex();
+            if (bytes > 0) {
+                parts.add(new ResponsePart.Bytes(out.readRetainedSlice(bytes)));
             }
-            parts.add(asPart(split.records()));
+            parts.add(split.part());
         }
         if (out.isReadable()) {
-            parts.add(out);
+            parts.add(new ResponsePart.Bytes(out));
         } else {
             out.release();
         }
         return parts;
     }
 
-    private static Object asPart(BaseRecords records) {
-        return switch (records) {
-            case RecordPayload payload -> new PayloadRegion(payload);
-            case MemoryRecords memory -> Unpooled.wrappedBuffer(memory.buffer());
-            default ->
-                    throw new IllegalStateException(
-                            "unsupported records type: " + records.getClass());
-        };
+    private void split(ResponsePart part) {
+        splits.add(new Split(out.writerIndex(), part));
+        bytesOutOfLine += part.remainingBytes();
     }
 
     @Override
     public void writeRecords(BaseRecords records) {
-        int size = records.sizeInBytes();
         switch (records) {
-            case RecordPayload payload when size < OUT_OF_LINE_BYTES_MIN -> copy(payload, size);
-            case MemoryRecords memory when size < OUT_OF_LINE_BYTES_MIN ->
-                    out.writeBytes(memory.buffer());
-            case RecordPayload _, MemoryRecords _ -> {
-                splits.add(new Split(out.writerIndex(), records));
-                bytesOutOfLine += size;
+            case RecordPayload payload when isCopied(payload) -> {
+                copy(payload, out);
+                copied.add(payload);
+                copiedBytes += payload.sizeInBytes();
             }
+            case RecordPayload payload -> split(new ResponsePart.Records(payload));
+            case MemoryRecords memory -> writeByteBuffer(memory.buffer());
             default ->
                     throw new IllegalArgumentException(
                             "unsupported records type: " + records.getClass());
         }
     }
 
-    private void copy(RecordPayload payload, int size) {
-        out.ensureWritable(size);
-        var target = out.nioBuffer(out.writerIndex(), size);
+    private boolean isCopied(RecordPayload payload) {
+        int size = payload.sizeInBytes();
+        return size == 0
+                || (size < OUT_OF_LINE_BYTES_MIN
+                        && copiedBytes + size <= COPIED_BYTES_MAX
+                        && payload.reader() == null);
+    }
+
+    /// Appends all of `payload` to `into`.
+    static void copy(RecordPayload payload, ByteBuf into) {
+        int size = payload.sizeInBytes();
+        into.ensureWritable(size);
+        var target = into.nioBuffer(into.writerIndex(), size);
         payload.readFully(target);
         if (target.hasRemaining()) {
             throw new IllegalStateException(
                     "short read of %s bytes of records: %s bytes are missing"
                             .formatted(size, target.remaining()));
         }
-        out.writerIndex(out.writerIndex() + size);
-        copied.add(payload);
+        into.writerIndex(into.writerIndex() + size);
     }
 
     @Override
@@ -135,7 +152,12 @@ final class ResponseBuffer implements Writable {
 
     @Override
     public void writeByteBuffer(ByteBuffer value) {
-        out.writeBytes(value.duplicate());
+        if (value.remaining() < OUT_OF_LINE_BYTES_MIN) {
+            out.writeBytes(value.duplicate());
+        } else {
+            referencedBytes += value.remaining();
+            split(new ResponsePart.Bytes(Unpooled.wrappedBuffer(value)));
+        }
     }
 
     /// Writes seven bits per byte, least significant first. The high bit indicates that more bytes

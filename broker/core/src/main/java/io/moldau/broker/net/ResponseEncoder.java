@@ -4,7 +4,6 @@ import io.moldau.broker.api.RequestContext;
 import io.moldau.broker.api.security.SaslAuthenticateHandler;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
-import java.util.List;
 import org.apache.kafka.common.message.SaslAuthenticateResponseData;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.MessageSizeAccumulator;
@@ -12,22 +11,21 @@ import org.apache.kafka.common.protocol.ObjectSerializationCache;
 
 /// Encodes a response as a frame: length, header and body.
 final class ResponseEncoder {
-    /// The most space that is preallocated for copied records. The buffer grows if it needs more.
-    private static final int PREALLOCATED_RECORD_BYTES_MAX = 128 * 1024;
-
     private ResponseEncoder() {}
 
     /// @param version the version of the body: that of the request, except for an unsupported
     ///   ApiVersions request
-    /// @return the messages to write to the channel, in order. They take ownership of the
-    ///   response's records; if this method throws, the caller still owns them.
-    static List<Object> encode(
+    /// @return the frame, which takes ownership of the response's records; if this method throws,
+    ///   the caller still owns them
+    static EncodedResponse encode(
             ByteBufAllocator allocator,
             RequestContext context,
             short version,
             ApiMessage response) {
         if (version == SaslAuthenticateHandler.RAW_TOKEN_VERSION) {
-            return List.of(encodeRawToken(allocator, (SaslAuthenticateResponseData) response));
+            return new ResponseBuffer(
+                            encodeRawToken(allocator, (SaslAuthenticateResponseData) response))
+                    .finish();
         }
         var sizes = new MessageSizeAccumulator();
         var cache = new ObjectSerializationCache();
@@ -41,7 +39,9 @@ final class ResponseEncoder {
                         Integer.BYTES
                                 + frameBytes
                                 - recordBytes
-                                + Math.min(recordBytes, PREALLOCATED_RECORD_BYTES_MAX));
+                                + (recordBytes <= ResponseBuffer.COPIED_BYTES_MAX
+                                        ? recordBytes
+                                        : 0));
         try {
             var buffer = new ResponseBuffer(out);
             buffer.writeInt(frameBytes);
@@ -58,7 +58,7 @@ final class ResponseEncoder {
                                         frameBytes,
                                         buffer.sizeBytes() - Integer.BYTES));
             }
-            return buffer.parts();
+            return buffer.finish();
         } catch (RuntimeException | Error e) {
             out.release();
             throw e;

@@ -3,76 +3,95 @@ package io.moldau.broker.net;
 import io.moldau.broker.api.RecordPayload;
 import io.moldau.broker.api.RepeatedTopics;
 import io.moldau.broker.api.VersionedErrors;
-import io.moldau.broker.shard.WorkTime;
 import io.moldau.env.RateLimitedLogger;
-import io.netty.channel.ChannelHandlerContext;
+import io.netty.buffer.ByteBufAllocator;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
-/// Writes the responses of one connection. Responses that complete together share one flush.
-/// Confined to the connection's event loop.
-@SuppressWarnings("FutureReturnValueIgnored") // Write failures go to exceptionCaught.
+/// Encodes the responses of one connection and adds them to its [ResponseQueue]. Responses that
+/// complete together share one flush. Confined to the connection's event loop, except [#encode].
 final class ResponseWriter {
     private static final Logger LOGGER = LoggerFactory.getLogger(ResponseWriter.class);
     private static final RateLimitedLogger FAILURES = new RateLimitedLogger(LOGGER, Level.ERROR);
 
-    private final ChannelHandlerContext ctx;
-    private final NettyClientConnection connection;
+    private final ByteBufAllocator allocator;
+    private final ConnectionWork work;
+    private final ResponseQueue queue;
     private final ConnectionShutdown shutdown;
     private final IdleTracker idleTracker;
     private boolean reading;
     private boolean flushPending;
 
     ResponseWriter(
-            ChannelHandlerContext ctx,
-            NettyClientConnection connection,
+            ByteBufAllocator allocator,
+            ConnectionWork work,
+            ResponseQueue queue,
             ConnectionShutdown shutdown,
             IdleTracker idleTracker) {
-        this.ctx = ctx;
-        this.connection = connection;
+        this.allocator = allocator;
+        this.work = work;
+        this.queue = queue;
         this.shutdown = shutdown;
         this.idleTracker = idleTracker;
+    }
+
+    /// Returns true if no further request should start, because a response waits to be sent.
+    boolean hasBacklog() {
+        return queue.hasBacklog() && !shutdown.isOutputEnded();
+    }
+
+    /// Takes ownership of the response. Thread-safe.
+    ///
+    /// @return null if a file is unreadable, memory is exhausted, or the response violates its
+    ///   schema
+    @Nullable EncodedResponse encode(InFlightRequest inFlight, ApiMessage response) {
+        var context = inFlight.context;
+        EncodedResponse encoded;
+        try {
+            VersionedErrors.replaceIn(response, inFlight.responseVersion);
+            RepeatedTopics.mergeIn(response);
+            encoded =
+                    ResponseEncoder.encode(allocator, context, inFlight.responseVersion, response);
+        } catch (RuntimeException | Error e) {
+            discard(response);
+            FAILURES.event()
+                    .addKeyValue("api", context.apiKey())
+                    .addKeyValue("version", context.apiVersion())
+                    .setCause(e)
+                    .log("failed to write a response");
+            return null;
+        }
+        inFlight.observer.onResponse(
+                context.listener(), context.apiKey(), response, encoded.sizeBytes());
+        return encoded;
     }
 
     /// Writes the response to the oldest in-flight request, unless it has none or the output is
     /// closed.
     ///
     /// @return the number of bytes written
-    long write(InFlightRequest inFlight) {
+    int write(InFlightRequest inFlight) {
         var response = inFlight.takeResponse();
+        if (response != null && shutdown.isOutputEnded()) {
+            discard(response);
+        } else if (response != null) {
+            inFlight.setEncoded(encode(inFlight, response));
+        }
         if (inFlight.isFailed()) {
             shutdown.closeOnMissingResponse();
         }
-        if (shutdown.isOutputEnded() || response == null) {
-            discard(response);
+        var encoded = inFlight.takeEncoded();
+        if (encoded == null) {
+            return 0;
+        } else if (shutdown.isOutputEnded()) {
+            encoded.release();
             return 0;
         }
-        long bytes = 0;
-        try {
-            VersionedErrors.replaceIn(response, inFlight.responseVersion);
-            RepeatedTopics.mergeIn(response);
-            for (var part :
-                    ResponseEncoder.encode(
-                            ctx.alloc(), inFlight.context, inFlight.responseVersion, response)) {
-                bytes += SocketServer.sizeBytes(part);
-                ctx.write(part, ctx.voidPromise());
-            }
-            inFlight.observer.onResponse(
-                    connection.listener(), inFlight.context.apiKey(), response, bytes);
-        } catch (RuntimeException | Error e) {
-            // A file is unreadable, memory is exhausted, or the response violates its schema.
-            discard(response);
-            FAILURES.event()
-                    .addKeyValue("api", inFlight.context.apiKey())
-                    .addKeyValue("version", inFlight.context.apiVersion())
-                    .setCause(e)
-                    .log("failed to write a response");
-            shutdown.closeOnMissingResponse();
-        }
-        return bytes;
+        queue.add(encoded);
+        return encoded.sizeBytes();
     }
 
     static void discard(@Nullable ApiMessage response) {
@@ -87,8 +106,8 @@ final class ResponseWriter {
     void scheduleFlush() {
         if (!flushPending) {
             flushPending = true;
-            if (!reading) {
-                ctx.executor().execute(this::flushIfPending);
+            if (!reading && !work.offer(this::flushIfPending)) {
+                flushIfPending();
             }
         }
     }
@@ -97,10 +116,7 @@ final class ResponseWriter {
         if (flushPending) {
             flushPending = false;
             idleTracker.recordActivity();
-            var time = connection.workTime();
-            long startNanos = WorkTime.begin(time);
-            ctx.flush(); // May detect that the client has disconnected.
-            WorkTime.end(time, startNanos);
+            queue.flush();
         }
     }
 
@@ -110,6 +126,8 @@ final class ResponseWriter {
 
     void onReadComplete() {
         reading = false;
-        flushIfPending();
+        if (flushPending) {
+            work.run(this::flushIfPending);
+        }
     }
 }

@@ -4,22 +4,24 @@ import io.moldau.broker.api.Auditor;
 import io.moldau.broker.api.RequestRouter;
 import io.moldau.broker.quota.ClientQuotas;
 import io.moldau.broker.security.ListenerSecurity;
+import io.moldau.broker.shard.Shards;
 import io.moldau.broker.traffic.RequestTimes;
+import io.moldau.env.Clock;
+import io.moldau.env.DaemonThreads;
+import io.moldau.env.MemoryBudget;
+import io.moldau.env.MemoryUse;
 import io.moldau.env.SystemError;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.buffer.PooledByteBufAllocator;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
-import io.netty.channel.DefaultMessageSizeEstimator;
-import io.netty.channel.FileRegion;
 import io.netty.channel.IoEventLoopGroup;
 import io.netty.channel.IoHandlerFactory;
-import io.netty.channel.MessageSizeEstimator;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.ServerChannel;
 import io.netty.channel.ServerChannelRecvByteBufAllocator;
-import io.netty.channel.WriteBufferWaterMark;
+import io.netty.channel.epoll.EpollChannelOption;
 import io.netty.channel.epoll.EpollIoHandler;
 import io.netty.channel.epoll.EpollServerSocketChannel;
 import io.netty.channel.nio.NioIoHandler;
@@ -33,8 +35,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
@@ -42,31 +44,24 @@ import java.util.function.Supplier;
 /// which are the node's shards.
 @SuppressWarnings("FutureReturnValueIgnored") // The results of callbacks and timers are unused.
 public final class SocketServer implements AutoCloseable {
-    /// Limits the pending response bytes of a connection. Above the high mark, the connection is
-    /// not read until they fall below the low mark.
-    private static final WriteBufferWaterMark WATER_MARKS =
-            new WriteBufferWaterMark(64 * 1024, 256 * 1024);
+    /// The most bytes that a socket accepts beyond those that it can send now. Without a limit, the
+    /// node would encrypt several MB for each client that has paused. `sendfile` copies nothing, so
+    /// its limit is higher, which saves system calls.
+    private static final long UNSENT_TLS_BYTES_MAX = 128 * 1024;
 
-    /// Netty estimates the size of a [FileRegion] as 0, because it holds no memory. This estimator
-    /// counts its bytes, so that back pressure also applies to a client that does not read its
-    /// fetch responses.
-    private static final MessageSizeEstimator SIZE_ESTIMATOR = () -> SocketServer::sizeBytes;
+    private static final long UNSENT_PLAIN_BYTES_MAX = 1024 * 1024;
 
-    private static final MessageSizeEstimator.Handle DEFAULT_SIZE_ESTIMATOR =
-            DefaultMessageSizeEstimator.DEFAULT.newHandle();
-
-    /// How long a partial frame may make no progress while other connections are waiting for
-    /// memory.
-    private static final long STALLED_MS_MAX = 10_000;
-
-    private static final long STALL_CHECK_MS = 1_000;
+    private static final long MONITOR_INTERVAL_MS = 1_000;
+    private static final long HANDSHAKE_IDLE_SECONDS = 60;
 
     /// How long [#close()] waits for in-flight requests.
     private static final long CLOSE_MS_MAX = 3_000;
 
     private final NetConfig config;
     private final RequestDecoder decoder;
-    private final MemoryBudget budget;
+    private final SharedResources resources;
+    private final ConnectionMonitor monitor;
+    private final ClosedClients closedClients = new ClosedClients();
     private final ConnectionQuotas connectionQuotas;
     private final ClientQuotas quotas;
     private final Auditor auditor;
@@ -76,7 +71,7 @@ public final class SocketServer implements AutoCloseable {
     private final IoEventLoopGroup loops;
 
     /// The event loops of the listeners that set their own `num.network.threads`.
-    private final List<MultiThreadIoEventLoopGroup> listenerLoops = new ArrayList<>();
+    private final List<Shards> listenerShards = new ArrayList<>();
 
     /// A dedicated acceptor thread, so that new connections do not wait in the short listen backlog
     /// while the event loops are busy.
@@ -98,6 +93,7 @@ public final class SocketServer implements AutoCloseable {
     private SocketServer(
             NetConfig config,
             IoEventLoopGroup loops,
+            SharedResources resources,
             RequestRouter router,
             ClientQuotas quotas,
             Auditor auditor) {
@@ -106,7 +102,8 @@ public final class SocketServer implements AutoCloseable {
         this.config = config;
         this.epoll = loops.isIoType(EpollIoHandler.class);
         this.decoder = new RequestDecoder(router, config.requestLimits());
-        this.budget = new MemoryBudget(config.queuedRequestBytesMax());
+        this.resources = resources;
+        this.monitor = new ConnectionMonitor(connections.values(), resources);
         this.connectionQuotas = new ConnectionQuotas(config);
         this.io = epoll ? EpollIoHandler.newFactory() : NioIoHandler.newFactory();
         this.loops = loops;
@@ -129,27 +126,37 @@ public final class SocketServer implements AutoCloseable {
                         PooledByteBufAllocator.defaultNormalCacheSize(),
                         false);
         this.handshakeExecutor =
-                Executors.newFixedThreadPool(
-                        config.networkThreads(), new DefaultThreadFactory("tls", true));
+                DaemonThreads.pool(
+                        "tls", Runtime.getRuntime().availableProcessors(), HANDSHAKE_IDLE_SECONDS);
     }
 
     /// Binds all listeners and starts accepting connections.
     ///
+    /// @param workers decode, handle and encode large requests
     /// @throws BindFailedException if a listener cannot be bound; all others are closed again
     public static SocketServer bind(
             NetConfig config,
             IoEventLoopGroup loops,
+            Executor workers,
+            MemoryBudget memory,
             RequestRouter router,
             ClientQuotas quotas,
             Auditor auditor) {
-        var server = new SocketServer(config, loops, router, quotas, auditor);
+        var requests = memory.account(MemoryUse.REQUESTS);
+        requests.setLimitBytes(config.queuedRequestBytesMax());
+        var resources = SharedResources.of(requests, memory.account(MemoryUse.RESPONSES), workers);
+        var server = new SocketServer(config, loops, resources, router, quotas, auditor);
         try {
             config.listeners().forEach(server::listen);
         } catch (BindFailedException e) {
             server.close();
             throw e;
         }
-        server.scheduleStallCheck();
+        server.acceptor.scheduleWithFixedDelay(
+                () -> server.monitor.check(System.nanoTime()),
+                MONITOR_INTERVAL_MS,
+                MONITOR_INTERVAL_MS,
+                TimeUnit.MILLISECONDS);
         return server;
     }
 
@@ -166,8 +173,6 @@ public final class SocketServer implements AutoCloseable {
                         .childOption(ChannelOption.ALLOCATOR, allocator)
                         .childOption(ChannelOption.TCP_NODELAY, true)
                         .childOption(ChannelOption.SO_KEEPALIVE, true)
-                        .childOption(ChannelOption.WRITE_BUFFER_WATER_MARK, WATER_MARKS)
-                        .childOption(ChannelOption.MESSAGE_SIZE_ESTIMATOR, SIZE_ESTIMATOR)
                         .handler(
                                 new AcceptHandler(
                                         connectionQuotas,
@@ -183,6 +188,12 @@ public final class SocketServer implements AutoCloseable {
         }
         if (config.sendBufferBytes() > 0) {
             bootstrap.childOption(ChannelOption.SO_SNDBUF, config.sendBufferBytes());
+        }
+        if (epoll) {
+            boolean isTls = listener.security().get().tls().isPresent();
+            bootstrap.childOption(
+                    EpollChannelOption.TCP_NOTSENT_LOWAT,
+                    isTls ? UNSENT_TLS_BYTES_MAX : UNSENT_PLAIN_BYTES_MAX);
         }
         var address =
                 listener.host().isEmpty()
@@ -201,9 +212,9 @@ public final class SocketServer implements AutoCloseable {
         if (listener.networkThreads() == 0) {
             return loops;
         }
-        var threads = new DefaultThreadFactory("net-" + listener.name(), true);
-        listenerLoops.add(new MultiThreadIoEventLoopGroup(listener.networkThreads(), threads, io));
-        return listenerLoops.getLast();
+        listenerShards.add(
+                Shards.start(listener.networkThreads(), "net-" + listener.name(), Clock.system()));
+        return listenerShards.getLast().eventLoops();
     }
 
     private static BindFailedException bindFailed(
@@ -244,13 +255,13 @@ public final class SocketServer implements AutoCloseable {
             protected void initChannel(Channel channel) {
                 var security = securitySupplier.get();
                 var handler =
-                        new ConnectionHandler(security, channel, decoder, budget, config)
+                        new ConnectionHandler(security, channel, decoder, resources, config)
                                 .withQuotas(quotas)
                                 .withAuditor(auditor)
                                 .withRequestTimes(times);
                 connections.put(channel, handler);
                 channel.attr(ConnectionQuotas.CONNECTION_FINISHED).set(handler.finished());
-                handler.finished().thenRun(() -> connections.remove(channel));
+                handler.finished().thenRun(() -> onFinished(channel, handler));
                 channel.pipeline().addLast(handler);
                 security.tls()
                         .ifPresent(tls -> TlsSetup.begin(channel, tls, handler, handshakeExecutor));
@@ -258,24 +269,9 @@ public final class SocketServer implements AutoCloseable {
         };
     }
 
-    static int sizeBytes(Object message) {
-        return message instanceof FileRegion region
-                ? Math.toIntExact(region.count())
-                : DEFAULT_SIZE_ESTIMATOR.size(message);
-    }
-
-    /// Periodically closes connections that hold memory for a stalled frame while other connections
-    /// are waiting for memory.
-    private void scheduleStallCheck() {
-        acceptor.scheduleWithFixedDelay(
-                this::closeStalled, STALL_CHECK_MS, STALL_CHECK_MS, TimeUnit.MILLISECONDS);
-    }
-
-    private void closeStalled() {
-        if (budget.hasWaiters()) {
-            connections.forEach((channel, handler) ->
-                    channel.eventLoop().execute(() -> handler.closeIfStalled(STALLED_MS_MAX)));
-        }
+    private void onFinished(Channel channel, ConnectionHandler handler) {
+        connections.remove(channel);
+        handler.client("").ifPresent(closedClients::add);
     }
 
     /// Ends the connections on which a request that may involve a partition has been in progress
@@ -317,6 +313,27 @@ public final class SocketServer implements AutoCloseable {
         return clients;
     }
 
+    /// Returns the totals of the clients that most recently closed connections. Each has an id of
+    /// its own, and the address of its last connection.
+    public List<ConnectedClient> closedClients() {
+        return closedClients.snapshot();
+    }
+
+    /// Returns the number of connections whose next request waits for memory.
+    public int connectionsWaitingForMemory() {
+        return resources.requests().waiters() + resources.responses().waiters();
+    }
+
+    /// Returns how many requests were still unanswered long after their own deadlines.
+    public long overdueRequests() {
+        return monitor.overdueRequests();
+    }
+
+    /// Package-private for tests, which pass a time in the future.
+    CompletableFuture<Void> checkConnections(long nowNanos) {
+        return CompletableFuture.runAsync(() -> monitor.check(nowNanos), acceptor);
+    }
+
     /// Returns the number of connections by listener name.
     public Map<String, Integer> connectionsByListener() {
         return connectionQuotas.connectionsByListener();
@@ -338,7 +355,7 @@ public final class SocketServer implements AutoCloseable {
 
     /// Returns the bytes that in-flight requests hold.
     public long queuedRequestBytes() {
-        return budget.usedBytes();
+        return resources.requests().usedBytes();
     }
 
     public long queuedRequestBytesMax() {
@@ -375,9 +392,7 @@ public final class SocketServer implements AutoCloseable {
         connections.keySet().forEach(channel -> channel.close().awaitUninterruptibly());
         acceptor.shutdownGracefully(0, CLOSE_MS_MAX, TimeUnit.MILLISECONDS).awaitUninterruptibly();
 
-        for (var group : listenerLoops) {
-            group.shutdownGracefully(0, CLOSE_MS_MAX, TimeUnit.MILLISECONDS).awaitUninterruptibly();
-        }
+        listenerShards.forEach(Shards::close);
         handshakeExecutor.shutdown();
     }
 }

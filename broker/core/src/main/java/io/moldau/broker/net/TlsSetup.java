@@ -25,6 +25,9 @@ final class TlsSetup extends ChannelInboundHandlerAdapter {
     private static final Logger LOGGER = LoggerFactory.getLogger(TlsSetup.class);
     private static final RateLimitedLogger FAILURES = new RateLimitedLogger(LOGGER, Level.WARN);
 
+    /// The expected time of the event loop for a handshake, without its delegated tasks.
+    private static final long HANDSHAKE_NANOS = 250_000;
+
     private final Channel channel;
     private final ConnectionHandler handler;
     private final Executor handshakeExecutor;
@@ -49,7 +52,8 @@ final class TlsSetup extends ChannelInboundHandlerAdapter {
         channel.config().setAutoRead(false);
         var _ =
                 tls.engine((InetSocketAddress) channel.remoteAddress())
-                        .whenCompleteAsync(setup::onEngine, channel.eventLoop());
+                        .whenComplete((engine, failure) ->
+                                handler.work().offerTurn(() -> setup.onEngine(engine, failure)));
     }
 
     private void onEngine(@Nullable SSLEngine engine, @Nullable Throwable failure) {
@@ -61,7 +65,7 @@ final class TlsSetup extends ChannelInboundHandlerAdapter {
                     .log("closing the connection: the SSL engine factory returned no engine");
             var _ = channel.close();
         } else if (channel.isOpen()) {
-            var tlsHandler = new TlsHandler(engine, handshakeExecutor);
+            var tlsHandler = new TlsHandler(engine, handshakeExecutor, handler.work());
             var _ =
                     tlsHandler
                             .handshakeFuture()
@@ -69,9 +73,9 @@ final class TlsSetup extends ChannelInboundHandlerAdapter {
             channel.pipeline()
                     .addFirst(
                             tlsHandler,
-                            new TlsEvents(handler.listener(), tlsHandler, handler::onTlsHandshake),
-                            new PayloadStreamer())
+                            new TlsEvents(handler.listener(), tlsHandler, handler::onTlsHandshake))
                     .remove(this);
+            var _ = handler.work().spend(HANDSHAKE_NANOS);
             channel.config().setAutoRead(true);
         }
     }

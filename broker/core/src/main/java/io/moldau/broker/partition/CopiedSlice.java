@@ -1,22 +1,36 @@
 package io.moldau.broker.partition;
 
+import io.moldau.broker.shard.ResponseMemory;
 import io.moldau.log.segment.FileSlice;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /// A small slice that was copied to the heap, so that it holds no file open.
-///
-/// @param bytes the copy, which is never modified
-record CopiedSlice(ByteBuffer bytes) implements FileSlice {
+final class CopiedSlice implements FileSlice {
     /// Responses copy slices up to this size anyway, and never call [#channel()] on them.
     static final int BYTES_MAX = 16 * 1024;
 
+    private final byte[] bytes;
+    private final ResponseMemory memory;
+    private final AtomicInteger references = new AtomicInteger(1);
+
+    private CopiedSlice(int length, ResponseMemory memory) {
+        this.bytes = new byte[length];
+        this.memory = memory;
+    }
+
     /// Copies `slice` and releases the caller's reference to it.
-    static FileSlice of(FileSlice slice) {
+    ///
+    /// @param memory has the slice's length reserved, which the copy releases, also if it fails
+    static FileSlice of(FileSlice slice, ResponseMemory memory) {
+        var copy = new CopiedSlice(slice.length(), memory);
         try {
-            var bytes = ByteBuffer.allocate(slice.length());
-            slice.readFully(bytes);
-            return new CopiedSlice(bytes.flip());
+            slice.readFully(ByteBuffer.wrap(copy.bytes));
+            return copy;
+        } catch (RuntimeException e) {
+            copy.release();
+            throw e;
         } finally {
             slice.release();
         }
@@ -34,23 +48,23 @@ record CopiedSlice(ByteBuffer bytes) implements FileSlice {
 
     @Override
     public int length() {
-        return bytes.remaining();
+        return bytes.length;
     }
 
     @Override
     public void readFully(ByteBuffer into) {
-        int length = Math.min(into.remaining(), bytes.remaining());
-        into.put(into.position(), bytes, bytes.position(), length);
-        into.position(into.position() + length);
+        into.put(bytes, 0, Math.min(into.remaining(), bytes.length));
     }
 
     @Override
     public void retain() {
-        // A heap copy needs no reference count.
+        references.incrementAndGet();
     }
 
     @Override
     public void release() {
-        // A heap copy needs no reference count.
+        if (references.decrementAndGet() == 0) {
+            memory.release(bytes.length);
+        }
     }
 }

@@ -1,22 +1,33 @@
 package io.moldau.broker.partition;
 
-import java.util.ArrayList;
-import java.util.List;
+import java.util.LinkedHashMap;
+import java.util.Map;
 
 /// The delayed fetches of one partition. Confined to the partition's shard thread.
 final class DelayedFetches {
-    private List<Entry> waiting = List.of();
+    /// By owner, in arrival order.
+    private Map<Object, Entry> waiting = Map.of();
+
+    /// The size at which [#add] next removes completed fetches. It doubles, so that an addition
+    /// takes constant time on average.
+    private int purgeSize;
 
     private record Entry(FetchWaiter waiter, FetchItem item) {}
 
     /// Adds a waiter, replacing any previous waiter with the same owner.
     void add(FetchWaiter waiter, FetchItem item) {
         if (waiting.isEmpty()) {
-            waiting = new ArrayList<>(2);
+            waiting = LinkedHashMap.newLinkedHashMap(1);
         }
-        waiting.removeIf(
-                entry -> entry.waiter().isDone() || entry.waiter().owner().equals(waiter.owner()));
-        waiting.add(new Entry(waiter, item));
+        waiting.put(waiter.owner(), new Entry(waiter, item));
+        if (waiting.size() > purgeSize) {
+            removeCompleted();
+        }
+    }
+
+    private void removeCompleted() {
+        waiting.values().removeIf(entry -> entry.waiter().isDone());
+        purgeSize = 2 * waiting.size();
     }
 
     boolean isEmpty() {
@@ -25,9 +36,11 @@ final class DelayedFetches {
 
     /// Returns true if any delayed fetch uses `read_committed`.
     boolean anyReadCommitted() {
-        for (var entry : waiting) {
-            if (entry.item().isReadCommitted()) {
-                return true;
+        if (!waiting.isEmpty()) {
+            for (var entry : waiting.values()) {
+                if (entry.item().isReadCommitted()) {
+                    return true;
+                }
             }
         }
         return false;
@@ -37,27 +50,27 @@ final class DelayedFetches {
     /// read only up to `stableOffset`.
     void notifyReadable(int bytes, long stableOffset) {
         if (!waiting.isEmpty()) {
-            waiting.removeIf(entry -> entry.waiter().isDone());
-            waiting.forEach(entry -> {
+            removeCompleted();
+            for (var entry : waiting.values()) {
                 int more = entry.item().onBytesCommitted(bytes, stableOffset);
                 if (more > 0) {
                     entry.waiter().onReadable(entry.item(), more);
                 }
-            });
+            }
         }
     }
 
     /// Makes all delayed fetches read again immediately, regardless of their minimum bytes.
     void wakeAll() {
-        var woken = waiting;
-        waiting = List.of();
+        var woken = waiting.values();
+        waiting = Map.of();
         woken.forEach(entry -> entry.waiter().onReadable(entry.item(), Integer.MAX_VALUE));
     }
 
     void purgeCompleted() {
         if (!waiting.isEmpty()) {
-            waiting.removeIf(entry -> entry.waiter().isDone());
-            waiting = waiting.isEmpty() ? List.of() : waiting;
+            removeCompleted();
+            waiting = waiting.isEmpty() ? Map.of() : waiting;
         }
     }
 }

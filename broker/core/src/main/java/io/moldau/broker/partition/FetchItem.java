@@ -1,6 +1,7 @@
 package io.moldau.broker.partition;
 
 import io.moldau.log.PartitionLog;
+import io.moldau.log.batch.BatchLayout;
 import io.moldau.log.segment.AbortedTransaction;
 import io.moldau.log.segment.FileSlice;
 import io.moldau.metadata.ClusterImage;
@@ -9,6 +10,7 @@ import io.moldau.metadata.PartitionImage;
 import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import org.apache.kafka.common.errors.OffsetOutOfRangeException;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
@@ -29,7 +31,8 @@ public final class FetchItem {
     private final int bytesMax;
     private final int lastFetchedEpoch;
     private volatile boolean changed;
-    private boolean keepsFile = true;
+    private @Nullable SliceCopier copier;
+    private long firstBatchBytes = -1;
     private boolean postponed;
     private boolean firstBatchTooLarge;
     private boolean anyReplica;
@@ -283,15 +286,30 @@ public final class FetchItem {
         lastStableOffset = -1;
     }
 
-    /// Makes this item copy small slices instead of holding their files open. Must be called before
-    /// the item is submitted to a shard.
-    void copySmallSlices() {
-        keepsFile = false;
+    /// Makes the next read copy a small slice instead of holding its file open, unless null.
+    void setCopier(@Nullable SliceCopier sliceCopier) {
+        copier = sliceCopier;
     }
 
-    private FileSlice copyIfSmall(FileSlice read) {
-        boolean copies = !keepsFile && read != null && read.length() <= CopiedSlice.BYTES_MAX;
-        return copies ? CopiedSlice.of(read) : read;
+    private @Nullable FileSlice copyIfSmall(@Nullable FileSlice read) {
+        var kept = copier == null || read == null ? read : copier.copyIfSmall(read);
+        // With several directories, the thread that builds the response must not read this one.
+        boolean readsHeader = kept != null && partition.shard().fileReader() != null;
+        firstBatchBytes = readsHeader ? ShortenedSlice.firstBatchBytes(kept) : -1;
+        return kept;
+    }
+
+    /// Returns the executor that must read the records for the response; null if any thread may.
+    public @Nullable Executor fileReader() {
+        return slice == null || slice instanceof CopiedSlice
+                ? null
+                : partition.shard().fileReader();
+    }
+
+    private boolean hasWholeBatch(FileSlice records, int bytes) {
+        return bytes >= BatchLayout.HEADER_BYTES
+                && (firstBatchBytes < 0 ? ShortenedSlice.firstBatchBytes(records) : firstBatchBytes)
+                        <= bytes;
     }
 
     /// Checks for divergence (KIP-595). If the consumer's last fetched epoch ends before its fetch
@@ -430,7 +448,7 @@ public final class FetchItem {
             return null;
         }
         int limitBytes = isFirst ? Integer.MAX_VALUE : Math.min(bytesLeft, bytesMax);
-        if (records.length() > limitBytes && !ShortenedSlice.hasWholeBatch(records, limitBytes)) {
+        if (records.length() > limitBytes && !hasWholeBatch(records, limitBytes)) {
             records.release();
             firstBatchTooLarge = limitBytes > 0;
             aborted = List.of();

@@ -1,5 +1,7 @@
 package io.moldau.broker.partition;
 
+import io.moldau.broker.shard.ResponseMemory;
+import io.moldau.broker.shard.Shard;
 import io.moldau.broker.shard.WorkTime;
 import io.moldau.env.Tasks;
 import java.util.ArrayList;
@@ -37,29 +39,23 @@ public final class FetchJob implements FetchWaiter {
     /// The most downloads that wake one fetch. A future keeps its callbacks while the store hangs.
     private static final int AWAITED_LOADS_MAX = 8;
 
-    private enum Phase {
-        READING,
-        PARKED,
-        READING_AGAIN,
-        DONE
-    }
+    /// Expected costs on a shard: of a response to a fetch that was woken, and of one partition.
+    private static final long WAKE_NANOS = 25_000;
 
-    /// Schedules a task and returns an action that cancels it.
-    @FunctionalInterface
-    public interface Scheduler {
-        Runnable schedule(long delayMs, Runnable task);
-    }
+    private static final long READ_NANOS = 2_000;
+    private static final long READ_RECORDS_NANOS = 10_000;
 
     private final List<FetchItem> items;
     private final int minBytes;
     private final long maxWaitMs;
     private final Object owner;
-    private final Scheduler scheduler;
+    private final DelayedRequest delay;
     private final CompletableFuture<List<FetchItem>> result = new CompletableFuture<>();
-    private final AtomicReference<Phase> phase = new AtomicReference<>(Phase.READING);
+
     private final AtomicInteger pendingReads = new AtomicInteger();
     private final AtomicLong accumulatedBytes = new AtomicLong();
-    private volatile Runnable cancelTimer = () -> {};
+    private volatile boolean isFull;
+    private ResponseMemory memory = ResponseMemory.UNLIMITED;
     private @Nullable WorkTime workTime;
     private int responseBytesMax = Integer.MAX_VALUE;
     private final AtomicLong prefetchBudget = new AtomicLong();
@@ -72,21 +68,24 @@ public final class FetchJob implements FetchWaiter {
             int minBytes,
             long maxWaitMs,
             Object owner,
-            Scheduler scheduler) {
+            DelayedRequest.Scheduler scheduler) {
         this.items = items;
         this.minBytes = minBytes;
         this.maxWaitMs = maxWaitMs;
         this.owner = owner;
-        this.scheduler = scheduler;
-        if (items.size() > FILES_MAX) {
-            items.forEach(FetchItem::copySmallSlices);
-        }
+        this.delay = new DelayedRequest(scheduler, this::readAgain);
     }
 
     /// Adds the time that the shard threads spend on this job to `requestWorkTime`, if it is not
     /// null.
     public FetchJob withWorkTime(@Nullable WorkTime requestWorkTime) {
         workTime = requestWorkTime;
+        return this;
+    }
+
+    /// Counts the records that the job copies. It returns fewer when `clientMemory` has no room.
+    public FetchJob withMemory(ResponseMemory clientMemory) {
+        memory = clientMemory;
         return this;
     }
 
@@ -104,9 +103,9 @@ public final class FetchJob implements FetchWaiter {
         return result;
     }
 
-    /// Completes a parked fetch whose client has disconnected.
+    /// Ends the wait of a fetch whose client has disconnected.
     public void cancel() {
-        wake();
+        delay.expire();
     }
 
     private void read(List<FetchItem> toRead, boolean mayWait) {
@@ -119,27 +118,54 @@ public final class FetchJob implements FetchWaiter {
         }
         pendingReads.set(byShard.all().size() + 1);
         for (var group : byShard.all()) {
-            group.shard().execute(() -> readOnShard(group.items(), mayWait));
+            var shard = group.shard();
+            boolean copies = items.size() > FILES_MAX || shard.fileReader() != null;
+            var copier = copies ? new SliceCopier(memory, responseBytesMax) : null;
+            Runnable task = () -> readOnShard(shard, group.items(), copier, mayWait);
+            if (delay.hasWaited()) {
+                shard.executeOrYield(WAKE_NANOS, task); // One append can wake thousands.
+            } else {
+                shard.execute(task);
+            }
         }
         onRead();
     }
 
-    private void readOnShard(List<FetchItem> group, boolean mayWait) {
+    private void readOnShard(
+            Shard shard, List<FetchItem> group, @Nullable SliceCopier copier, boolean mayWait) {
         long startNanos = WorkTime.begin(workTime);
-        int reads = items.size() > FILES_MAX ? 1 : PREFETCHED_FETCHES;
-        for (var item : group) {
-            int uncachedBytes = item.partition().uncachedBytes(item);
-            boolean exceedsBudget =
-                    uncachedBytes > 0 && prefetchBudget.getAndAdd(-uncachedBytes) <= 0;
-            item.setPostponed(exceedsBudget);
-            if (uncachedBytes > 0 && !exceedsBudget && prefetch(item, reads, mayWait)) {
-                pendingReads.incrementAndGet();
-            } else {
-                readItem(item, mayWait);
-            }
+        boolean hasTime = true;
+        int count = 0;
+        for (; count < group.size() && (hasTime || count < FILES_MAX); count++) {
+            var item = group.get(count);
+            item.setCopier(copier);
+            boolean isRead = readOrPrefetch(item, copier != null && copier.isFull(), mayWait);
+            hasTime = shard.spend(isRead && item.sizeBytes() > 0 ? READ_RECORDS_NANOS : READ_NANOS);
         }
-        onRead();
+        if (copier != null && copier.isFull()) {
+            isFull = true;
+        }
+        if (count < group.size()) {
+            var rest = group.subList(count, group.size());
+            shard.executeInTurn(() -> readOnShard(shard, rest, copier, mayWait));
+        } else {
+            onRead();
+        }
         WorkTime.end(workTime, startNanos);
+    }
+
+    /// Returns false if the item is read later, when its records are in the page cache.
+    private boolean readOrPrefetch(FetchItem item, boolean omitsRecords, boolean mayWait) {
+        int uncachedBytes = omitsRecords ? 0 : item.partition().uncachedBytes(item);
+        boolean exceedsBudget = uncachedBytes > 0 && prefetchBudget.getAndAdd(-uncachedBytes) <= 0;
+        item.setPostponed(omitsRecords || exceedsBudget);
+        int reads = items.size() > FILES_MAX ? 1 : PREFETCHED_FETCHES;
+        if (uncachedBytes > 0 && !exceedsBudget && prefetch(item, reads, mayWait)) {
+            pendingReads.incrementAndGet();
+            return false;
+        }
+        readItem(item, mayWait);
+        return true;
     }
 
     private boolean prefetch(FetchItem item, int reads, boolean mayWait) {
@@ -177,16 +203,14 @@ public final class FetchJob implements FetchWaiter {
             read(items.stream().filter(FetchItem::isPostponed).toList(), false);
             return;
         }
-        if (phase.get() == Phase.READING_AGAIN || (canComplete() && !needsRemoteRecords())) {
+        if (delay.hasWaited() || isFull || (canComplete() && !needsRemoteRecords())) {
             complete();
             return;
         }
         var loads = remoteLoads();
-        cancelTimer =
-                scheduler.schedule(
-                        maxWaitMs > 0 && minBytes > 0 ? maxWaitMs : REMOTE_WAIT_MS, this::wake);
-        phase.set(Phase.PARKED);
-        if (minBytes > 0 && accumulatedBytes.get() >= minBytes) {
+        if (!delay.park(maxWaitMs > 0 && minBytes > 0 ? maxWaitMs : REMOTE_WAIT_MS)) {
+            readAgain();
+        } else if (minBytes > 0 && accumulatedBytes.get() >= minBytes) {
             wake();
         }
         wakeAfter(loads);
@@ -265,20 +289,23 @@ public final class FetchJob implements FetchWaiter {
     }
 
     private void wake() {
-        if (phase.compareAndSet(Phase.PARKED, Phase.READING_AGAIN)) {
-            cancelTimer.run();
-            var changed = new ArrayList<FetchItem>();
-            for (var item : items) {
-                if (item.takeChanged()) {
-                    changed.add(item);
-                }
-            }
-            read(changed, false);
+        if (delay.claim()) {
+            readAgain();
         }
     }
 
+    private void readAgain() {
+        var changed = new ArrayList<FetchItem>();
+        for (var item : items) {
+            if (item.takeChanged()) {
+                changed.add(item);
+            }
+        }
+        read(changed, false);
+    }
+
     private void complete() {
-        phase.set(Phase.DONE);
+        delay.finish();
         items.forEach(FetchItem::recordMetrics);
         if (!result.complete(items)) {
             items.forEach(FetchItem::releaseSlice);
@@ -287,7 +314,7 @@ public final class FetchJob implements FetchWaiter {
 
     @Override
     public boolean isDone() {
-        return phase.get() == Phase.DONE;
+        return delay.isDone();
     }
 
     @Override

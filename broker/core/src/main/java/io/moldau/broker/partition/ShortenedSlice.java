@@ -8,18 +8,15 @@ import java.nio.channels.FileChannel;
 
 /// A prefix of a slice that does not fit into a response.
 record ShortenedSlice(FileSlice whole, int length) implements FileSlice {
-    /// Returns true if the first batch of `records` fits into `length` bytes. Returns false if its
-    /// header cannot be read; the next read of the partition reports that error.
-    static boolean hasWholeBatch(FileSlice records, int length) {
-        if (length < BatchLayout.HEADER_BYTES) {
-            return false;
-        }
+    /// Returns the size of the first batch of `records`, or [Long#MAX_VALUE] if its header cannot
+    /// be read; the next read of the partition reports that error.
+    static long firstBatchBytes(FileSlice records) {
         var prefix = ByteBuffer.allocate(BatchLayout.PREFIX_BYTES);
         try {
             records.readFully(prefix);
-            return BatchLayout.sizeBytes(prefix, 0) <= length;
+            return BatchLayout.sizeBytes(prefix, 0);
         } catch (UncheckedIOException _) {
-            return false;
+            return Long.MAX_VALUE;
         }
     }
 

@@ -17,7 +17,7 @@ public final class ClientQuotaUsage {
     private static final long FIRST_PRODUCE_DELAY_MS_MAX = 10_000;
 
     private final ClientQuotas quotas;
-    private final WorkTime time = new WorkTime();
+    private final WorkTime time;
     private EffectiveQuotas effectiveQuotas = EffectiveQuotas.NONE;
     private FetchQuota fetchQuota = FetchQuota.UNLIMITED;
     private MutationQuota mutationQuota = MutationQuota.UNLIMITED;
@@ -28,7 +28,13 @@ public final class ClientQuotaUsage {
     private boolean produceChecked;
 
     public ClientQuotaUsage(ClientQuotas quotas) {
+        this(quotas, new WorkTime());
+    }
+
+    /// @param time may also count the time of requests that have no quota
+    public ClientQuotaUsage(ClientQuotas quotas, WorkTime time) {
         this.quotas = quotas;
+        this.time = time;
     }
 
     /// Returns the counter for thread time; null if the client has no `request_percentage`.
@@ -84,6 +90,9 @@ public final class ClientQuotaUsage {
         if (current.consumerByteRate() != effectiveQuotas.consumerByteRate()) {
             fetchQuota =
                     new FetchQuota(current.consumerByteRate(), quotas.clock(), quotas.windowMs());
+        }
+        if (effectiveQuotas.requestPercentage() == null && current.requestPercentage() != null) {
+            var _ = time.takeNanos(); // It precedes the quota.
         }
         timeChecked &= current.requestPercentage() == effectiveQuotas.requestPercentage();
         produceChecked &= current.producerByteRate() == effectiveQuotas.producerByteRate();

@@ -57,6 +57,7 @@ public final class Shard implements Executor, Turns, AutoCloseable {
     private volatile boolean closing;
     private volatile boolean blocked;
     private long spentNanos;
+    private @Nullable Executor fileReader;
 
     /// Null for a shard that its creator drives.
     private @Nullable ShardLoop loop;
@@ -205,6 +206,17 @@ public final class Shard implements Executor, Turns, AutoCloseable {
         } catch (RejectedExecutionException _) {
             return false;
         }
+    }
+
+    /// Returns the executor that must read this shard's files for a response, or null if any event
+    /// loop may, because the node has only one directory.
+    public @Nullable Executor fileReader() {
+        return fileReader;
+    }
+
+    /// Marks a shard that belongs to one of several directories, before its thread starts.
+    void dedicateToDirectory() {
+        fileReader = this::executeInTurn;
     }
 
     /// Returns true if called on this shard's thread.

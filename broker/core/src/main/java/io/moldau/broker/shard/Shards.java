@@ -60,6 +60,7 @@ public final class Shards implements AutoCloseable {
         int countEach = Math.ceilDiv(count, directories);
         for (int i = 0; directories > 1 && i < directories; i++) {
             directoryShards.add(create(count + i * countEach, countEach, name, clock, workers));
+            directoryShards.getLast().forEach(Shard::dedicateToDirectory);
             startLoops(directoryShards.getLast());
         }
         return new Shards(socketShards, directoryShards, startLoops(socketShards), workers);

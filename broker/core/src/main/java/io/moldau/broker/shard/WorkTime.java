@@ -7,6 +7,7 @@ import org.jspecify.annotations.Nullable;
 /// needed, which avoids reading the clock.
 public final class WorkTime {
     private final AtomicLong nanos = new AtomicLong();
+    private long takenNanos;
 
     /// Returns a start time, which the same thread passes to [#end] when the work is done.
     public static long begin(@Nullable WorkTime time) {
@@ -15,12 +16,22 @@ public final class WorkTime {
 
     public static void end(@Nullable WorkTime time, long startNanos) {
         if (time != null) {
-            time.nanos.addAndGet(System.nanoTime() - startNanos);
+            time.add(System.nanoTime() - startNanos);
         }
     }
 
-    /// Returns the time accumulated since the last call.
+    public void add(long workNanos) {
+        nanos.addAndGet(workNanos);
+    }
+
+    public long totalNanos() {
+        return nanos.get();
+    }
+
+    /// Returns the time accumulated since the last call. Calls must not overlap.
     public long takeNanos() {
-        return nanos.getAndSet(0);
+        long before = takenNanos;
+        takenNanos = nanos.get();
+        return takenNanos - before;
     }
 }

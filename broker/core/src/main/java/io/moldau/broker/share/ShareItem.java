@@ -7,6 +7,7 @@ import io.moldau.broker.share.core.ShareError;
 import io.moldau.log.segment.FileSlice;
 import io.moldau.metadata.PartitionId;
 import java.util.List;
+import java.util.concurrent.Executor;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
@@ -75,6 +76,11 @@ public final class ShareItem {
         var taken = slice;
         slice = null;
         return taken;
+    }
+
+    /// Returns the executor that must read the records for the response; null if any thread may.
+    public @Nullable Executor fileReader() {
+        return partition == null ? null : partition.shard().fileReader();
     }
 
     @Nullable Partition partition() {

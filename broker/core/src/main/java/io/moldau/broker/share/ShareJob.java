@@ -1,6 +1,6 @@
 package io.moldau.broker.share;
 
-import io.moldau.broker.partition.FetchJob;
+import io.moldau.broker.partition.DelayedRequest;
 import io.moldau.broker.partition.Partition;
 import io.moldau.broker.shard.WorkTime;
 import io.moldau.broker.share.core.ShareError;
@@ -10,7 +10,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.apache.kafka.common.protocol.Errors;
@@ -30,50 +29,42 @@ public final class ShareJob {
     /// The longest wait of a fetch with a failed partition. Clients repeat it without a back-off.
     private static final long ERROR_WAIT_MS = 100;
 
-    private enum Phase {
-        RUNNING,
-        /// A partition had new records during the pass, which must therefore be repeated.
-        RUNNING_STALE,
-        PARKED,
-        DONE
-    }
+    private static final int PARTITIONS_PER_TURN = 64;
 
     private record ShardItems(ShareShard shard, List<ShareItem> items) {}
 
     private final ShareSession session;
     private final List<ShareItem> items;
     private final ShareFetchLimits limits;
-    private final FetchJob.Scheduler scheduler;
+    private final DelayedRequest delay;
     private final @Nullable WorkTime workTime;
     private final List<ShardItems> shards = new ArrayList<>(2);
     private final CompletableFuture<Void> result = new CompletableFuture<>();
-    private final AtomicReference<Phase> phase = new AtomicReference<>(Phase.RUNNING);
 
     /// The saves in flight, plus one until the last pass has ended.
     private final AtomicInteger pending = new AtomicInteger(1);
 
-    private volatile boolean isExpired;
+    private final boolean mayWait;
 
     // Accessed only by the thread that runs the current pass.
     private long acquiredRecords;
     private long acquiredBytes;
     private boolean isMeasuring;
     private long measuredBytes;
-    private @Nullable Runnable cancelTimer;
 
     ShareJob(
             ShareSession session,
             List<ShareItem> items,
             ShareFetchLimits limits,
-            FetchJob.Scheduler scheduler,
+            DelayedRequest.Scheduler scheduler,
             @Nullable WorkTime workTime) {
         this.session = session;
         this.items = items;
         this.limits = limits;
-        this.scheduler = scheduler;
+        this.delay = new DelayedRequest(scheduler, this::endPass);
         this.workTime = workTime;
-        this.isExpired = limits.maxWaitMs() <= 0 || !limits.allowsRecords();
-        this.isMeasuring = limits.minBytes() > 1 && !isExpired;
+        this.mayWait = limits.maxWaitMs() > 0 && limits.allowsRecords();
+        this.isMeasuring = limits.minBytes() > 1 && mayWait;
     }
 
     String memberId() {
@@ -81,7 +72,11 @@ public final class ShareJob {
     }
 
     boolean isDone() {
-        return phase.get() == Phase.DONE;
+        return delay.isDone();
+    }
+
+    private boolean isExpired() {
+        return !mayWait || delay.isExpired();
     }
 
     /// Completes when the items hold their results. Never fails.
@@ -113,15 +108,12 @@ public final class ShareJob {
 
     /// Ends the wait, because the maximum wait time has elapsed or the client has disconnected.
     public void expire() {
-        isExpired = true;
-        if (claim()) {
-            endPass();
-        }
+        delay.expire();
     }
 
     /// Offers a parked job the records of one partition. Must run on that partition's shard thread.
     void wake(ShareItem item, SharePartitionDriver driver) {
-        if (claim()) {
+        if (delay.claim()) {
             if (isMeasuring) {
                 startPass();
             } else {
@@ -129,17 +121,6 @@ public final class ShareJob {
                 endPass();
             }
         }
-    }
-
-    /// Returns true if the caller now runs the job. A running job repeats its pass instead.
-    private boolean claim() {
-        return phase.getAndUpdate(current ->
-                switch (current) {
-                    case PARKED -> Phase.RUNNING;
-                    case RUNNING, RUNNING_STALE -> Phase.RUNNING_STALE;
-                    case DONE -> Phase.DONE;
-                })
-                == Phase.PARKED;
     }
 
     private void startPass() {
@@ -153,7 +134,7 @@ public final class ShareJob {
             var next = shards.get(i);
             if (wantsRecords() || next.items().stream().anyMatch(ShareItem::hasAcknowledgements)) {
                 int following = i + 1;
-                if (next.shard().offer(() -> visitOnShard(next, following))) {
+                if (next.shard().offer(() -> visitOnShard(next.shard(), next.items(), following))) {
                     return;
                 }
                 next.items()
@@ -163,15 +144,24 @@ public final class ShareJob {
         endPass();
     }
 
-    private void visitOnShard(ShardItems visited, int following) {
+    private void visitOnShard(ShareShard shard, List<ShareItem> group, int following) {
         long startNanos = WorkTime.begin(workTime);
-        for (var item : visited.items()) {
+        int count = Math.min(group.size(), PARTITIONS_PER_TURN);
+        for (int i = 0; i < count; i++) {
+            var item = group.get(i);
             if (item.hasAcknowledgements() || (item.mayAcquire() && wantsRecords())) {
-                runSafely(item, () -> visit(item, visited.shard()));
+                runSafely(item, () -> visit(item, shard));
             }
         }
         WorkTime.end(workTime, startNanos);
-        visit(following);
+        if (count == group.size()) {
+            visit(following);
+        } else {
+            var rest = group.subList(count, group.size());
+            Objects.requireNonNull(rest.getFirst().partition())
+                    .shard()
+                    .executeInTurn(() -> visitOnShard(shard, rest, following));
+        }
     }
 
     private static void runSafely(ShareItem item, Runnable task) {
@@ -199,7 +189,7 @@ public final class ShareJob {
             } else {
                 acquire(item, driver);
             }
-            if (acquiredRecords == 0 && !isExpired) {
+            if (acquiredRecords == 0 && !isExpired()) {
                 driver.addWaiter(this, item);
             }
         }
@@ -263,14 +253,14 @@ public final class ShareJob {
     }
 
     private void endPass() {
-        if (isMeasuring && (isExpired || measuredBytes >= limits.minBytes())) {
+        if (isMeasuring && (isExpired() || measuredBytes >= limits.minBytes())) {
             isMeasuring = false;
             startPass();
         } else if (acquiredRecords > 0
-                || isExpired
+                || isExpired()
                 || items.isEmpty()
                 || !session.isOpen()
-                || (cancelTimer != null && hasError(Errors.NOT_LEADER_OR_FOLLOWER))) {
+                || (delay.hasWaited() && hasError(Errors.NOT_LEADER_OR_FOLLOWER))) {
             finish();
         } else {
             park();
@@ -289,25 +279,14 @@ public final class ShareJob {
     }
 
     private void park() {
-        if (cancelTimer == null) {
-            cancelTimer =
-                    scheduler.schedule(
-                            hasError(null)
-                                    ? Math.min(ERROR_WAIT_MS, limits.maxWaitMs())
-                                    : limits.maxWaitMs(),
-                            this::expire);
-        }
-        if (!phase.compareAndSet(Phase.RUNNING, Phase.PARKED)) {
-            phase.set(Phase.RUNNING);
+        long waitMs = limits.maxWaitMs();
+        if (!delay.park(hasError(null) ? Math.min(ERROR_WAIT_MS, waitMs) : waitMs)) {
             startPass();
         }
     }
 
     private void finish() {
-        phase.set(Phase.DONE);
-        if (cancelTimer != null) {
-            cancelTimer.run();
-        }
+        delay.finish();
         onPartCompleted();
     }
 

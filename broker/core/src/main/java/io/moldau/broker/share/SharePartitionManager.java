@@ -1,6 +1,6 @@
 package io.moldau.broker.share;
 
-import io.moldau.broker.partition.FetchJob;
+import io.moldau.broker.partition.DelayedRequest;
 import io.moldau.broker.partition.Partition;
 import io.moldau.broker.partition.PartitionLookup;
 import io.moldau.broker.partition.ReplicaManager;
@@ -89,7 +89,7 @@ public final class SharePartitionManager implements AutoCloseable {
             ShareSession session,
             List<ShareItem> items,
             ShareFetchLimits limits,
-            FetchJob.Scheduler scheduler,
+            DelayedRequest.Scheduler scheduler,
             @Nullable WorkTime workTime) {
         var job = new ShareJob(session, items, limits, scheduler, workTime);
         if (lacksState(session.groupId(), items)) {

@@ -3,6 +3,7 @@ package io.moldau.broker.net;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.broker.api.RequestRouter;
+import io.moldau.broker.net.RequestMemory.Reservation;
 import io.moldau.broker.security.ListenerSecurity;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.embedded.EmbeddedChannel;
@@ -13,9 +14,10 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 final class ConnectionHandlerTest {
-    private static final long BUDGET_BYTES = 1_000;
+    private static final long BUDGET_BYTES = 100_000;
 
-    private final MemoryBudget budget = new MemoryBudget(BUDGET_BYTES);
+    private final SharedResources resources = Resources.withRequestBytesMax(BUDGET_BYTES);
+    private final RequestMemory budget = resources.requests();
     private final EmbeddedChannel channel = new EmbeddedChannel();
     private final ConnectionHandler handler =
             new ConnectionHandler(
@@ -23,9 +25,11 @@ final class ConnectionHandlerTest {
                     channel,
                     new RequestDecoder(
                             new RequestRouter(
-                                    List.of(StubRequestHandler.immediate(ApiKeys.METADATA))),
+                                    List.of(
+                                            StubRequestHandler.immediate(ApiKeys.METADATA),
+                                            StubRequestHandler.immediate(ApiKeys.PRODUCE))),
                             RequestLimits.DEFAULTS),
-                    budget,
+                    resources,
                     NetConfigs.of(List.of()));
 
     @AfterEach
@@ -71,14 +75,14 @@ final class ConnectionHandlerTest {
     @Test
     void keepsAConnectionOpenWhileItWaitsForMemory() {
         // given
-        budget.tryReserve(BUDGET_BYTES);
+        var holder = holdAllMemory();
         connect();
-        channel.writeInbound(Unpooled.wrappedBuffer(Frames.metadata(1)));
+        channel.writeInbound(Unpooled.wrappedBuffer(Frames.produce(1, 1, new byte[50_000])));
 
         // when
         handler.closeIfStalled(0);
         boolean readWhileWaiting = channel.config().isAutoRead();
-        budget.release(BUDGET_BYTES);
+        holder.cancel();
         channel.runPendingTasks();
 
         // then
@@ -86,5 +90,21 @@ final class ConnectionHandlerTest {
         assertThat(channel.isActive()).isTrue();
         assertThat(channel.config().isAutoRead()).isTrue();
         assertThat(channel.outboundMessages()).isNotEmpty();
+    }
+
+    @Test
+    void answersASmallRequestWhileOthersHoldAllMemory() {
+        holdAllMemory();
+        connect();
+
+        channel.writeInbound(Unpooled.wrappedBuffer(Frames.metadata(1)));
+
+        assertThat(channel.outboundMessages()).isNotEmpty();
+    }
+
+    private RequestMemory.Reservation holdAllMemory() {
+        var holder = budget.new Reservation(() -> {});
+        holder.growTo(2 * (int) BUDGET_BYTES, RequestMemory.Priority.PROMPT);
+        return holder;
     }
 }

@@ -55,11 +55,11 @@ final class ConnectionThrottleTest {
                                                             ApiKeys.METADATA,
                                                             (context, _) -> work(context)))),
                                     RequestLimits.DEFAULTS),
-                            new MemoryBudget(100_000),
+                            Resources.withRequestBytesMax(100_000),
                             withIdleMsMax(NetConfigs.of(List.of()), 2_000))
                     .withQuotas(quotas());
 
-    /// The thread time that has not yet been charged to the client's quota.
+    /// The thread time that the client's quota counts.
     private WorkTime time = new WorkTime();
 
     private CompletableFuture<ApiMessage> work(RequestContext context) {
@@ -135,7 +135,7 @@ final class ConnectionThrottleTest {
 
         advanceSeconds(11);
 
-        assertThat(time.takeNanos()).isGreaterThanOrEqualTo(WORK_NANOS);
+        assertThat(time.totalNanos()).isGreaterThanOrEqualTo(WORK_NANOS);
     }
 
     @Test

@@ -40,7 +40,7 @@ final class FrameFuzzTest {
     private final Random random = new Random(SEED);
     private final RandomMessages requests = new RandomMessages(random);
     private final PooledByteBufAllocator allocator = Frames.pool();
-    private final MemoryBudget budget = new MemoryBudget(4 * 1024 * 1024);
+    private final SharedResources resources = Resources.withRequestBytesMax(4 * 1024 * 1024);
     private final Deque<Runnable> shard = new ArrayDeque<>();
     private final RequestDecoder decoder = new RequestDecoder(router(), RequestLimits.DEFAULTS);
     private final NetConfig config =
@@ -106,7 +106,7 @@ final class FrameFuzzTest {
         channel.config().setAllocator(allocator);
         var handler =
                 new ConnectionHandler(
-                        ListenerSecurity.none("FUZZ"), channel, decoder, budget, config);
+                        ListenerSecurity.none("FUZZ"), channel, decoder, resources, config);
         channel.pipeline().addLast(handler);
         handler.channelActive(channel.pipeline().firstContext());
         return channel;
@@ -197,7 +197,7 @@ final class FrameFuzzTest {
         } while (!shard.isEmpty());
         drain(channel);
         String run = "seed %s, before input %s".formatted(SEED, inputs);
-        assertThat(budget.usedBytes()).as(run).isZero();
+        assertThat(resources.requests().usedBytes()).as(run).isZero();
         assertThat(allocator.pinnedDirectMemory()).as(run).isZero();
         assertThat(allocator.metric().usedDirectMemory()).as(run).isLessThan(POOL_BYTES_MAX);
     }

@@ -2,6 +2,7 @@ package io.moldau.broker.net;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.moldau.env.MemoryAccount;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.PooledByteBufAllocator;
@@ -97,7 +98,7 @@ final class FrameReaderPropertyTest {
     /// passes it to the reader.
     private static final class FakeSocket implements FrameReader.Receiver {
         private final EmbeddedChannel channel = new EmbeddedChannel();
-        private final MemoryBudget budget = new MemoryBudget(BUDGET_BYTES);
+        private final RequestMemory budget = new RequestMemory(new MemoryAccount(BUDGET_BYTES));
         private final ReadGate gate;
         private final FrameReader reader;
         private final DefaultMaxMessagesRecvByteBufAllocator.MaxMessageHandle handle;
@@ -147,9 +148,7 @@ final class FrameReaderPropertyTest {
         @Override
         public void onFrame(ByteBuf frame) {
             received.add(ByteBufUtil.getBytes(frame));
-            int bytes = frame.capacity();
-            frame.release();
-            budget.release(bytes);
+            reader.release(frame);
             if (random.nextInt(3) == 0) {
                 gate.close(ReadGate.REQUEST_BACKLOG);
             }

@@ -2,6 +2,7 @@ package io.moldau.broker.net;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.moldau.env.MemoryAccount;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.PooledByteBufAllocator;
 import io.netty.buffer.Unpooled;
@@ -18,7 +19,7 @@ final class FrameReaderTest implements FrameReader.Receiver {
     private static final PooledByteBufAllocator POOL = Frames.pool();
 
     private final EmbeddedChannel channel = new EmbeddedChannel();
-    private final MemoryBudget budget = new MemoryBudget(16 * MIB);
+    private final RequestMemory budget = new RequestMemory(new MemoryAccount(16 * MIB));
     private final FrameReader reader =
             new FrameReader(this, new ReadGate(channel.config()), budget, 8 * MIB);
     private final ChannelHandlerContext context = context();
@@ -33,8 +34,7 @@ final class FrameReaderTest implements FrameReader.Receiver {
     @Override
     public void onFrame(ByteBuf frame) {
         frames.add(frame.readableBytes());
-        budget.release(frame.capacity());
-        frame.release();
+        reader.release(frame);
     }
 
     @Override

@@ -13,7 +13,7 @@ public final class NetConfigs {
                 listeners,
                 1,
                 100 * 1024 * 1024,
-                NetConfig.defaultQueuedRequestBytes(),
+                128L * 1024 * 1024,
                 Integer.MAX_VALUE,
                 Integer.MAX_VALUE,
                 Map.of(),

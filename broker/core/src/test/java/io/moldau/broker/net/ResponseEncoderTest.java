@@ -8,7 +8,6 @@ import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.PooledByteBufAllocator;
 import io.netty.buffer.Unpooled;
 import java.nio.ByteBuffer;
-import java.util.List;
 import java.util.Random;
 import org.apache.kafka.common.message.ResponseHeaderData;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -47,8 +46,12 @@ final class ResponseEncoderTest {
 
     private static byte[] encoded(ApiKeys key, short version, ApiMessage response) {
         var context = new RequestContext(key, version, CORRELATION_ID, "", null);
-        List<Object> parts = ResponseEncoder.encode(POOL, context, version, response);
-        var whole = Unpooled.wrappedBuffer(parts.toArray(ByteBuf[]::new));
+        var parts = ResponseEncoder.encode(POOL, context, version, response).parts();
+        var whole =
+                Unpooled.wrappedBuffer(
+                        parts.stream()
+                                .map(part -> ((ResponsePart.Bytes) part).buffer())
+                                .toArray(ByteBuf[]::new));
         var bytes = ByteBufUtil.getBytes(whole);
         whole.release();
         assertThat(POOL.pinnedDirectMemory()).isZero();

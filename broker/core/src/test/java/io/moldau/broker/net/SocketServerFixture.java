@@ -7,17 +7,20 @@ import io.moldau.broker.api.Auditor;
 import io.moldau.broker.api.RequestHandler;
 import io.moldau.broker.api.RequestRouter;
 import io.moldau.broker.quota.ClientQuotas;
+import io.moldau.broker.shard.Shards;
+import io.moldau.env.Clock;
+import io.moldau.env.MemoryBudget;
+import io.moldau.env.MemoryUse;
 import io.netty.channel.IoEventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.epoll.Epoll;
-import io.netty.channel.epoll.EpollIoHandler;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.util.ResourceLeakDetector;
-import io.netty.util.concurrent.DefaultThreadFactory;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
+import javax.net.SocketFactory;
 
 /// An [SocketServer] on a free loopback port, and its clients. Closing it asserts that every buffer
 /// was released.
@@ -30,6 +33,8 @@ final class SocketServerFixture implements AutoCloseable {
     private final List<RawFrameClient> clients = new ArrayList<>();
 
     private final IoEventLoopGroup loops;
+    final MemoryBudget memory = MemoryBudget.of(96 << 20, 48 << 20, 512 << 20);
+    final Shards shards = Shards.start(1, "test-net", Clock.system());
 
     private SocketServerFixture(
             NetConfig config,
@@ -37,15 +42,16 @@ final class SocketServerFixture implements AutoCloseable {
             ClientQuotas quotas,
             RequestHandler<?, ?>... handlers) {
         loops =
-                new MultiThreadIoEventLoopGroup(
-                        config.networkThreads(),
-                        new DefaultThreadFactory("test-net", true),
-                        epoll ? EpollIoHandler.newFactory() : NioIoHandler.newFactory());
+                epoll
+                        ? shards.eventLoops()
+                        : new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
         try {
             server =
                     SocketServer.bind(
                             config,
                             loops,
+                            shards.of(0).workers(),
+                            memory,
                             new RequestRouter(List.of(handlers)),
                             quotas,
                             Auditor.NONE);
@@ -56,6 +62,7 @@ final class SocketServerFixture implements AutoCloseable {
     }
 
     private void shutDownLoops() {
+        shards.close();
         loops.shutdownGracefully(0, 3, TimeUnit.SECONDS).awaitUninterruptibly();
     }
 
@@ -83,12 +90,20 @@ final class SocketServerFixture implements AutoCloseable {
         return NetConfigs.of(List.of(new ListenerConfig("PLAINTEXT", "127.0.0.1", 0)));
     }
 
+    long responseBytes() {
+        return memory.account(MemoryUse.RESPONSES).usedBytes();
+    }
+
     int port() {
         return server.listeners().getFirst().port();
     }
 
     RawFrameClient client() {
-        var client = RawFrameClient.connect(port());
+        return client(SocketFactory.getDefault());
+    }
+
+    RawFrameClient client(SocketFactory sockets) {
+        var client = RawFrameClient.connectWith(sockets, port());
         clients.add(client);
         return client;
     }
@@ -99,6 +114,7 @@ final class SocketServerFixture implements AutoCloseable {
         await().untilAsserted(() -> {
             assertThat(server.connectionCount()).isZero();
             assertThat(server.queuedRequestBytes()).isZero();
+            assertThat(responseBytes()).isZero();
             assertThat(server.pinnedBytes()).isZero();
         });
         server.close();

@@ -132,7 +132,7 @@ final class SocketServerLimitsTest {
                             * FrameReader.INITIAL_BUFFER_BYTES_MAX;
 
             // when
-            for (int i = 0; i < 20; i++) {
+            for (int i = 0; i < 40; i++) {
                 broker.client().send(length);
             }
 

@@ -7,13 +7,16 @@ import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
 
 /// A file slice that counts how often it was released.
 final class TempPayload implements RecordPayload {
     private final FileChannel channel;
     private final long position;
     private final int sizeBytes;
+    @Nullable Executor reader;
     final AtomicInteger releases = new AtomicInteger();
 
     private TempPayload(FileChannel channel, long position, int sizeBytes) {
@@ -77,5 +80,10 @@ final class TempPayload implements RecordPayload {
     @Override
     public void release() {
         releases.incrementAndGet();
+    }
+
+    @Override
+    public @Nullable Executor reader() {
+        return reader;
     }
 }

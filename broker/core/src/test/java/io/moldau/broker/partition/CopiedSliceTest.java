@@ -3,6 +3,7 @@ package io.moldau.broker.partition;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.moldau.broker.shard.ResponseMemory;
 import io.moldau.log.segment.FileSlice;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -13,14 +14,14 @@ class CopiedSliceTest {
 
     @Test
     void releasesTheFileImmediately() {
-        CopiedSlice.of(source);
+        CopiedSlice.of(source, ResponseMemory.UNLIMITED);
 
         assertThat(source.references).isZero();
     }
 
     @Test
     void returnsTheSameBytesOnEveryRead() {
-        var copied = CopiedSlice.of(source);
+        var copied = CopiedSlice.of(source, ResponseMemory.UNLIMITED);
 
         assertThat(read(copied, 6)).isEqualTo("abcdef");
         assertThat(read(copied, 6)).isEqualTo("abcdef");
@@ -28,7 +29,7 @@ class CopiedSliceTest {
 
     @Test
     void returnsAPrefixWhenShortened() {
-        var shortened = new ShortenedSlice(CopiedSlice.of(source), 4);
+        var shortened = new ShortenedSlice(CopiedSlice.of(source, ResponseMemory.UNLIMITED), 4);
 
         assertThat(read(shortened, 4)).isEqualTo("abcd");
     }

@@ -7,6 +7,8 @@ import io.moldau.broker.net.ListenerConfig;
 import io.moldau.broker.net.NetConfig;
 import io.moldau.broker.net.RequestLimits;
 import io.moldau.broker.security.DynamicListenerSecurity;
+import io.moldau.env.MemoryBudget;
+import io.moldau.env.MemoryUse;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -15,7 +17,8 @@ final class NetConfigFactory {
     private NetConfigFactory() {}
 
     /// @param security the security state of each listener, in the order of the `listeners` setting
-    static NetConfig netConfig(BrokerConfig config, List<DynamicListenerSecurity> security) {
+    static NetConfig netConfig(
+            BrokerConfig config, List<DynamicListenerSecurity> security, MemoryBudget memory) {
         var listeners = new ArrayList<ListenerConfig>();
         for (var spec : config.listeners()) {
             var options = new ListenerOptions(config, spec);
@@ -33,7 +36,7 @@ final class NetConfigFactory {
                 listeners,
                 config.shardCount(),
                 config.getInt(NetworkSettings.SOCKET_REQUEST_MAX_BYTES),
-                queuedBytes > 0 ? queuedBytes : NetConfig.defaultQueuedRequestBytes(),
+                queuedBytes > 0 ? queuedBytes : memory.account(MemoryUse.REQUESTS).limitBytes(),
                 Math.min(
                         config.getInt(NetworkSettings.MAX_CONNECTIONS),
                         FileDescriptors.forConnections(FileDescriptors.limit())),

@@ -34,8 +34,11 @@ record NetworkSubsystem(
         var quotas = openQuotas(node);
         var server =
                 SocketServer.bind(
-                        NetConfigFactory.netConfig(node.config(), security.listeners()),
+                        NetConfigFactory.netConfig(
+                                node.config(), security.listeners(), node.memory()),
                         shards.eventLoops(),
+                        shards.all().getFirst().workers(),
+                        node.memory(),
                         router,
                         quotas,
                         auditor);

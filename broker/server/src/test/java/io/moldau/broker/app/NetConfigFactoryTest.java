@@ -3,6 +3,7 @@ package io.moldau.broker.app;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.env.Clock;
+import io.moldau.env.MemoryBudget;
 import io.moldau.metadata.ClusterImage;
 import java.nio.file.Path;
 import java.util.Map;
@@ -23,7 +24,9 @@ class NetConfigFactoryTest {
 
         try (var security =
                 ClientSecurity.open(config, ClusterImage::empty, false, Clock.system())) {
-            var net = NetConfigFactory.netConfig(config, security.listeners());
+            var net =
+                    NetConfigFactory.netConfig(
+                            config, security.listeners(), MemoryBudget.unlimited());
 
             assertThat(net.networkThreads()).isEqualTo(8);
             assertThat(net.listeners().getFirst().networkThreads()).isEqualTo(5);

@@ -12,7 +12,7 @@ import io.moldau.broker.api.records.FetchHandler;
 import io.moldau.broker.api.records.ListOffsetsHandler;
 import io.moldau.broker.fetch.FetchSessionCache;
 import io.moldau.broker.fetch.ReadReplicaSelector;
-import io.moldau.broker.partition.FetchJob;
+import io.moldau.broker.partition.DelayedRequest;
 import io.moldau.broker.partition.ReplicaManager;
 import io.moldau.chaos.sim.world.MutationHooks;
 import io.moldau.env.Clock;
@@ -42,7 +42,7 @@ public final class SimConsumerEndpoint {
     SimConsumerEndpoint(
             ReplicaManager replicaManager,
             Clock clock,
-            FetchJob.Scheduler scheduler,
+            DelayedRequest.Scheduler scheduler,
             MetadataStore metadata,
             MutationHooks hooks) {
         var production =
@@ -106,7 +106,7 @@ public final class SimConsumerEndpoint {
 
     /// A connection that never closes. A client ignores the response to a request that has timed
     /// out.
-    private record OpenConnection(FetchJob.Scheduler scheduler) implements SimConnection {
+    private record OpenConnection(DelayedRequest.Scheduler scheduler) implements SimConnection {
 
         @Override
         public Runnable schedule(long delayMs, Runnable task) {

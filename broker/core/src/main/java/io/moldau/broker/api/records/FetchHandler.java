@@ -62,6 +62,9 @@ public final class FetchHandler implements RequestHandler<FetchRequestData, Fetc
     private static final short FIRST_WITH_RACKS = 11;
     private static final short FIRST_WITH_IDS = 13;
 
+    /// A worker looks up the partitions of a larger fetch, and builds its response.
+    private static final int INLINE_PARTITIONS_MAX = 512;
+
     private final ReplicaManager replicaManager;
     private final FetchSessionCache sessions;
     private final NodeAddresses addresses;
@@ -100,15 +103,28 @@ public final class FetchHandler implements RequestHandler<FetchRequestData, Fetc
             case FetchPlan.Rejected(var error) ->
                     CompletableFuture.completedFuture(
                             new FetchResponseData().setErrorCode(error.code()));
-            case FetchPlan.Read plan -> {
-                var authorization = readable.prepare(context, () -> topicsOf(plan));
-                yield authorization.isDone()
-                        ? fetch(context, request, plan, authorization.join())
-                        : authorization.thenComposeAsync(
-                                allowed -> fetch(context, request, plan, allowed),
-                                context.connection().eventLoop());
-            }
+            case FetchPlan.Read plan when isLarge(plan) ->
+                    CompletableFuture.completedFuture(plan)
+                            .thenComposeAsync(
+                                    _ -> authorize(context, request, plan),
+                                    context.connection().workers());
+            case FetchPlan.Read plan -> authorize(context, request, plan);
         };
+    }
+
+    private static boolean isLarge(FetchPlan.Read plan) {
+        return plan.targets().size() > INLINE_PARTITIONS_MAX;
+    }
+
+    private CompletableFuture<FetchResponseData> authorize(
+            RequestContext context, FetchRequestData request, FetchPlan.Read plan) {
+        var connection = context.connection();
+        var authorization = readable.prepare(context, () -> topicsOf(plan));
+        return authorization.isDone()
+                ? fetch(context, request, plan, authorization.join())
+                : authorization.thenComposeAsync(
+                        allowed -> fetch(context, request, plan, allowed),
+                        isLarge(plan) ? connection.workers() : connection.eventLoop());
     }
 
     private CompletableFuture<FetchResponseData> fetch(
@@ -226,13 +242,17 @@ public final class FetchHandler implements RequestHandler<FetchRequestData, Fetc
                                 plan.delayedFetchOwner(connection),
                                 connection::schedule)
                         .withResponseBytesMax(bytesMax)
+                        .withMemory(connection.responseMemory())
                         .withWorkTime(connection.workTime());
         var deregister = connection.onEnd(job::cancel);
         return job.start()
                 .whenComplete((_, _) -> deregister.run())
                 .thenCompose(fetched -> outOfRangeVerifier.verify(fetched, connection))
-                .thenApply(fetched ->
-                        new ResponseBuilder(context, request, plan, bytesMax).build(fetched));
+                .thenApplyAsync(
+                        fetched ->
+                                new ResponseBuilder(context, request, plan, bytesMax)
+                                        .build(fetched),
+                        isLarge(plan) ? connection.workers() : Runnable::run);
     }
 
     private FetchItem itemOf(
@@ -335,13 +355,14 @@ public final class FetchHandler implements RequestHandler<FetchRequestData, Fetc
         }
 
         private BaseRecords recordsOf(FetchItem item) {
+            var reader = item.fileReader();
             var slice = item.takeSlice(bytesLeft, recordBytes == 0 && !overQuota);
             if (slice == null) {
                 return MemoryRecords.EMPTY;
             }
             recordBytes += slice.length();
             bytesLeft -= slice.length();
-            return RecordPayload.of(slice);
+            return RecordPayload.of(slice, reader);
         }
 
         private FetchableTopicResponse topicOf(FetchTarget target) {

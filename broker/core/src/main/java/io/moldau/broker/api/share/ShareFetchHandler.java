@@ -205,7 +205,10 @@ public record ShareFetchHandler(ShareRequests requests, int responseBytesMax)
         var data =
                 new PartitionData()
                         .setPartitionIndex(item.id().partition())
-                        .setRecords(slice == null ? MemoryRecords.EMPTY : RecordPayload.of(slice));
+                        .setRecords(
+                                slice == null
+                                        ? MemoryRecords.EMPTY
+                                        : RecordPayload.of(slice, item.fileReader()));
         for (var range : item.acquired()) {
             data.acquiredRecords()
                     .add(

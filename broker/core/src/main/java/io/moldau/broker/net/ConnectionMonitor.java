@@ -1,0 +1,82 @@
+package io.moldau.broker.net;
+
+import io.moldau.env.RateLimitedLogger;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
+
+/// Closes stalled connections whose memory others need, and counts the requests that are not
+/// answered by their deadlines. One thread, which is not an event loop, calls it periodically.
+final class ConnectionMonitor {
+    private static final Logger LOGGER = LoggerFactory.getLogger(ConnectionMonitor.class);
+    private static final RateLimitedLogger OVERDUE = new RateLimitedLogger(LOGGER, Level.WARN);
+
+    /// How long a connection may hold scarce memory without progress.
+    private static final long STALLED_MS_MAX = 10_000;
+
+    /// How long after its own deadline a request counts as overdue.
+    private static final long LATE_MS_MAX = 10_000;
+
+    private final Collection<ConnectionHandler> connections;
+    private final SharedResources resources;
+    private volatile long overdueRequests;
+
+    private record Holder(ConnectionHandler connection, long bytes) {}
+
+    /// @param connections a thread-safe view of the open connections
+    ConnectionMonitor(Collection<ConnectionHandler> connections, SharedResources resources) {
+        this.connections = connections;
+        this.resources = resources;
+    }
+
+    void check(long nowNanos) {
+        if (resources.requests().waiters() > 0) {
+            connections.forEach(
+                    each -> each.work().offerTurn(() -> each.closeIfStalled(STALLED_MS_MAX)));
+        }
+        resources.responses().admitWaiters();
+        if (resources.responses().isExhausted()) {
+            closeStalledReaders(nowNanos - TimeUnit.MILLISECONDS.toNanos(STALLED_MS_MAX));
+        }
+        countOverdue(nowNanos - TimeUnit.MILLISECONDS.toNanos(LATE_MS_MAX));
+    }
+
+    /// Closes the largest holders first, until half of the budget is free.
+    private void closeStalledReaders(long sinceNanos) {
+        var holders =
+                connections.stream()
+                        .filter(each -> each.responseMemory().isStalledSince(sinceNanos))
+                        .map(each -> new Holder(each, each.responseMemory().heldBytes()))
+                        .sorted(Comparator.comparingLong(Holder::bytes).reversed())
+                        .iterator();
+        for (long excess = resources.responses().excessBytes(); excess > 0 && holders.hasNext(); ) {
+            var holder = holders.next();
+            var stalled = holder.connection();
+            stalled.work().offer(() -> stalled.closeForMemory(holder.bytes()));
+            excess -= holder.bytes();
+        }
+    }
+
+    private void countOverdue(long deadlineNanos) {
+        long count = overdueRequests;
+        for (var connection : connections) {
+            var request = connection.oldestRequest();
+            if (request != null && request.becomesOverdue(deadlineNanos)) {
+                count++;
+                OVERDUE.event()
+                        .addKeyValue("api", request.context.apiKey())
+                        .addKeyValue("client", request.context.connection().clientAddress())
+                        .addKeyValue("clientId", request.context.clientId())
+                        .log("a request is overdue: the node is overloaded or waits for a disk");
+            }
+        }
+        overdueRequests = count;
+    }
+
+    long overdueRequests() {
+        return overdueRequests;
+    }
+}

@@ -1,0 +1,42 @@
+package io.moldau.broker.partition;
+
+import io.moldau.broker.shard.ResponseMemory;
+import io.moldau.log.segment.FileSlice;
+import org.jspecify.annotations.Nullable;
+
+/// Copies the small slices that one fetch reads on one shard, as long as the response and the
+/// node's memory have room for them. The first is always copied, so that the client makes progress.
+/// Confined to that shard's thread.
+final class SliceCopier {
+    private final ResponseMemory memory;
+    private final int responseBytesMax;
+    private long copiedBytes;
+    private boolean lacksMemory;
+
+    SliceCopier(ResponseMemory memory, int responseBytesMax) {
+        this.memory = memory;
+        this.responseBytesMax = responseBytesMax;
+    }
+
+    /// Takes ownership of `slice`, and returns it, its copy, or null if there is no memory.
+    @Nullable FileSlice copyIfSmall(FileSlice slice) {
+        int bytes = slice.length();
+        if (bytes > CopiedSlice.BYTES_MAX) {
+            return slice;
+        }
+        if (copiedBytes == 0) {
+            memory.reserve(bytes);
+        } else if (!memory.tryReserve(bytes)) {
+            lacksMemory = true;
+            slice.release();
+            return null;
+        }
+        copiedBytes += bytes;
+        return CopiedSlice.of(slice, memory);
+    }
+
+    /// Returns true if further partitions should return no records.
+    boolean isFull() {
+        return lacksMemory || copiedBytes >= responseBytesMax;
+    }
+}

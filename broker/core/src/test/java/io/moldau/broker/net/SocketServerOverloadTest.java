@@ -1,0 +1,333 @@
+package io.moldau.broker.net;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.moldau.broker.api.RequestHandler;
+import io.moldau.broker.config.BrokerConfig;
+import io.moldau.broker.config.SettingSources;
+import io.moldau.broker.security.DelegationTokens;
+import io.moldau.broker.security.ListenerSecurity;
+import io.moldau.env.Clock;
+import io.moldau.env.MemoryUse;
+import io.moldau.env.TestCertificateAuthority;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
+import javax.net.SocketFactory;
+import org.apache.kafka.common.message.ApiVersionsRequestData;
+import org.apache.kafka.common.message.FetchRequestData;
+import org.apache.kafka.common.message.FetchResponseData;
+import org.apache.kafka.common.message.FetchResponseData.FetchableTopicResponse;
+import org.apache.kafka.common.message.FetchResponseData.PartitionData;
+import org.apache.kafka.common.message.MetadataRequestData;
+import org.apache.kafka.common.message.MetadataResponseData;
+import org.apache.kafka.common.message.ProduceRequestData;
+import org.apache.kafka.common.message.ProduceResponseData;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.record.internal.BaseRecords;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.security.ssl.DefaultSslEngineFactory;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// Tests that a heavy or stalled client costs the other clients of its event loop little.
+final class SocketServerOverloadTest {
+    private static final int FILE_BYTES = 4_000_000;
+    private static final long LATER_NANOS = TimeUnit.MINUTES.toNanos(1);
+
+    private static Path certificate;
+    private static SocketFactory tls;
+    private static FileChannel file;
+
+    @BeforeAll
+    static void createFiles(@TempDir Path directory) throws Exception {
+        var authority = new TestCertificateAuthority(directory);
+        certificate = authority.pem("node");
+        var client = new DefaultSslEngineFactory();
+        client.configure(
+                Map.of(
+                        "ssl.protocol", "TLSv1.3",
+                        "ssl.cipher.suites", List.of(),
+                        "ssl.enabled.protocols", List.of(),
+                        "ssl.truststore.type", "PEM",
+                        "ssl.truststore.location", authority.trusted().toString()));
+        tls = client.sslContext().getSocketFactory();
+        file = TempPayload.file(directory, FILE_BYTES);
+    }
+
+    @AfterAll
+    static void closeFile() throws IOException {
+        file.close();
+    }
+
+    private static SocketServerFixture start(String protocol, RequestHandler<?, ?> handler) {
+        var config =
+                BrokerConfig.load(
+                        SettingSources.of(
+                                Map.of(
+                                        "listeners",
+                                        protocol + "://127.0.0.1:0",
+                                        "ssl.keystore.type",
+                                        "PEM",
+                                        "ssl.keystore.location",
+                                        certificate.toString())));
+        var security =
+                ListenerSecurity.of(
+                        config.listeners().getFirst(),
+                        config,
+                        (_, _) -> null,
+                        DelegationTokens.none(),
+                        Clock.system());
+        var listener =
+                new ListenerConfig(protocol, "127.0.0.1", 0, Integer.MAX_VALUE, 0, () -> security);
+        return SocketServerFixture.start(
+                _ -> NetConfigs.of(List.of(listener)),
+                handler,
+                StubRequestHandler.immediate(ApiKeys.API_VERSIONS));
+    }
+
+    private static RawFrameClient connect(SocketServerFixture broker, String protocol) {
+        return broker.client(protocol.equals("SSL") ? tls : SocketFactory.getDefault());
+    }
+
+    private static RequestHandler<?, ?> fetching(Supplier<List<? extends BaseRecords>> records) {
+        return new StubRequestHandler<FetchRequestData, FetchResponseData>(
+                ApiKeys.FETCH,
+                (_, _) -> {
+                    var topic = new FetchableTopicResponse().setTopic("t");
+                    for (var each : records.get()) {
+                        topic.partitions().add(new PartitionData().setRecords(each));
+                    }
+                    return CompletableFuture.completedFuture(
+                            new FetchResponseData().setResponses(List.of(topic)));
+                });
+    }
+
+    private static byte[] fetch() {
+        return Frames.frame(ApiKeys.FETCH, 12, 1, new FetchRequestData());
+    }
+
+    private static void assertIsServed(RawFrameClient client) {
+        client.send(Frames.frame(ApiKeys.API_VERSIONS, 2, 7, new ApiVersionsRequestData()));
+        assertThat(client.receiveCorrelationId()).isEqualTo(7);
+    }
+
+    private static List<TempPayload> payloads(int count, int bytes) {
+        return IntStream.range(0, count).mapToObj(i -> TempPayload.of(file, i, bytes)).toList();
+    }
+
+    private static void assertReceives(RawFrameClient client, List<TempPayload> payloads) {
+        var response =
+                Frames.parseResponse(new FetchResponseData(), 12, client.receive().orElseThrow());
+        var partitions = response.responses().getFirst().partitions();
+        for (int i = 0; i < payloads.size(); i++) {
+            var payload = payloads.get(i);
+            var expected = TempPayload.content((int) payload.position(), payload.sizeInBytes());
+            assertThat(((MemoryRecords) partitions.get(i).records()).buffer())
+                    .isEqualTo(ByteBuffer.wrap(expected));
+        }
+    }
+
+    private static void assertReleasedOnce(List<TempPayload> payloads) {
+        assertThat(payloads).allSatisfy(payload -> assertThat(payload.releases).hasValue(1));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"PLAINTEXT", "SSL"})
+    void unreadResponseHoldsOneChunkAndArrivesWhole(String protocol) {
+        var payloads = new ArrayList<>(payloads(600, 30_000));
+        payloads.add(300, TempPayload.of(file, 9, 3_000_000));
+        try (var broker = start(protocol, fetching(() -> payloads))) {
+            var paused = connect(broker, protocol).send(fetch());
+            await().until(() -> broker.responseBytes() > 0);
+
+            assertIsServed(connect(broker, protocol));
+
+            assertThat(broker.server.pinnedBytes()).isLessThan(1_000_000);
+            assertThat(broker.responseBytes()).isBetween(1L, 1_000_000L);
+            assertReceives(paused, payloads);
+        }
+        assertReleasedOnce(payloads);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"PLAINTEXT", "SSL"})
+    void recordsAreReleasedOnceIfTheClientDisconnectsDuringTheResponse(String protocol) {
+        var payloads = new CopyOnWriteArrayList<TempPayload>();
+        Supplier<List<? extends BaseRecords>> records =
+                () -> {
+                    var next = payloads(10, FILE_BYTES / 2);
+                    payloads.addAll(next);
+                    return next;
+                };
+        try (var broker = start(protocol, fetching(records))) {
+            for (int i = 0; i < 10; i++) {
+                var client = connect(broker, protocol).send(fetch());
+                assertThat(client.receivesNothingFor(10_000)).isFalse();
+                client.reset();
+            }
+        }
+        assertReleasedOnce(payloads);
+    }
+
+    @Test
+    void stalledReadersAreClosedLargestFirstWhenMemoryIsExhausted() {
+        var sizes = new LinkedBlockingQueue<>(List.of(12_000_000, 7_000_000));
+        Supplier<List<? extends BaseRecords>> records =
+                () -> List.of(MemoryRecords.readableRecords(ByteBuffer.allocate(sizes.remove())));
+        try (var broker = start("PLAINTEXT", fetching(records))) {
+            var larger = broker.client().send(fetch());
+            await().until(() -> broker.responseBytes() >= 12_000_000);
+            var smaller = broker.client().send(fetch());
+            await().until(() -> broker.responseBytes() >= 19_000_000);
+            assertIsServed(broker.client());
+
+            broker.server.checkConnections(System.nanoTime() + LATER_NANOS).join();
+
+            await().until(() -> broker.responseBytes() < 8_000_000);
+            assertThat(larger.isClosedByBroker()).isTrue();
+            assertThat(smaller.receiveCorrelationId()).isEqualTo(1);
+        }
+    }
+
+    @Test
+    void listingWaitsForMemoryAndSmallRequestsDoNot() {
+        try (var broker = start("PLAINTEXT", StubRequestHandler.immediate(ApiKeys.METADATA))) {
+            var account = broker.memory.account(MemoryUse.RESPONSES);
+            account.reserve(account.limitBytes());
+            var listing = broker.client().send(Frames.metadata(3));
+            await().until(() -> broker.server.connectionsWaitingForMemory() == 1);
+
+            var small = broker.client();
+            assertIsServed(small);
+            small.send(Frames.frame(ApiKeys.METADATA, 9, 4, new MetadataRequestData()));
+            assertThat(small.receiveCorrelationId()).isEqualTo(4);
+            account.release(account.limitBytes());
+            broker.server.checkConnections(System.nanoTime()).join();
+
+            assertThat(listing.receiveCorrelationId()).isEqualTo(3);
+        }
+    }
+
+    @Test
+    void slowListingDoesNotHoldTheEventLoop() {
+        var started = new CompletableFuture<Void>();
+        var resume = new CompletableFuture<MetadataResponseData>();
+        var slow =
+                new StubRequestHandler<MetadataRequestData, MetadataResponseData>(
+                        ApiKeys.METADATA,
+                        (_, _) -> {
+                            started.complete(null);
+                            return CompletableFuture.completedFuture(resume.join());
+                        });
+        try (var broker = start("PLAINTEXT", slow)) {
+            var listing = broker.client().send(Frames.metadata(3));
+            started.join();
+
+            try {
+                assertIsServed(broker.client());
+            } finally {
+                resume.complete(new MetadataResponseData());
+            }
+
+            assertThat(listing.receiveCorrelationId()).isEqualTo(3);
+        }
+    }
+
+    @Test
+    void largeAndSmallRequestsOfAConnectionKeepTheirOrder() {
+        var handled = new CopyOnWriteArrayList<Integer>();
+        var handler =
+                new StubRequestHandler<ProduceRequestData, ProduceResponseData>(
+                        ApiKeys.PRODUCE,
+                        (context, _) -> {
+                            handled.add(context.correlationId());
+                            return CompletableFuture.completedFuture(new ProduceResponseData());
+                        });
+        var ids = IntStream.range(0, 60).boxed().toList();
+        var frames = ids.stream().map(id -> produce(id, List.of(5_000, 1, 300).get(id % 3)));
+        try (var broker = start("PLAINTEXT", handler)) {
+            var client = broker.client().send(Frames.concat(frames.toArray(byte[][]::new)));
+
+            assertThat(ids.stream().map(_ -> client.receiveCorrelationId())).isEqualTo(ids);
+            assertThat(handled).isEqualTo(ids);
+        }
+    }
+
+    private static byte[] produce(int correlationId, int partitions) {
+        var topic = new ProduceRequestData.TopicProduceData().setName("t");
+        for (int i = 0; i < partitions; i++) {
+            topic.partitionData().add(new ProduceRequestData.PartitionProduceData().setIndex(i));
+        }
+        var request = new ProduceRequestData().setAcks((short) 1);
+        request.topicData().add(topic);
+        return Frames.frame(ApiKeys.PRODUCE, 9, correlationId, request);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"PLAINTEXT", "SSL"})
+    void hungDirectoryDelaysOnlyItsOwnResponse(String protocol) throws InterruptedException {
+        var reads = new LinkedBlockingQueue<Runnable>();
+        var payloads = List.of(TempPayload.of(file, 1, 20_000), TempPayload.of(file, 2, 100_000));
+        payloads.forEach(payload -> payload.reader = reads::add);
+        try (var broker = start(protocol, fetching(() -> payloads))) {
+            var waiting = connect(broker, protocol).send(fetch());
+            var first = reads.poll(10, TimeUnit.SECONDS);
+
+            assertIsServed(connect(broker, protocol));
+            first.run();
+            reads.poll(10, TimeUnit.SECONDS).run();
+
+            assertReceives(waiting, payloads);
+        }
+        assertReleasedOnce(payloads);
+    }
+
+    @Test
+    void overdueRequestIsCountedOnce() {
+        var response = new CompletableFuture<FetchResponseData>();
+        var handler = new StubRequestHandler<>(ApiKeys.FETCH, (_, _) -> response);
+        try (var broker = start("PLAINTEXT", handler)) {
+            broker.client().send(fetch());
+            await().until(() -> response.getNumberOfDependents() > 0);
+
+            broker.server.checkConnections(System.nanoTime() + LATER_NANOS).join();
+            broker.server.checkConnections(System.nanoTime() + LATER_NANOS).join();
+            response.complete(new FetchResponseData());
+
+            assertThat(broker.server.overdueRequests()).isEqualTo(1);
+        }
+    }
+
+    @Test
+    void closedConnectionsAreSummedByClient() {
+        try (var broker = start("SSL", StubRequestHandler.immediate(ApiKeys.METADATA))) {
+            for (int i = 0; i < 3; i++) {
+                try (var client = connect(broker, "SSL")) {
+                    assertIsServed(client);
+                }
+            }
+
+            await().untilAsserted(() ->
+                    assertThat(broker.server.closedClients())
+                            .singleElement()
+                            .matches(client -> client.requests() == 3)
+                            .matches(client -> client.workNanos() > 0));
+        }
+    }
+}
