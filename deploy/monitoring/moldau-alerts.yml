@@ -126,6 +126,20 @@ groups:
         annotations:
           summary: "{{ $labels.instance }}: the partition threads (num.io.threads) are less than 30% idle"
 
+      - alert: MoldauClientsWaitForMemory
+        expr: moldau_connections_waiting_for_memory > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} is overloaded: {{ $value }} connections wait for memory; see moldau top"
+
+      - alert: MoldauStateMemoryLow
+        expr: moldau_memory_used_bytes{use=~"producer_state|metadata"} / moldau_memory_limit_bytes > 0.9
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }}: {{ $labels.use }} holds {{ $value | humanizePercentage }} of its memory limit"
+
       # Excludes the temporary groups of console consumers.
       - alert: MoldauOffsetsExpire
         expr: moldau_consumergroup_offsets_expire_seconds{consumergroup!~"console-consumer-.*"} >= 0

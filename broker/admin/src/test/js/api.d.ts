@@ -61,6 +61,10 @@ declare namespace Api {
       request: { search?: string | null; sort?: string | null; descending?: boolean; skip?: number | null; limit?: number | null; };
       response: ClientPage;
     };
+    "GET /clients/usage": {
+      request: { node?: number | null; search?: string | null; sort?: string | null; descending?: boolean; skip?: number | null; limit?: number | null; };
+      response: ClientUsagePage;
+    };
     "GET /topics": {
       request: { search?: string | null; sort?: string | null; descending?: boolean; skip?: number | null; limit?: number | null; internal?: boolean; };
       response: TopicSummaryPage;
@@ -306,6 +310,22 @@ declare namespace Api {
   }
   interface ClientPage {
     items: Array<Client>;
+    total: number;
+    unavailableNodes: Array<UnavailableNode>;
+  }
+  interface ClientUsage {
+    node: number;
+    clientId: string;
+    principal: string;
+    host: string;
+    connections: number;
+    requestsPerSecond: number | null;
+    threadPercent: number | null;
+    sharePercent: number | null;
+    memoryBytes: number;
+  }
+  interface ClientUsagePage {
+    items: Array<ClientUsage>;
     total: number;
     unavailableNodes: Array<UnavailableNode>;
   }

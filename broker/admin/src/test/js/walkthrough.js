@@ -459,6 +459,10 @@ step("clients are listed and a transaction is aborted", async () => {
   await open("access/clients");
   await row(MARKUP).waitFor();
   await inspect("clients");
+  await follow("Usage");
+  await shows("Thread time");
+  await row(MARKUP).waitFor();
+  await inspect("client-usage");
   await follow("Transactions");
   await row("ledger").waitFor();
   await inspect("transactions");

@@ -8,6 +8,7 @@ import io.moldau.broker.admin.cluster.ApiCall;
 import io.moldau.broker.admin.model.ClusterModel.Problem;
 import io.moldau.broker.admin.model.GroupModel.GroupOffset;
 import io.moldau.broker.admin.model.GroupModel.OffsetExpiry;
+import io.moldau.broker.admin.report.ClientUsageReporter;
 import io.moldau.broker.admin.report.GroupFilter;
 import io.moldau.broker.admin.report.GroupReporter;
 import io.moldau.broker.admin.report.NodeReporter;
@@ -63,6 +64,13 @@ public final class DiagnosticPages {
                         PageFormats.CLIENTS.write(
                                 nodeId,
                                 NodeReporter.clients(nodeId, connected.get(), metrics.get())));
+    }
+
+    public static Route clientUsage(int nodeId, ClientUsageReporter reporter) {
+        return page(
+                PageFormats.CLIENT_USAGE_PATH,
+                () -> ApiRoutes.CLIENT_USAGE.permission(),
+                _ -> PageFormats.CLIENT_USAGE.write(nodeId, reporter.heaviest()));
     }
 
     public static Route denials(int nodeId, RecentDenials denials) {

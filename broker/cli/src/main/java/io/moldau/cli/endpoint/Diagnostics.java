@@ -3,6 +3,8 @@ package io.moldau.cli.endpoint;
 import io.moldau.broker.admin.model.AccessModel.Denial;
 import io.moldau.broker.admin.model.AccessModel.UserSummary;
 import io.moldau.broker.admin.model.ClusterModel.Client;
+import io.moldau.broker.admin.model.ClusterModel.ClientUsage;
+import io.moldau.broker.admin.model.ClusterModel.ClientUsageRequest;
 import io.moldau.broker.admin.model.ClusterModel.NodeRequest;
 import io.moldau.broker.admin.model.GroupModel.GroupListRequest;
 import io.moldau.broker.admin.model.GroupModel.GroupOffset;
@@ -19,6 +21,7 @@ import io.moldau.broker.admin.model.TrashModel.DeletedTopic;
 import io.moldau.broker.admin.model.TrashModel.DeletedTopicRequest;
 import io.moldau.broker.admin.route.ApiRoute;
 import io.moldau.broker.admin.route.ApiRoutes;
+import io.moldau.broker.admin.route.PageFormats;
 import io.moldau.cli.common.CliException;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -45,8 +48,11 @@ public final class Diagnostics {
     private final ListenerPages listeners;
     private final AdminApiClient api;
 
-    /// The nodes whose own endpoint failed, so that their metrics are read through another node.
-    private final Set<Integer> indirectNodes = ConcurrentHashMap.newKeySet();
+    /// The pages that their node's own endpoint failed to serve, so that their data is read through
+    /// another node.
+    private final Set<NodePage> indirectPages = ConcurrentHashMap.newKeySet();
+
+    private record NodePage(int nodeId, String path) {}
 
     /// The items of several nodes.
     ///
@@ -143,33 +149,65 @@ public final class Diagnostics {
                 pages -> pages.lines("/admins"));
     }
 
-    /// Returns the lines of a node's metrics. Its own endpoint is preferred, because it depends on
-    /// no other node.
+    /// Returns the lines of a node's metrics.
     public List<String> metrics(Node node) throws Exception {
+        return fromNode(
+                node,
+                () ->
+                        api.call(ApiRoutes.NODE_METRICS, new NodeRequest(node.id()))
+                                .text()
+                                .lines()
+                                .toList(),
+                "/metrics",
+                lines -> lines);
+    }
+
+    /// Returns the clients that use the most of a node's thread time and memory.
+    public List<ClientUsage> clientUsage(Node node) throws Exception {
+        Callable<List<ClientUsage>> fromApi =
+                () -> {
+                    var usage =
+                            api.list(
+                                    ApiRoutes.CLIENT_USAGE,
+                                    page -> new ClientUsageRequest(node.id(), page));
+                    if (!usage.unavailableNodes().isEmpty()) {
+                        throw CliException.failure(usage.unavailableNodes().getFirst().reason());
+                    }
+                    return usage.items();
+                };
+        return fromNode(
+                node, fromApi, PageFormats.CLIENT_USAGE_PATH, PageFormats.CLIENT_USAGE::read);
+    }
+
+    /// Prefers the node's own endpoint to the API, because it depends on no other node.
+    private <T> T fromNode(
+            Node node, Callable<T> fromApi, String path, Function<List<String>, T> fromPage)
+            throws Exception {
         if (!locator.given().isEmpty()) {
             try {
-                return metricsFromApi(node);
+                return withoutFallback(fromApi);
             } catch (CliException failure) {
                 try {
-                    return listeners.read(node.id(), "/metrics").lines().toList();
+                    return fromPage.apply(listeners.read(node.id(), path).lines().toList());
                 } catch (CliException unreadable) {
                     throw listeners.hasResponded() ? unreadable : failure;
                 }
             }
         }
-        // The node stays in the set if its own endpoint fails or the request is interrupted.
-        boolean triesApiFirst = !indirectNodes.add(node.id());
-        var indirect = triesApiFirst ? tryMetricsFromApi(node) : Optional.<List<String>>empty();
+        // The page stays in the set if the node's endpoint fails or the request is interrupted.
+        var page = new NodePage(node.id(), path);
+        boolean triesApiFirst = !indirectPages.add(page);
+        var indirect = triesApiFirst ? tryApi(fromApi) : Optional.<T>empty();
         if (indirect.isPresent()) {
             return indirect.get();
         }
         try {
-            var lines = pagesOf(node).lines("/metrics");
-            indirectNodes.remove(node.id());
-            return lines;
+            var lines = pagesOf(node).lines(path);
+            indirectPages.remove(page);
+            return fromPage.apply(lines);
         } catch (CliException failure) {
             locator.forget(node);
-            return (triesApiFirst ? indirect : tryMetricsFromApi(node)).orElseThrow(() -> failure);
+            return (triesApiFirst ? indirect : tryApi(fromApi)).orElseThrow(() -> failure);
         }
     }
 
@@ -196,15 +234,9 @@ public final class Diagnostics {
         }
     }
 
-    private List<String> metricsFromApi(Node node) throws Exception {
-        var metrics =
-                withoutFallback(() -> api.call(ApiRoutes.NODE_METRICS, new NodeRequest(node.id())));
-        return metrics.text().lines().toList();
-    }
-
-    private Optional<List<String>> tryMetricsFromApi(Node node) throws Exception {
+    private static <T> Optional<T> tryApi(Callable<T> fromApi) throws Exception {
         try {
-            return Optional.of(metricsFromApi(node));
+            return Optional.of(withoutFallback(fromApi));
         } catch (CliException _) {
             return Optional.empty();
         }

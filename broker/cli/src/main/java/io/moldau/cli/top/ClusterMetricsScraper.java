@@ -39,6 +39,7 @@ final class ClusterMetricsScraper implements AutoCloseable {
     private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
 
     private final AtomicLong slowestMs = new AtomicLong();
+    private final ClientUsageScraper clients;
     private final ProblemReader problemReader;
     private @Nullable Future<ProblemReader.Result> problemRead;
     private ProblemReader.@Nullable Result problems;
@@ -47,6 +48,7 @@ final class ClusterMetricsScraper implements AutoCloseable {
         this.problemReader = problemReader;
         this.admin = admin;
         this.diagnostics = diagnostics;
+        this.clients = new ClientUsageScraper(diagnostics, threads);
     }
 
     ClusterScrape scrape() throws Exception {
@@ -56,6 +58,7 @@ final class ClusterMetricsScraper implements AutoCloseable {
         nodes.sort(Comparator.comparingInt(Node::id));
         long nowNanos = System.nanoTime();
         slowestMs.set(0);
+        clients.start(nodes);
         List<Callable<NodeScrape>> tasks =
                 nodes.stream().map(node -> (Callable<NodeScrape>) () -> scrapeNode(node)).toList();
         var futures = threads.invokeAll(tasks, timeoutMs, TimeUnit.MILLISECONDS);
@@ -63,8 +66,9 @@ final class ClusterMetricsScraper implements AutoCloseable {
         for (int i = 0; i < nodes.size(); i++) {
             scrapes.add(resultOf(nodes.get(i), futures.get(i)));
         }
+        var usage = clients.await(scrapes, nowNanos + TimeUnit.MILLISECONDS.toNanos(timeoutMs));
         return new ClusterScrape(
-                nowNanos, LocalTime.now(ZoneId.systemDefault()), scrapes, awaitProblems());
+                nowNanos, LocalTime.now(ZoneId.systemDefault()), scrapes, awaitProblems(), usage);
     }
 
     /// Returns the previous list while a read is slow, as it is when a node does not respond.

@@ -1,6 +1,8 @@
 package io.moldau.cli.top;
 
+import io.moldau.broker.admin.model.ClusterModel.ClientUsage;
 import io.moldau.cli.admin.ProblemReader;
+import io.moldau.cli.endpoint.Diagnostics.Partial;
 import java.time.LocalTime;
 import java.util.HashMap;
 import java.util.List;
@@ -9,7 +11,11 @@ import java.util.Optional;
 
 /// The result of scraping all nodes at one time.
 public record ClusterScrape(
-        long atNanos, LocalTime time, List<NodeScrape> nodes, ProblemReader.Result problems) {
+        long atNanos,
+        LocalTime time,
+        List<NodeScrape> nodes,
+        ProblemReader.Result problems,
+        Partial<ClientUsage> clients) {
     List<ScrapedMetrics> allMetrics() {
         return nodes.stream().map(NodeScrape::metrics).filter(metrics -> metrics != null).toList();
     }

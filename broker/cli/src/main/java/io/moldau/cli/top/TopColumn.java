@@ -4,4 +4,5 @@ package io.moldau.cli.top;
 ///
 /// @param name the JSON field name
 /// @param title the header on the screen
-record TopColumn(String name, String title, ColumnUnit unit) {}
+/// @param isKey whether the column is one of those that identify a row
+record TopColumn(String name, String title, ColumnUnit unit, boolean isKey) {}

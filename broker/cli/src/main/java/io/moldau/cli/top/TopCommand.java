@@ -16,7 +16,7 @@ import picocli.CommandLine.Option;
 @Command(
         name = "top",
         description = {
-            "Show the cluster's current problems, nodes, requests, topics and groups.",
+            "Show the cluster's current problems, nodes, requests, topics, groups and heaviest clients.",
             "Press q to quit. If the output is not a terminal, it is printed once.",
             "Request latency includes waiting time, such as that of a fetch for new records.",
             "The data comes from the nodes' admin endpoints (admin.listen)."
@@ -61,6 +61,7 @@ public final class TopCommand extends DiagnosticsCommand {
                 if (!snapshot.omission().isEmpty()) {
                     printNotice("moldau: " + snapshot.omission());
                 }
+                snapshot.missingClients().forEach(reason -> printNotice("moldau: " + reason));
             } else {
                 session().out().print(TopScreen.text(snapshot));
             }

@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /// Renders the screen from a snapshot, the selected view and the terminal size.
 public final class TopScreen {
@@ -52,6 +53,7 @@ public final class TopScreen {
         for (var section : TopSection.values()) {
             screen.addSection(section, Integer.MAX_VALUE);
         }
+        screen.addMissingClients(Integer.MAX_VALUE);
         var text = new StringBuilder();
         screen.lines.forEach(line -> text.append(line.text()).append('\n'));
         return text.toString();
@@ -88,9 +90,14 @@ public final class TopScreen {
     /// Divides the remaining height equally among the sections. Later sections get the lines that
     /// earlier ones do not use.
     private void addOverview() {
-        int remainingSections = TopSection.values().length;
-        for (var section : TopSection.values()) {
-            int height = (size.rows() - 1 - lines.size()) / remainingSections--;
+        var sections =
+                Stream.of(TopSection.values())
+                        .filter(section -> !snapshot.table(section).rows().isEmpty())
+                        .toList();
+        int remainingSections = sections.size();
+        int footerLines = snapshot.missingClients().isEmpty() ? 1 : 2;
+        for (var section : sections) {
+            int height = (size.rows() - footerLines - lines.size()) / remainingSections--;
             if (height >= SECTION_ROWS_MIN) {
                 int rows = height - SECTION_ROWS_MIN + 1;
                 addSection(
@@ -98,6 +105,13 @@ public final class TopScreen {
                         section == TopSection.REQUESTS ? Math.min(rows, REQUESTS_MAX) : rows);
             }
         }
+        addMissingClients(1);
+    }
+
+    private void addMissingClients(int linesMax) {
+        snapshot.missingClients().stream()
+                .limit(linesMax)
+                .forEach(reason -> lines.add(new ScreenLine(reason, Style.DIM)));
     }
 
     private void addSection(TopSection section, int rowsMax) {
@@ -121,6 +135,9 @@ public final class TopScreen {
                                 .formatted(
                                         Table.printable(table.title()), table.rows().size(), order),
                         Style.PLAIN));
+        if (view.section() == TopSection.CLIENTS) {
+            addMissingClients(size.rows() / PROBLEMS_HEIGHT_DIVISOR);
+        }
         int height = Math.max(1, size.rows() - lines.size() - 2); // The header and the key help.
         int first =
                 Math.clamp(
@@ -178,7 +195,7 @@ public final class TopScreen {
     }
 
     private String keyHelp() {
-        var sections = "q quit  n nodes  r requests  t topics  g groups";
+        var sections = "q quit  n nodes  r requests  t topics  g groups  c clients";
         return view.section() == null
                 ? sections
                 : sections + "  o overview  s sort  i invert  arrows, enter details";

@@ -7,7 +7,8 @@ public enum TopSection {
     NODES('n'),
     REQUESTS('r'),
     TOPICS('t'),
-    GROUPS('g');
+    GROUPS('g'),
+    CLIENTS('c');
 
     private final char key;
 
@@ -17,6 +18,11 @@ public enum TopSection {
 
     char key() {
         return key;
+    }
+
+    /// Whether a row can be opened to show its partitions.
+    boolean hasPartitions() {
+        return this != REQUESTS && this != CLIENTS;
     }
 
     String jsonField() {

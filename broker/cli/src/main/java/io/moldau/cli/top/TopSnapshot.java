@@ -30,6 +30,7 @@ public final class TopSnapshot {
         tables.put(TopSection.REQUESTS, TopRequestTable.of(rates));
         tables.put(TopSection.TOPICS, TopTopicTable.of(rates, partitions));
         tables.put(TopSection.GROUPS, TopGroupTable.of(rates.later(), lags));
+        tables.put(TopSection.CLIENTS, TopClientTable.of(rates.later().clients().items()));
     }
 
     /// Computes the rates from the `earlier` scrape to the `later` one.
@@ -64,6 +65,11 @@ public final class TopSnapshot {
         return Table.printable(rates.later().problems().omission());
     }
 
+    /// Says for each node whose clients are missing why they are.
+    List<String> missingClients() {
+        return rates.later().clients().errors().stream().map(Table::printable).toList();
+    }
+
     TopTable table(TopSection section) {
         return tables.get(section);
     }
@@ -83,7 +89,7 @@ public final class TopSnapshot {
                     TopGroupTable.details(
                             "Partitions consumed by group %s".formatted(name),
                             lags.stream().filter(lag -> name.equals(lag.group())).toList());
-            case REQUESTS -> table(section);
+            case REQUESTS, CLIENTS -> table(section);
         };
     }
 

@@ -7,9 +7,10 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/// A table of `moldau top`. The first column identifies the row.
+/// A table of `moldau top`. The first column names the row.
 ///
 /// @param defaultSortColumn the index of the default sort column
 record TopTable(
@@ -29,7 +30,7 @@ record TopTable(
 
         Builder<T> column(
                 String name, String title, ColumnUnit unit, Function<T, @Nullable Object> cell) {
-            columns.add(new TopColumn(name, title, unit));
+            columns.add(new TopColumn(name, title, unit, columns.isEmpty()));
             cells.add(cell);
             return this;
         }
@@ -60,10 +61,27 @@ record TopTable(
             return this;
         }
 
+        /// Makes the column that was added last identify a row, together with the first one.
+        Builder<T> identifiesRow() {
+            var last = columns.removeLast();
+            columns.add(new TopColumn(last.name(), last.title(), last.unit(), true));
+            return this;
+        }
+
         TopTable build(String title, Collection<T> items) {
             var rows = items.stream().map(item -> cells.stream().map(c -> c.apply(item)).toList());
             return new TopTable(title, columns, sortColumn, rows.toList());
         }
+    }
+
+    /// Returns what identifies a row across refreshes: its key, or the list of its keys.
+    Object idOf(int row) {
+        var keys =
+                IntStream.range(0, columns.size())
+                        .filter(column -> columns.get(column).isKey())
+                        .mapToObj(rows.get(row)::get)
+                        .toList();
+        return keys.size() == 1 ? keys.getFirst() : keys;
     }
 
     /// Sorts text and node ids in ascending order and other numbers in descending order, unless

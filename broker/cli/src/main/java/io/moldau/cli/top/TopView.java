@@ -57,17 +57,18 @@ public record TopView(
     }
 
     private TopView moveSelection(TopSnapshot snapshot, int delta) {
-        var rows = table(snapshot).rows();
+        var table = table(snapshot);
+        var rows = table.rows();
         if (rows.isEmpty()) {
             return this;
         }
         int index = Math.clamp((long) selectedIndex(snapshot) + delta, 0, rows.size() - 1);
-        return new TopView(section, opened, rows.get(index).getFirst(), column, reversed);
+        return new TopView(section, opened, table.idOf(index), column, reversed);
     }
 
     private TopView openDetails(TopSnapshot snapshot) {
         var rows = table(snapshot).rows();
-        return rows.isEmpty() || opened != null || section == TopSection.REQUESTS
+        return rows.isEmpty() || opened != null || !section.hasPartitions()
                 ? this
                 : new TopView(
                         section,
@@ -91,9 +92,9 @@ public record TopView(
     }
 
     int selectedIndex(TopSnapshot snapshot) {
-        var rows = table(snapshot).rows();
-        for (int i = 0; i < rows.size(); i++) {
-            if (rows.get(i).getFirst().equals(selected)) {
+        var table = table(snapshot);
+        for (int i = 0; i < table.rows().size(); i++) {
+            if (table.idOf(i).equals(selected)) {
                 return i;
             }
         }

@@ -1,7 +1,7 @@
 /// `moldau top`: scrapes the metrics of all nodes and displays rates, latencies and problems.
 ///
-/// Only [TopCommand], [ClusterMetricsScraper], [InteractiveTop] and [Terminal] do I/O. The other
-/// classes are pure functions from two scrapes to the lines of the screen.
+/// Only [TopCommand], the scrapers, [InteractiveTop] and [Terminal] do I/O. The other classes are
+/// pure functions from two scrapes to the lines of the screen.
 @NullMarked
 package io.moldau.cli.top;
 

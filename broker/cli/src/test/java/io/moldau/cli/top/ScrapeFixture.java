@@ -1,9 +1,12 @@
 package io.moldau.cli.top;
 
+import io.moldau.broker.admin.model.ClusterModel.ClientUsage;
 import io.moldau.broker.admin.model.ProblemList;
 import io.moldau.cli.admin.ProblemReader;
+import io.moldau.cli.endpoint.Diagnostics.Partial;
 import java.time.LocalTime;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -16,6 +19,8 @@ final class ScrapeFixture {
     private final List<NodeScrape> before = new ArrayList<>();
     private final List<NodeScrape> now = new ArrayList<>();
     private final ProblemList problems = new ProblemList();
+    private final Partial<ClientUsage> clients =
+            new Partial<>(new ArrayList<>(), new LinkedHashSet<>());
 
     /// @param before the node's metrics in the first scrape, with ' for double quotes
     ScrapeFixture node(int id, String before, String now) {
@@ -27,6 +32,27 @@ final class ScrapeFixture {
     /// Adds a node whose metrics are the same in both scrapes.
     ScrapeFixture node(int id, String unchanged) {
         return node(id, unchanged, unchanged);
+    }
+
+    ScrapeFixture client(String clientId, String host, double threadPercent, long memoryBytes) {
+        clients.items()
+                .add(
+                        new ClientUsage(
+                                1,
+                                clientId,
+                                "User:app",
+                                host,
+                                2,
+                                10.0,
+                                threadPercent,
+                                threadPercent / 2,
+                                memoryBytes));
+        return this;
+    }
+
+    ScrapeFixture missingClients(String reason) {
+        clients.errors().add(reason);
+        return this;
     }
 
     ScrapeFixture outOfSync(String topic) {
@@ -65,8 +91,8 @@ final class ScrapeFixture {
         var result = new ProblemReader.Result(problems.build(all -> all), "");
         var time = LocalTime.of(6, 28, 30);
         return TopSnapshot.between(
-                new ClusterScrape(0, time.minusSeconds(2), before, result),
-                new ClusterScrape(INTERVAL_NANOS, time, now, result));
+                new ClusterScrape(0, time.minusSeconds(2), before, result, clients),
+                new ClusterScrape(INTERVAL_NANOS, time, now, result, clients));
     }
 
     /// Returns the row of a section that has this name.

@@ -93,7 +93,7 @@ class TopScreenTest {
 
 
 
-                        q quit  n nodes  r requests  t topics  g groups\
+                        q quit  n nodes  r requests  t topics  g groups  c clients\
                         """);
     }
 
@@ -122,6 +122,46 @@ class TopScreenTest {
                     .allMatch(line -> line.text().chars().noneMatch(Character::isISOControl))
                     .anyMatch(line -> line.text().contains("evil\ufffd[2J\ufffd\ufffd"));
         }
+    }
+
+    @Test
+    void showsTheClientsWithTheMostThreadTimeFirst() {
+        var snapshot =
+                new ScrapeFixture()
+                        .client("paused", "10.0.0.1", 0, 40 << 20)
+                        .client("evil\u001b[2J", "10.0.0.2", 84, 0)
+                        .missingClients("The clients of node 2 are not shown.")
+                        .snapshot();
+
+        assertThat(text(TopScreen.lines(snapshot, TopView.OVERVIEW, SIZE)))
+                .contains(
+                        """
+                        CLIENT    NODE  THREAD  SHARE   MEMORY  HOST      PRINCIPAL  CONNECTIONS
+                        evil\ufffd[2J     1    84 %   42 %      0 B  10.0.0.2  User:app             2
+                        paused       1     0 %    0 %    40 MB  10.0.0.1  User:app             2
+                        The clients of node 2 are not shown.
+                        """);
+    }
+
+    @Test
+    void selectsEachOfTheClientsThatShareAnId() {
+        var snapshot =
+                new ScrapeFixture()
+                        .client("rdkafka", "10.0.0.1", 3, 0)
+                        .client("rdkafka", "10.0.0.2", 2, 0)
+                        .client("rdkafka", "10.0.0.3", 1, 0)
+                        .snapshot();
+
+        var view =
+                TopView.OVERVIEW
+                        .onKey(KeyPress.of('c'), snapshot)
+                        .onKey(KeyPress.DOWN, snapshot)
+                        .onKey(KeyPress.DOWN, snapshot);
+
+        assertThat(TopScreen.lines(snapshot, view, SIZE))
+                .filteredOn(line -> line.style() == Style.SELECTED)
+                .singleElement()
+                .satisfies(line -> assertThat(line.text()).contains("10.0.0.3"));
     }
 
     @Test

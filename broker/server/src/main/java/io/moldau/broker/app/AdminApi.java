@@ -14,6 +14,7 @@ import io.moldau.broker.admin.cluster.LocalNode;
 import io.moldau.broker.admin.cluster.LocalRequests;
 import io.moldau.broker.admin.cluster.NodeClient;
 import io.moldau.broker.admin.cluster.NodeQueries;
+import io.moldau.broker.admin.cluster.NodeQueries.ClientUsageReport;
 import io.moldau.broker.admin.cluster.NodeQueries.GroupsReport;
 import io.moldau.broker.admin.cluster.NodeQueries.MetricsReport;
 import io.moldau.broker.admin.cluster.ReportCache;
@@ -246,6 +247,9 @@ final class AdminApi implements RouteSecurity {
                                 backups == null ? null : backups.problem()));
         local.serve(NodeQueries.TRAFFIC, _ -> NodeReporter.recentTraffic(history));
         local.serve(NodeQueries.CLIENTS, _ -> reporter.clients(network.telemetry().summaries()));
+        local.serve(
+                NodeQueries.CLIENT_USAGE,
+                _ -> new ClientUsageReport(network.clientUsage().heaviest()));
         local.serve(NodeQueries.DENIALS, _ -> reporter.denials(security.authorization().denials()));
         var metrics = monitoring.newMetrics();
         local.serve(

@@ -2,6 +2,7 @@ package io.moldau.broker.app;
 
 import io.moldau.broker.admin.DiagnosticPages;
 import io.moldau.broker.admin.Route;
+import io.moldau.broker.admin.report.ClientUsageReporter;
 import io.moldau.broker.api.Auditor;
 import io.moldau.broker.api.RequestRouter;
 import io.moldau.broker.config.BrokerConfig;
@@ -10,17 +11,24 @@ import io.moldau.broker.config.definition.QuotaSettings;
 import io.moldau.broker.metrics.ClientTelemetryMetrics;
 import io.moldau.broker.metrics.ConnectionMetrics;
 import io.moldau.broker.metrics.MetricSource;
+import io.moldau.broker.metrics.OverloadMetrics;
 import io.moldau.broker.metrics.RequestMetrics;
 import io.moldau.broker.net.SocketServer;
 import io.moldau.broker.quota.ClientQuotas;
 import io.moldau.broker.quota.QuotaWindows;
 import io.moldau.broker.shard.Shards;
 import io.moldau.broker.telemetry.ClientTelemetry;
+import io.moldau.env.MemoryBudget;
 import java.util.List;
 
 /// The client listeners, with the quotas and the telemetry of their clients.
 record NetworkSubsystem(
-        int nodeId, SocketServer server, ClientTelemetry telemetry, ClientQuotas quotas)
+        int nodeId,
+        SocketServer server,
+        ClientTelemetry telemetry,
+        ClientQuotas quotas,
+        ClientUsageReporter clientUsage,
+        MemoryBudget memory)
         implements Subsystem {
 
     /// Binds the listeners, which serve requests from then on.
@@ -43,7 +51,13 @@ record NetworkSubsystem(
                         quotas,
                         auditor);
         return new NetworkSubsystem(
-                node.nodeId(), node.components().add(server), telemetry, quotas);
+                node.nodeId(),
+                node.components().add(server),
+                telemetry,
+                quotas,
+                new ClientUsageReporter(
+                        node.nodeId(), server::clients, server::closedClients, node.clock()),
+                node.memory());
     }
 
     /// Creates the store of the metrics that clients push (KIP-714).
@@ -77,11 +91,15 @@ record NetworkSubsystem(
         return List.of(
                 new RequestMetrics(server.requestTimes()),
                 new ConnectionMetrics(server::connectionsByListener, server::connectionsMax),
+                new OverloadMetrics(
+                        memory, server::connectionsWaitingForMemory, server::overdueRequests),
                 new ClientTelemetryMetrics(telemetry::snapshot));
     }
 
     @Override
     public List<Route> routes() {
-        return List.of(DiagnosticPages.clients(nodeId, server::clients, telemetry::summaries));
+        return List.of(
+                DiagnosticPages.clients(nodeId, server::clients, telemetry::summaries),
+                DiagnosticPages.clientUsage(nodeId, clientUsage));
     }
 }

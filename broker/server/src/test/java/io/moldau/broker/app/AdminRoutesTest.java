@@ -49,6 +49,7 @@ class AdminRoutesTest {
         "/livez, ok",
         "/readyz, ok",
         "/clients, clientId",
+        "/client-usage, threadPercent",
         "/problems, severity",
         "/acl-denials, count",
         "/denials, times",

@@ -76,9 +76,9 @@ class DiagnosticsTest {
                     .contains(
                             "\"role\":\"leader\",\"baseOffset\":0,\"endOffset\":1,",
                             "\"active\":true");
-            assertThat(moldau.apply("top --seconds 0.1")).contains("orders");
+            assertThat(moldau.apply("top --seconds 0.1")).contains("orders", "\"threadPercent\"");
             assertThat(moldau.apply("top --seconds 0.1 --admin " + settings.get("admin.listen")))
-                    .contains("orders");
+                    .contains("orders", "\"threadPercent\"");
             if (isSecured) {
                 nodes.client(1)
                         .login("guest", ApiNodes.PASSWORD)

@@ -1,9 +1,14 @@
 package io.moldau.cli.top;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.moldau.cli.MonitoredNodeFixture;
 import java.nio.file.Path;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.apache.kafka.clients.admin.Admin;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -24,6 +29,40 @@ class TopCommandTest {
             assertThat(node.run("top", "--seconds", "0.1", "--format", "json"))
                     .startsWith("{\"problems\":[")
                     .contains("{\"group\":\"billing\",\"recordsPerSecond\":0.0,\"lag\":6,");
+        }
+    }
+
+    @Test
+    void namesAClientThatKeepsReconnecting() throws Exception {
+        try (var node = new MonitoredNodeFixture(directory)) {
+            var settings =
+                    Map.<String, Object>of(
+                            "bootstrap.servers", node.broker(), "client.id", "short-lived");
+            var stopped = new AtomicBoolean();
+            var client =
+                    Thread.startVirtualThread(() -> {
+                        while (!stopped.get()) {
+                            try (var admin = Admin.create(settings)) {
+                                admin.describeCluster()
+                                        .clusterId()
+                                        .toCompletionStage()
+                                        .toCompletableFuture()
+                                        .join();
+                            }
+                        }
+                    });
+            try {
+                await().atMost(1, TimeUnit.MINUTES)
+                        .untilAsserted(() ->
+                                assertThat(node.run("top", "--seconds", "0.6", "--format", "json"))
+                                        .containsPattern(
+                                                "\\{\"clientId\":\"short-lived\",\"node\":1,\"threadPercent\":[0-9.]+,"
+                                                        + "\"sharePercent\":[1-9][0-9.]*,\"memoryBytes\":\\d+,"
+                                                        + "\"host\":\"127.0.0.1\",\"principal\":\"User:ANONYMOUS\""));
+            } finally {
+                stopped.set(true);
+                client.join();
+            }
         }
     }
 }

@@ -229,6 +229,27 @@ public final class ClusterModel {
             long sentBytes,
             @Nullable String clientMetrics) {}
 
+    /// @param node null for all nodes
+    public record ClientUsageRequest(@Nullable Integer node, PageQuery page) {}
+
+    /// What the connections with one client id, principal and host use of one node. The rates
+    /// include connections that have closed since the previous request.
+    ///
+    /// @param connections the open connections
+    /// @param threadPercent the time that the node's threads spent on them; 100 is one whole thread
+    /// @param sharePercent their part of the time that the node spent on all clients
+    /// @param memoryBytes the memory that their requests and unsent responses hold now
+    public record ClientUsage(
+            int node,
+            String clientId,
+            String principal,
+            String host,
+            int connections,
+            @Nullable Double requestsPerSecond,
+            @Nullable Double threadPercent,
+            @Nullable Double sharePercent,
+            long memoryBytes) {}
+
     /// @param topics the topics of the transaction that the user may describe
     public record Transaction(
             String transactionalId,

@@ -26,6 +26,8 @@ import io.moldau.broker.admin.model.BrokerConfigModel.BrokerSetting;
 import io.moldau.broker.admin.model.BrokerConfigModel.BrokerSettingsRequest;
 import io.moldau.broker.admin.model.ClusterModel.BalancerSummary;
 import io.moldau.broker.admin.model.ClusterModel.Client;
+import io.moldau.broker.admin.model.ClusterModel.ClientUsage;
+import io.moldau.broker.admin.model.ClusterModel.ClientUsageRequest;
 import io.moldau.broker.admin.model.ClusterModel.LinkSummary;
 import io.moldau.broker.admin.model.ClusterModel.LinkTopic;
 import io.moldau.broker.admin.model.ClusterModel.LinkTopicsRequest;
@@ -163,6 +165,10 @@ public final class ApiRoutes {
     public static final ApiRoute<PageQuery, Page<Client>> CLIENTS =
             list("GET /clients", PageQuery.class, Client.class)
                     .summary("Lists the client connections")
+                    .requires(DESCRIBE_CLUSTER);
+    public static final ApiRoute<ClientUsageRequest, Page<ClientUsage>> CLIENT_USAGE =
+            list("GET /clients/usage", ClientUsageRequest.class, ClientUsage.class)
+                    .summary("Lists the clients that use the most thread time and memory")
                     .requires(DESCRIBE_CLUSTER);
     public static final ApiRoute<TopicsRequest, Page<TopicSummary>> TOPICS =
             list("GET /topics", TopicsRequest.class, TopicSummary.class)

@@ -3,6 +3,7 @@ package io.moldau.broker.admin.route;
 import io.moldau.broker.admin.json.TsvFormat;
 import io.moldau.broker.admin.model.AccessModel.Denial;
 import io.moldau.broker.admin.model.ClusterModel.Client;
+import io.moldau.broker.admin.model.ClusterModel.ClientUsage;
 import io.moldau.broker.admin.model.ClusterModel.Problem;
 import io.moldau.broker.admin.model.GroupModel.GroupOffset;
 import io.moldau.broker.admin.model.GroupModel.OffsetExpiry;
@@ -23,6 +24,8 @@ public final class PageFormats {
     /// `moldau cluster health` needs neither.
     public static final String PROBLEMS_PATH = "/problems";
 
+    public static final String CLIENT_USAGE_PATH = "/client-usage";
+
     public static final TsvFormat<Problem> PROBLEMS =
             new TsvFormat<>(
                     Problem.class, "severity kind node topic group partitions message", Map.of());
@@ -30,6 +33,11 @@ public final class PageFormats {
             new TsvFormat<>(
                     Client.class,
                     "node connection listener address principal clientId library version requests receivedBytes sentBytes tells=clientMetrics clientMetrics",
+                    Map.of());
+    public static final TsvFormat<ClientUsage> CLIENT_USAGE =
+            new TsvFormat<>(
+                    ClientUsage.class,
+                    "node clientId principal host connections requestsPerSecond threadPercent sharePercent memoryBytes",
                     Map.of());
     public static final TsvFormat<TopicSegment> SEGMENTS =
             new TsvFormat<>(

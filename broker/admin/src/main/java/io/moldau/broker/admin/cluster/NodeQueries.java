@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.moldau.broker.admin.model.AccessModel.Denial;
 import io.moldau.broker.admin.model.ClusterModel.Client;
+import io.moldau.broker.admin.model.ClusterModel.ClientUsage;
 import io.moldau.broker.admin.model.ClusterModel.Disk;
 import io.moldau.broker.admin.model.ClusterModel.Traffic;
 import io.moldau.broker.admin.model.ClusterModel.TrafficSample;
@@ -35,6 +36,8 @@ public final class NodeQueries {
             NodeQuery.of("metrics", Empty.class, MetricsReport.class);
     public static final NodeQuery<Empty, ClientsReport> CLIENTS =
             NodeQuery.of("clients", Empty.class, ClientsReport.class);
+    public static final NodeQuery<Empty, ClientUsageReport> CLIENT_USAGE =
+            NodeQuery.of("client-usage", Empty.class, ClientUsageReport.class);
     public static final NodeQuery<Empty, DenialsReport> DENIALS =
             NodeQuery.of("denials", Empty.class, DenialsReport.class);
     public static final NodeQuery<Empty, TopicsReport> TOPICS =
@@ -128,6 +131,8 @@ public final class NodeQueries {
     public record TrafficReport(List<TrafficSample> samples) {}
 
     public record ClientsReport(List<Client> clients) {}
+
+    public record ClientUsageReport(List<ClientUsage> clients) {}
 
     public record DenialsReport(List<Denial> denials) {}
 

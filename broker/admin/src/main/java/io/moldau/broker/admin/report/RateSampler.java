@@ -1,6 +1,7 @@
 package io.moldau.broker.admin.report;
 
 import io.moldau.env.Clock;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
@@ -44,5 +45,10 @@ final class RateSampler<T> {
             latestNanos = nowNanos;
         }
         return Optional.ofNullable(interval);
+    }
+
+    /// Returns the counters of the last sample. Call [#sample()] first.
+    synchronized T latest() {
+        return Objects.requireNonNull(latest);
     }
 }

@@ -2,9 +2,12 @@ package io.moldau.broker.admin.resource;
 
 import io.moldau.broker.admin.cluster.ApiCall;
 import io.moldau.broker.admin.cluster.NodeQueries;
+import io.moldau.broker.admin.cluster.NodeQueries.ClientUsageReport;
 import io.moldau.broker.admin.cluster.NodeQueries.ClientsReport;
 import io.moldau.broker.admin.cluster.NodeQueries.NodeReport;
 import io.moldau.broker.admin.model.ClusterModel.Client;
+import io.moldau.broker.admin.model.ClusterModel.ClientUsage;
+import io.moldau.broker.admin.model.ClusterModel.ClientUsageRequest;
 import io.moldau.broker.admin.model.ClusterModel.Move;
 import io.moldau.broker.admin.model.ClusterModel.NodeState;
 import io.moldau.broker.admin.model.ClusterModel.NodeSummary;
@@ -26,6 +29,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 import org.apache.kafka.common.TopicPartition;
@@ -44,6 +48,7 @@ record ClusterResource(
                                 call.query(request.node(), NodeQueries.METRICS, new Empty()).text(),
                                 Map.of()));
         handlers.on(ApiRoutes.CLIENTS, ClusterResource::clients);
+        handlers.on(ApiRoutes.CLIENT_USAGE, ClusterResource::clientUsage);
         handlers.on(ApiRoutes.MOVES, ClusterResource::moves);
     }
 
@@ -120,6 +125,21 @@ record ClusterResource(
                 reports.concat(ClientsReport::clients),
                 query,
                 Comparator.comparingInt(Client::node).thenComparing(Client::address),
+                reports.unavailable());
+    }
+
+    private static Page<ClientUsage> clientUsage(ApiCall call, ClientUsageRequest request) {
+        var nodes = request.node() == null ? call.image().nodes().keySet() : Set.of(request.node());
+        var reports = call.cluster().queryAll(nodes, NodeQueries.CLIENT_USAGE, new Empty());
+        return Pages.of(
+                ClientUsage.class,
+                reports.concat(ClientUsageReport::clients),
+                request.page(),
+                Comparator.comparing(
+                                ClientUsage::threadPercent,
+                                Comparator.nullsLast(Comparator.<Double>reverseOrder()))
+                        .thenComparing(ClientUsage::memoryBytes, Comparator.reverseOrder())
+                        .thenComparing(ClientUsage::clientId),
                 reports.unavailable());
     }
 

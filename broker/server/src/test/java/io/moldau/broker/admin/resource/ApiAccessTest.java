@@ -12,6 +12,7 @@ import io.moldau.broker.admin.model.AccessModel.UserRequest;
 import io.moldau.broker.admin.model.ApiError;
 import io.moldau.broker.admin.model.BrokerConfigModel.AlterBrokerSettingsRequest;
 import io.moldau.broker.admin.model.BrokerConfigModel.BrokerSettingsRequest;
+import io.moldau.broker.admin.model.ClusterModel.ClientUsageRequest;
 import io.moldau.broker.admin.model.ClusterModel.LinkTopicsRequest;
 import io.moldau.broker.admin.model.ClusterModel.NodeRequest;
 import io.moldau.broker.admin.model.ClusterModel.PauseBalancerRequest;
@@ -100,6 +101,7 @@ class ApiAccessTest {
                     new Sample<>(ApiRoutes.BALANCER, new Empty()),
                     new Sample<>(ApiRoutes.PAUSE_BALANCER, new PauseBalancerRequest(true)),
                     new Sample<>(ApiRoutes.CLIENTS, FIRST_PAGE),
+                    new Sample<>(ApiRoutes.CLIENT_USAGE, new ClientUsageRequest(null, FIRST_PAGE)),
                     new Sample<>(ApiRoutes.TOPICS, new TopicsRequest(FIRST_PAGE, true)),
                     new Sample<>(ApiRoutes.TOPIC, new TopicRequest(TOPIC)),
                     new Sample<>(ApiRoutes.PARTITIONS, new TopicListRequest(TOPIC, FIRST_PAGE)),

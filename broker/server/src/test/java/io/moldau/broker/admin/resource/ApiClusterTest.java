@@ -8,6 +8,8 @@ import static org.awaitility.Awaitility.await;
 import io.moldau.broker.admin.model.AccessModel.AclEntry;
 import io.moldau.broker.admin.model.AccessModel.AlterQuotaRequest;
 import io.moldau.broker.admin.model.ClusterModel.Client;
+import io.moldau.broker.admin.model.ClusterModel.ClientUsage;
+import io.moldau.broker.admin.model.ClusterModel.ClientUsageRequest;
 import io.moldau.broker.admin.model.ClusterModel.NodeRequest;
 import io.moldau.broker.admin.model.ClusterModel.Problem;
 import io.moldau.broker.admin.model.Empty;
@@ -191,6 +193,19 @@ class ApiClusterTest {
                                         .filter(each -> each.clientId().equals("reader"))
                                         .map(Client::node))
                         .contains(1, 2, 3);
+                assertThat(
+                                client.call(
+                                                ApiRoutes.CLIENT_USAGE,
+                                                new ClientUsageRequest(null, FIRST_PAGE))
+                                        .unavailableNodes())
+                        .isEmpty();
+                assertThat(
+                                client.call(
+                                                ApiRoutes.CLIENT_USAGE,
+                                                new ClientUsageRequest(2, FIRST_PAGE))
+                                        .items())
+                        .extracting(ClientUsage::node)
+                        .containsOnly(2);
                 assertThat(client.send(ApiRoutes.RESET_OFFSETS, reset).code())
                         .isEqualTo("NON_EMPTY_GROUP");
             }

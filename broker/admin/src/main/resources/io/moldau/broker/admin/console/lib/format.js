@@ -27,6 +27,11 @@ export function compact(value) {
   return value === null ? UNKNOWN : COMPACT.format(value < 0.01 ? 0 : value);
 }
 
+/** @param {number | null} value */
+export function percent(value) {
+  return value === null ? UNKNOWN : `${DECIMAL.format(Math.round(value * 10) / 10)} %`;
+}
+
 /**
  * @param {number} amount
  * @param {string} noun

@@ -8,6 +8,7 @@ import { serverList } from "../ui/table.js";
 import { ago, mono, muted, text, topicLink } from "../ui/text.js";
 import { AbortTransactionDialog, DeleteUserDialog, PasswordDialog, QUOTAS, QuotaDialog } from "./access-dialogs.js";
 import { CreateAclDialog, DeleteAclDialog, ExplainDialog, resourceOf } from "./acl-dialogs.js";
+import { clientUsage } from "./client-usage.js";
 
 function users() {
   return serverList("GET /users", {
@@ -218,6 +219,7 @@ const TABS = [
   ["denials", "Denials", denials],
   ["quotas", "Quotas", quotas, () => action("Set quota", () => openDialog(QuotaDialog, {}), PRIMARY)],
   ["clients", "Clients", clients],
+  ["usage", "Usage", clientUsage],
   ["transactions", "Transactions", transactions],
 ];
 

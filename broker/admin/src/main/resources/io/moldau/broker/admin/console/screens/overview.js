@@ -19,6 +19,7 @@ import {
 } from "../ui/parts.js";
 import { dataTable } from "../ui/table.js";
 import { escaped, mono, muted, text, topicLink } from "../ui/text.js";
+import { HeaviestClients } from "./client-usage.js";
 import { Links } from "./links.js";
 import { TrafficCharts } from "./traffic.js";
 
@@ -185,6 +186,7 @@ function content(overview) {
       ),
     ),
     overview.nodes.length > 1 && h(Balancer, null),
+    h(HeaviestClients, null),
     h(Moves, null),
     h(Links, null),
     commandLine("moldau top"),
