@@ -98,7 +98,7 @@ public final class GroupLagCalculator {
                             return CompletableFuture.completedFuture(List.of());
                         }
                         return next < positions.size()
-                                ? run()
+                                ? ItemsByShard.afterOtherWork(shard, this::run)
                                 : CompletableFuture.completedFuture(lags);
                     });
         }

@@ -5,9 +5,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /// The items of one request, grouped by shard. Order is preserved within each group.
 final class ItemsByShard<T> {
+    private static final int ITEMS_PER_QUERY = 512;
+
     /// The items for one shard.
     record Group<T>(Shard shard, List<T> items) {}
 
@@ -30,15 +33,37 @@ final class ItemsByShard<T> {
         return groups;
     }
 
-    /// Maps each item on its shard, with one query per shard. Omits the items of a blocked shard.
+    /// Maps each item on its shard, a few hundred at a time. Omits the items of a blocked shard.
     <R> CompletableFuture<List<R>> query(Function<T, R> mapper) {
         var parts = new ArrayList<CompletableFuture<List<R>>>();
         for (var group : groups) {
-            parts.add(
-                    group.shard()
-                            .query(() -> group.items().stream().map(mapper).toList(), List.of()));
+            parts.add(query(group, mapper, new ArrayList<>(group.items().size())));
         }
         return CompletableFuture.allOf(parts.toArray(CompletableFuture[]::new))
                 .thenApply(_ -> parts.stream().flatMap(part -> part.join().stream()).toList());
+    }
+
+    private <R> CompletableFuture<List<R>> query(
+            Group<T> group, Function<T, R> mapper, List<R> results) {
+        var shard = group.shard();
+        var items = group.items();
+        var next =
+                items.subList(
+                        results.size(), Math.min(items.size(), results.size() + ITEMS_PER_QUERY));
+        return shard.query(() -> next.stream().map(mapper).toList(), List.<R>of())
+                .thenCompose(part -> {
+                    results.addAll(part);
+                    return part.isEmpty() || results.size() == items.size()
+                            ? CompletableFuture.completedFuture(part.isEmpty() ? part : results)
+                            : afterOtherWork(shard, () -> query(group, mapper, results));
+                });
+    }
+
+    /// Submits the next query of a series from a worker, so that the shard polls its sockets first.
+    /// A turn would not do, because it has no fallback while the shard is blocked.
+    static <R> CompletableFuture<R> afterOtherWork(
+            Shard shard, Supplier<CompletableFuture<R>> query) {
+        return CompletableFuture.completedFuture(query)
+                .thenComposeAsync(Supplier::get, shard.workers());
     }
 }

@@ -9,6 +9,7 @@ import io.moldau.broker.replication.ReplicationSettings;
 import io.moldau.broker.replication.stream.FollowerPartition;
 import io.moldau.broker.replication.stream.ReplicationReceiver;
 import io.moldau.broker.replication.stream.ReplicationSender;
+import io.moldau.broker.shard.PeriodicScan;
 import io.moldau.broker.shard.Shard;
 import io.moldau.env.HostPort;
 import io.moldau.env.RateLimitedLogger;
@@ -31,6 +32,8 @@ import org.slf4j.event.Level;
 /// Runs replication between this node's partitions and the other nodes until it is closed.
 public final class ReplicationService implements AutoCloseable {
     private static final Logger LOGGER = LoggerFactory.getLogger(ReplicationService.class);
+
+    private static final int REPLICAS_PER_TURN = 512;
     private static final RateLimitedLogger FAILURES = new RateLimitedLogger(LOGGER, Level.INFO);
 
     /// Short, because a burst of moved records competes with clients for the disk and the network.
@@ -99,7 +102,9 @@ public final class ReplicationService implements AutoCloseable {
         cluster.transport().serve(started.sender);
         started.selectStreams();
         replicaManager.setPeers(started.new ClusterPeers());
-        replicaManager.shards().all().forEach(started::scheduleTick);
+        for (var shard : replicaManager.shards().all()) {
+            started.scheduleTick(shard, new PeriodicScan(shard, REPLICAS_PER_TURN));
+        }
         return started;
     }
 
@@ -115,24 +120,28 @@ public final class ReplicationService implements AutoCloseable {
     }
 
     /// The tick queues behind the shard's tasks, so that their backlog counts as its delay.
-    private void scheduleTick(Shard shard) {
-        var _ = shard.schedule(settings.tickMs(), () -> shard.offer(() -> tick(shard)));
+    private void scheduleTick(Shard shard, PeriodicScan scan) {
+        var _ = shard.schedule(settings.tickMs(), () -> shard.offer(() -> tick(shard, scan)));
     }
 
-    private void tick(Shard shard) {
+    private void tick(Shard shard, PeriodicScan scan) {
         if (closed) {
             return;
         }
         shardDelays.onTick(shard);
-        scheduleTick(shard);
+        scheduleTick(shard, scan);
         if (shard.index() == 0) {
             selectStreams();
             receiver.closeStaleStreams();
         }
-        for (var partition : replicaManager.all()) {
-            if (partition.shard().equals(shard)) {
-                Tasks.runSafely(partition.replica()::tick, LOGGER, "replica tick failed");
-            }
+        scan.start(replicaManager.all().iterator(), partition -> tick(shard, partition), () -> {});
+    }
+
+    private void tick(Shard shard, Partition partition) {
+        if (partition.shard().equals(shard)
+                && !closed
+                && partition.equals(replicaManager.partition(partition.name()))) {
+            Tasks.runSafely(partition.replica()::tick, LOGGER, "replica tick failed");
         }
     }
 

@@ -1,6 +1,7 @@
 package io.moldau.broker.storage;
 
 import io.moldau.broker.disk.DiskSpaceLevel;
+import io.moldau.broker.shard.PeriodicScan;
 import io.moldau.broker.shard.Shards;
 import io.moldau.env.Clock;
 import io.moldau.env.DaemonThreads;
@@ -26,6 +27,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.DoubleAccumulator;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -41,6 +43,8 @@ public final class LogCleanerManager implements AutoCloseable {
 
     /// How long a log is skipped after its compaction has failed.
     private static final long FAILURE_BACKOFF_MS = 300_000;
+
+    private static final int LOGS_PER_TURN = 256;
 
     /// At the default dirty ratio, a byte is read for the offset map. It and a clean one are then
     /// read, and one of them is written.
@@ -119,14 +123,15 @@ public final class LogCleanerManager implements AutoCloseable {
                 onScanned.run();
                 continue;
             }
-            shard.offer(() -> {
-                for (var managed : logs) {
-                    if (managed.shard().equals(shard)) {
-                        collectIfDue(managed, candidates, maxDirtyRatio);
-                    }
-                }
-                onScanned.run();
-            });
+            Consumer<ManagedLog> collect =
+                    managed -> {
+                        if (managed.shard().equals(shard)) {
+                            collectIfDue(managed, candidates, maxDirtyRatio);
+                        }
+                    };
+            shard.offer(() ->
+                    new PeriodicScan(shard, LOGS_PER_TURN)
+                            .start(logs.iterator(), collect, onScanned));
         }
     }
 

@@ -83,7 +83,7 @@ public final class MaintenanceScheduler implements AutoCloseable {
             }
         }
         if (!stopped) {
-            shard.execute(() -> step(shard, due, pauseMs));
+            shard.executeInTurn(() -> step(shard, due, pauseMs));
         }
     }
 

@@ -5,6 +5,7 @@ import io.moldau.broker.objectstore.ObjectStore;
 import io.moldau.broker.partition.Partition;
 import io.moldau.broker.partition.ReplicaManager;
 import io.moldau.broker.replica.ReplicationThrottle;
+import io.moldau.broker.shard.PeriodicScan;
 import io.moldau.broker.shard.Shard;
 import io.moldau.broker.tiering.format.ChunkBuffers;
 import io.moldau.broker.tiering.format.SegmentReader;
@@ -127,14 +128,21 @@ public final class TieredStorage implements AutoCloseable {
 
     /// The tiered partitions of one shard that this node leads.
     private final class ShardLeaders {
+        private static final int LEADERS_PER_TURN = 128;
+
         private final Shard shard;
+        private final PeriodicScan scan;
         private volatile Map<Partition, TieredLeader> byPartition = Map.of();
 
         ShardLeaders(Shard shard) {
             this.shard = shard;
+            this.scan = new PeriodicScan(shard, LEADERS_PER_TURN);
         }
 
         void step(boolean hasTieredTopics) {
+            if (scan.isRunning()) {
+                return;
+            }
             var current = new LinkedHashMap<Partition, TieredLeader>();
             for (var partition : hasTieredTopics ? replicas.all() : List.<Partition>of()) {
                 if (partition.shard().equals(shard) && Leadership.of(partition) != null) {
@@ -145,7 +153,7 @@ public final class TieredStorage implements AutoCloseable {
                 }
             }
             byPartition = current;
-            current.values().forEach(TieredLeader::step);
+            scan.start(current.values().iterator(), TieredLeader::step, () -> {});
         }
     }
 

@@ -90,9 +90,13 @@ public final class MetadataHandler
     @Override
     public CompletableFuture<MetadataResponseData> handle(
             RequestContext context, MetadataRequestData request) {
-        return LeaderElectionWait.await(
-                        metadata, context.connection(), () -> requested(context, request))
-                .thenCompose(_ -> respond(context, request));
+        var connection = context.connection();
+        var elected =
+                LeaderElectionWait.await(metadata, connection, () -> requested(context, request));
+        // A wait ends on the event loop, usually when all topics must be encoded again.
+        return elected.isDone() || !isForAllTopics(context, request)
+                ? elected.thenCompose(_ -> respond(context, request))
+                : elected.thenComposeAsync(_ -> respond(context, request), connection.workers());
     }
 
     /// Returns the requested topics that exist.
