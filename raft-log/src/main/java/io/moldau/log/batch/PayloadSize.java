@@ -20,6 +20,9 @@ record PayloadSize(long expectedBytes, long bytesMax, long windowBytes) {
     private static final int ZSTD_SKIPPABLE_MAGIC = 0x184D2A50;
     private static final int ZSTD_BLOCK_BYTES = 128 * 1024;
 
+    /// A compressed block does not declare its size, and need not be full.
+    private static final int ZSTD_USUAL_RATIO = 8;
+
     /// The library rejects a frame with a larger window.
     private static final long ZSTD_WINDOW_BYTES_MAX = (1L << 27) + 1;
 
@@ -149,7 +152,7 @@ record PayloadSize(long expectedBytes, long bytesMax, long windowBytes) {
                 int type = header >>> 1 & 3; // Raw, one repeated byte, or compressed.
                 int length = header >>> 3;
                 int blockMax = type < 2 ? length : ZSTD_BLOCK_BYTES;
-                expected += isLast ? length : blockMax;
+                expected += Math.min(blockMax, type < 2 ? length : length * ZSTD_USUAL_RATIO);
                 frameMax += blockMax;
                 at += type == 1 ? 1 : length;
             }
