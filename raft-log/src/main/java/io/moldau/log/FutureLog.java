@@ -181,8 +181,7 @@ public final class FutureLog {
         target.checkpoint();
     }
 
-    /// Steps 4 and 5. Must run on the partition's shard thread, in the task that completed the
-    /// copy.
+    /// Steps 4 and 5. The original must not have been used since the copy was completed.
     ///
     /// @throws UncheckedIOException on a disk error. Neither directory may then be used before the
     ///   next start, because it is unknown which rename is durable.

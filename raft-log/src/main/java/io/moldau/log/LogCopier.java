@@ -17,8 +17,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
 
-/// Copies the files of an open log into its [FutureLog], in rounds. [#plan] and [#complete] run on
-/// the partition's shard thread and [#copy] on another one, but never concurrently.
+/// Copies the files of an open log into its [FutureLog], in rounds. [#plan] runs on the partition's
+/// shard thread and [#copy] on another one, but never concurrently. [#complete] needs the exclusive
+/// use of the log.
 ///
 /// The log may change during a round. Each plan therefore checks that every copied segment is still
 /// in the log and was not truncated. Other copies are deleted and made again.

@@ -248,8 +248,8 @@ public final class LogDirectory implements AutoCloseable {
         }
     }
 
-    /// Renames the log's directory immediately and deletes it after `file.delete.delay.ms`. Must
-    /// run on the partition's shard thread.
+    /// Renames the log's directory immediately and deletes it after `file.delete.delay.ms`. No
+    /// other thread may be using the log.
     public void deleteLog(PartitionLog log) {
         synchronized (lockFor(log.partition())) {
             logs.remove(log.partition(), log);
@@ -271,7 +271,7 @@ public final class LogDirectory implements AutoCloseable {
     }
 
     /// Moves the partition's log, if it has one, to the [LogTrash], from which [#openLog] restores
-    /// it. If the log is open, this must run on the partition's shard thread.
+    /// it. No other thread may be using the log.
     public void moveToTrash(TopicPartition partition, Uuid topicId) {
         synchronized (lockFor(partition)) {
             var log = logs.get(partition);

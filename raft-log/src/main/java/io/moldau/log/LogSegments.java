@@ -32,6 +32,11 @@ final class LogSegments {
         return deferredOps;
     }
 
+    /// Returns a list of `others`, for reading.
+    LogSegments viewOf(List<Segment> others) {
+        return new LogSegments(context, directory, others, deferredOps);
+    }
+
     boolean isEmpty() {
         return segments.isEmpty();
     }

@@ -42,6 +42,18 @@ final class IndexFile {
         this.entryBytes = entryBytes;
     }
 
+    /// Returns an index with the present entries, which another thread may read.
+    IndexFile copy() {
+        var copy = new IndexFile(file, entryBytes);
+        copy.stored = stored;
+        copy.hasPartialEntry = hasPartialEntry;
+        copy.isNew = isNew;
+        if (pending != null) {
+            copy.pending = ByteBuffer.allocate(pending.position()).put(pending.duplicate().flip());
+        }
+        return copy;
+    }
+
     PooledFile file() {
         return file;
     }

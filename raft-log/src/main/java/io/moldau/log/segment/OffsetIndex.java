@@ -15,7 +15,11 @@ final class OffsetIndex {
     private final long baseOffset;
 
     OffsetIndex(PooledFile file, long baseOffset) {
-        this.entries = new IndexFile(file, ENTRY_BYTES);
+        this(new IndexFile(file, ENTRY_BYTES), baseOffset);
+    }
+
+    OffsetIndex(IndexFile entries, long baseOffset) {
+        this.entries = entries;
         this.baseOffset = baseOffset;
     }
 

@@ -20,6 +20,7 @@ public final class Segment {
 
     private final long baseOffset;
     private final long createdMs;
+    private final boolean isCopy;
     private final PooledFile log;
     private final OffsetIndex offsetIndex;
     private final TimeIndex timeIndex;
@@ -42,10 +43,44 @@ public final class Segment {
             long createdMs) {
         this.baseOffset = baseOffset;
         this.createdMs = createdMs;
+        this.isCopy = false;
         this.log = new PooledFile(disk, pool, directory, baseOffset, SegmentNames.LOG, suffix);
         this.offsetIndex = new OffsetIndex(log.sibling(SegmentNames.OFFSET_INDEX), baseOffset);
         this.timeIndex = new TimeIndex(log.sibling(SegmentNames.TIME_INDEX), baseOffset);
         this.files = new SegmentFiles(log, offsetIndex.file().file(), timeIndex.file().file());
+    }
+
+    private Segment(Segment original) {
+        this.baseOffset = original.baseOffset;
+        this.createdMs = original.createdMs;
+        this.isCopy = true;
+        this.log = original.log;
+        this.offsetIndex = new OffsetIndex(original.offsetIndex.file().copy(), baseOffset);
+        this.timeIndex = new TimeIndex(original.timeIndex.file().copy(), baseOffset);
+        this.files = original.files;
+        this.sizeBytes = original.sizeBytes;
+        this.maxTimestamp = original.maxTimestamp;
+        this.maxTimestampOffset = original.maxTimestampOffset;
+        this.truncations = original.truncations;
+    }
+
+    /// Returns a view of the present batches, which another thread may [search][#search()]. It
+    /// throws instead of repairing an index.
+    public Segment copyForSearch() {
+        return new Segment(this);
+    }
+
+    /// Keeps what a search of `copy` has loaded, if it still applies.
+    public void learnFrom(Segment copy) {
+        if (maxTimestamp == UNKNOWN && sizeBytes == copy.sizeBytes) {
+            maxTimestamp = copy.maxTimestamp;
+            maxTimestampOffset = copy.maxTimestampOffset;
+        }
+    }
+
+    /// Returns false if all records are known to be older than `timestampMs`. Does no I/O.
+    public boolean mayReach(long timestampMs) {
+        return maxTimestamp == UNKNOWN || maxTimestamp >= timestampMs;
     }
 
     /// Opens an existing segment. Reads only the size of its file.
@@ -506,6 +541,10 @@ public final class Segment {
     }
 
     void rebuildIndexes() {
+        if (isCopy) {
+            throw new IllegalStateException(
+                    "the indexes of %s need a repair".formatted(log.path()));
+        }
         int bytes = sizeBytes;
         SegmentRecovery.Result result;
         try {

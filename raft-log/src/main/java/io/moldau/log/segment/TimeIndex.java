@@ -16,7 +16,11 @@ final class TimeIndex {
     private boolean lastTimestampCached;
 
     TimeIndex(PooledFile file, long baseOffset) {
-        this.entries = new IndexFile(file, ENTRY_BYTES);
+        this(new IndexFile(file, ENTRY_BYTES), baseOffset);
+    }
+
+    TimeIndex(IndexFile entries, long baseOffset) {
+        this.entries = entries;
         this.baseOffset = baseOffset;
     }
 

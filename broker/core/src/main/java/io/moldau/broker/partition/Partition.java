@@ -6,6 +6,7 @@ import io.moldau.broker.replica.PartitionView;
 import io.moldau.broker.replica.Replica;
 import io.moldau.broker.replica.ReplicaContext;
 import io.moldau.broker.replica.ReplicaListener;
+import io.moldau.broker.replica.ReplicaLogHandle;
 import io.moldau.broker.shard.Shard;
 import io.moldau.broker.storage.LogManager;
 import io.moldau.broker.storage.MovableLog;
@@ -21,10 +22,10 @@ import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.DecidedTransaction;
 import io.moldau.metadata.PartitionImage;
 import io.moldau.metadata.ProducerEpoch;
-import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -170,8 +171,56 @@ public final class Partition implements MovableLog {
     public void onRecovered() {
         shard().offer(() -> {
             replica.applyMetadata();
-            maintain();
+            if (!openAsync(this::maintain)) {
+                maintain();
+            }
         });
+    }
+
+    /// Returns true if a request must wait for the log; see [ReplicaLogHandle#isReady()]. A replica
+    /// that is offline until its recovery rejects requests instead.
+    private boolean mustWaitForLog() {
+        var logHandle = replica.logHandle();
+        boolean isOffline = !logHandle.isOpen() && awaitsRecovery() && !replica.isLeader();
+        return !isOffline && !logHandle.isReady();
+    }
+
+    /// Runs a request once it need not wait for the log, after those that are waiting. Must run on
+    /// the shard thread.
+    @Override
+    public void whenReady(Runnable request) {
+        if (mustWaitForLog()) {
+            replica.logHandle().whenReady(request);
+        } else {
+            request.run();
+        }
+    }
+
+    /// Submits a request to the shard, where it runs [#whenReady]. May be called from any thread.
+    public void execute(Runnable request) {
+        shard().execute(() -> whenReady(request));
+    }
+
+    /// Like [#execute], for one of many requests; see [Shard#executeInTurn].
+    public void executeInTurn(Runnable request) {
+        shard().executeInTurn(() -> whenReady(request));
+    }
+
+    /// Returns true if the partition waits for a directory that does not respond. May be called
+    /// from any thread.
+    boolean isBlocked() {
+        var borrower = replica.logHandle().borrower();
+        return shard().isBlocked() || (borrower != null && borrower.progress().isBlocked());
+    }
+
+    @Override
+    public boolean openAsync(Runnable onOpened) {
+        var logHandle = replica.logHandle();
+        if (awaitsRecovery() || !logHandle.isOpeningAsync()) {
+            return false;
+        }
+        logHandle.whenIdle(onOpened);
+        return true;
     }
 
     /// Returns the log, opening and recovering it if necessary. Must run on the shard thread.
@@ -231,6 +280,10 @@ public final class Partition implements MovableLog {
     ///
     /// @param records one record batch; its base offset and leader epoch are overwritten in place
     public void append(ByteBuffer records, AppendOptions options, Consumer<AppendResult> callback) {
+        if (mustWaitForLog()) {
+            whenReady(() -> append(records, options, callback));
+            return;
+        }
         if (!replica.isLeader()) {
             if (!awaitingLeadership.tryHold(records, options, callback)) {
                 callback.accept(notLeader());
@@ -245,13 +298,16 @@ public final class Partition implements MovableLog {
     void onUnverified(ProducerEpoch producer, int sequence, boolean transactionV2) {
         var _ =
                 shard().offer(() ->
-                        transactionAppender.onRejected(producer, sequence, transactionV2));
+                        whenReady(() ->
+                                transactionAppender.onRejected(producer, sequence, transactionV2)));
     }
 
     /// Writes the marker of a transaction if it is missing. Calls `callback` once the marker is
     /// committed, or with an error if it cannot be committed now. Must run on the shard thread.
     public void writeMarker(DecidedTransaction decided, Consumer<AppendResult> callback) {
-        if (replica.isLeader()) {
+        if (mustWaitForLog()) {
+            whenReady(() -> writeMarker(decided, callback));
+        } else if (replica.isLeader()) {
             appender.writeMarker(decided, callback);
         } else {
             callback.accept(notLeader());
@@ -281,6 +337,9 @@ public final class Partition implements MovableLog {
     /// Estimates the bytes that the item has to read from the disk; 0 if they are cached. Must run
     /// on the shard thread.
     int uncachedBytes(FetchItem item) {
+        if (mustWaitForLog()) {
+            return 1; // The fetch waits for the log as it does for uncached records.
+        }
         long offset = item.fetchOffset();
         return canServe(item)
                 ? query(
@@ -366,7 +425,7 @@ public final class Partition implements MovableLog {
     /// be called by the thread that applies metadata.
     public void cut(Runnable cut) {
         pendingCut.set(cut);
-        shard().offer(pendingCut::run);
+        shard().offer(() -> replica.logHandle().whenReturned(pendingCut::run));
     }
 
     /// Calls `observer` whenever records are committed, the role changes or the log fails. It must
@@ -451,6 +510,16 @@ public final class Partition implements MovableLog {
     }
 
     @Override
+    public void lendTo(DataDir target) {
+        var _ = replica.logHandle().lendTo(target);
+    }
+
+    @Override
+    public void takeBack(Runnable first) {
+        replica.logHandle().takeBack(first);
+    }
+
+    @Override
     public void onMoved(PartitionLog moved) {
         replica.logHandle().onMoved(moved);
         replica.onDiskStateChanged(logManager.directoryOf(name()));
@@ -465,24 +534,31 @@ public final class Partition implements MovableLog {
         replica.logHandle().reconfigure();
     }
 
-    /// Removes the files of a partition that is no longer assigned to this node.
-    void delete(LogRemoval removal) {
+    /// Removes the files of a partition that is no longer assigned to this node. The result
+    /// completes when its name can be used again.
+    CompletableFuture<?> delete(LogRemoval removal) {
         replica.stop();
         failDelayedRequests(notLeader());
         recordDeleter.failAll(Errors.UNKNOWN_TOPIC_OR_PARTITION);
-        try {
-            replica.delete(removal);
-        } catch (KafkaStorageException | UncheckedIOException e) {
-            LOGGER.atWarn()
-                    .addKeyValue("partition", this)
-                    .setCause(e)
-                    .log("failed to remove partition files; the next startup tries again");
-        }
+        return replica.delete(removal)
+                .exceptionally(failure -> {
+                    LOGGER.atWarn()
+                            .addKeyValue("partition", this)
+                            .setCause(failure.getCause())
+                            .log("failed to remove partition files; the next startup tries again");
+                    return null;
+                });
     }
 
     /// See [Replica#onDiskStateChanged]. Must run on the shard thread.
     void onDiskStateChanged(DataDir directory) {
-        replica.onDiskStateChanged(directory);
+        replica.logHandle()
+                .whenReturned(() -> {
+                    // The log may have been moved meanwhile.
+                    if (directory.equals(logManager.directoryOf(name()))) {
+                        replica.onDiskStateChanged(directory);
+                    }
+                });
     }
 
     private void failDelayedRequests(AppendResult errorResult) {

@@ -4,6 +4,7 @@ import io.moldau.broker.replica.Replica;
 import io.moldau.log.EpochEnd;
 import io.moldau.log.PartitionLog;
 import io.moldau.log.TimestampOffset;
+import io.moldau.log.TimestampSearch;
 import io.moldau.proto.tiering.TieredLog;
 import java.util.HashMap;
 import java.util.Map;
@@ -103,7 +104,7 @@ public final class PartitionTier {
         return poll(
                 "time " + key,
                 () ->
-                        offsetForTimestamp(log, timestampMs)
+                        withStore(log, timestampMs, log.offsetForTimestamp(timestampMs))
                                 .thenApply(found ->
                                         found.map(TimestampOffset::offset).orElse(Long.MAX_VALUE)));
     }
@@ -137,7 +138,13 @@ public final class PartitionTier {
     /// Returns the first record whose timestamp is at least `timestampMs`.
     public CompletableFuture<Optional<TimestampOffset>> offsetForTimestamp(
             PartitionLog log, long timestampMs) {
-        var local = log.offsetForTimestamp(timestampMs);
+        return replica.logHandle()
+                .search(TimestampSearch.atOrAfter(log, timestampMs))
+                .thenCompose(local -> withStore(log, timestampMs, local));
+    }
+
+    private CompletableFuture<Optional<TimestampOffset>> withStore(
+            PartitionLog log, long timestampMs, Optional<TimestampOffset> local) {
         return search(
                 log,
                 timestampMs,
@@ -147,7 +154,13 @@ public final class PartitionTier {
 
     /// Returns the first record with the largest timestamp.
     public CompletableFuture<Optional<TimestampOffset>> maxTimestamp(PartitionLog log) {
-        var local = log.maxTimestamp();
+        return replica.logHandle()
+                .search(TimestampSearch.largest(log))
+                .thenCompose(local -> largestWithStore(log, local));
+    }
+
+    private CompletableFuture<Optional<TimestampOffset>> largestWithStore(
+            PartitionLog log, Optional<TimestampOffset> local) {
         long localMs = local.map(TimestampOffset::timestampMs).orElse(0L);
         return search(
                 log, localMs, local, (logs, state, end) -> logs.maxTimestamp(state, localMs, end));

@@ -54,9 +54,7 @@ public final class ReplicaManager {
     private final AppendScheduler appendScheduler;
     private final Map<TopicPartition, Partition> partitions = new ConcurrentHashMap<>();
 
-    /// The removed partitions whose shards have not deleted them yet.
-    private final Map<TopicPartition, PendingDeletion> deleting = new ConcurrentHashMap<>();
-
+    private final PendingDeletions deletions;
     private final FetchesAwaitingEpoch awaitingEpoch = new FetchesAwaitingEpoch();
     private final NodeTraffic traffic = new NodeTraffic();
     private volatile ReplicationPeers peers = ReplicationPeers.NONE;
@@ -80,6 +78,7 @@ public final class ReplicaManager {
         this.nodeId = nodeId;
         this.shards = shards;
         this.logManager = logManager;
+        this.deletions = new PendingDeletions(logManager);
         this.configOf = configOf;
         this.minInsyncReplicasIn = minInsyncReplicasIn;
         this.clock = clock;
@@ -280,9 +279,9 @@ public final class ReplicaManager {
     }
 
     private void addPartition(TopicPartition name, Uuid topicId, PartitionView view) {
-        boolean isNew = logManager.directoryOf(name) == null;
-        var previous = deleting.get(name);
-        var shard = selectShard(name, topicId, previous);
+        boolean isNew = logManager.directoryOf(name) == null || deletions.has(name);
+        var shard = selectShard(name, topicId);
+        var previous = deletions.awaitedBy(name, topicId);
         var context = new ReplicaContext(nodeId, name, topicId, shard, clock, () -> peers);
         var partition =
                 new Partition(
@@ -295,7 +294,7 @@ public final class ReplicaManager {
                         () -> remoteLogs,
                         view);
         if (previous != null) {
-            partition.replica().logHandle().setPredecessorDeletion(previous);
+            partition.replica().logHandle().awaitPredecessor(previous);
         }
         boolean isReplicated = view.image().replicas().size() > 1;
         boolean defersRole = isNew && isReplicated && view.image().leaderEpoch() == 0;
@@ -311,24 +310,13 @@ public final class ReplicaManager {
         }
     }
 
-    /// Returns a shard of the partition's directory. A partition that replaces another of the same
-    /// name gets that one's shard, so that it is created after the deletion.
-    private Shard selectShard(
-            TopicPartition name, Uuid topicId, @Nullable PendingDeletion previous) {
+    /// Returns a shard of the partition's directory.
+    private Shard selectShard(TopicPartition name, Uuid topicId) {
         if (!shards.arePerDirectory()) {
             return shards.of(name);
         }
-        var directories = logManager.directories();
-        if (previous == null) {
-            var directory = logManager.assignDirectory(name, topicId);
-            return shards.of(directory == null ? 0 : directories.indexOf(directory), name);
-        }
-        for (int i = 0; i < directories.size(); i++) {
-            if (shards.ofDirectory(i).contains(previous.shard())) {
-                logManager.prefer(name, directories.get(i));
-            }
-        }
-        return previous.shard();
+        var directory = deletions.assignDirectory(name, topicId);
+        return shards.of(directory == null ? 0 : logManager.directories().indexOf(directory), name);
     }
 
     /// Returns the shards that own the partitions of a directory; none if it holds only metadata.
@@ -363,17 +351,7 @@ public final class ReplicaManager {
         var partition = partitions.remove(name);
         if (partition != null) {
             logManager.recovery().remove(name);
-            var deletion = new PendingDeletion(partition, removal);
-            deleting.put(name, deletion);
-            partition
-                    .shard()
-                    .execute(() -> {
-                        try {
-                            deletion.run();
-                        } finally {
-                            deleting.remove(name, deletion);
-                        }
-                    });
+            deletions.start(partition, removal);
         }
     }
 
@@ -455,7 +433,7 @@ public final class ReplicaManager {
         if (currentLeaderEpoch > state.leaderEpoch()) {
             return PartitionLookup.Unavailable.withError(Errors.UNKNOWN_LEADER_EPOCH);
         }
-        if (partition.shard().isBlocked()) {
+        if (partition.isBlocked()) {
             var error =
                     state.leader() == nodeId
                             ? Errors.KAFKA_STORAGE_ERROR

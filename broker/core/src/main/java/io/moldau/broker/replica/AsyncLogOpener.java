@@ -1,6 +1,7 @@
 package io.moldau.broker.replica;
 
 import io.moldau.log.LogConfig;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 
 /// Opens or creates a replica's log on a background thread, so that the shard thread does not block
@@ -11,8 +12,12 @@ final class AsyncLogOpener {
     private final Supplier<LogConfig> config;
     private final Runnable onFinished;
     private boolean inProgress;
+    private boolean isHurried;
     private boolean finished;
     private volatile boolean cancelled;
+
+    /// Increases when an open ends, which stops its other task.
+    private final AtomicInteger attempt = new AtomicInteger();
 
     /// @param onFinished runs when the open has succeeded or failed
     AsyncLogOpener(
@@ -26,21 +31,33 @@ final class AsyncLogOpener {
         this.onFinished = onFinished;
     }
 
-    /// Returns true until the open has finished. The first call starts it.
-    boolean isOpening() {
-        if (!finished && !inProgress) {
-            inProgress = true;
-            logProvider.openAsync(
-                    context.name(),
-                    context.topicId(),
-                    config.get(),
-                    () -> !cancelled,
-                    () -> context.shard().offer(this::finish));
+    /// Starts the open unless it has finished. A request does not wait for the other logs that are
+    /// queued, so it submits a second task.
+    void start(boolean isAwaited) {
+        if (finished || cancelled || isHurried || (inProgress && !isAwaited)) {
+            return;
         }
-        return !finished;
+        inProgress = true;
+        isHurried = isAwaited;
+        int current = attempt.get();
+        logProvider.openAsync(
+                context.name(),
+                context.topicId(),
+                config.get(),
+                isAwaited,
+                () -> !cancelled && attempt.get() == current,
+                () -> context.shard().offer(() -> finish(current)));
     }
 
-    private void finish() {
+    boolean isInProgress() {
+        return inProgress;
+    }
+
+    private void finish(int ended) {
+        if (!attempt.compareAndSet(ended, ended + 1)) {
+            return;
+        }
+        isHurried = false;
         inProgress = false;
         finished = true;
         onFinished.run();

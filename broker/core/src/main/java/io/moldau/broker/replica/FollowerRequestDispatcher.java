@@ -48,6 +48,11 @@ final class FollowerRequestDispatcher implements LeaderPartition {
     @Override
     public void onOpened(
             FollowerCursor follower, int leaderEpoch, long fetchOffset, int lastFetchedEpoch) {
+        if (logHandle.isBusy()) {
+            logHandle.whenIdle(
+                    () -> onOpened(follower, leaderEpoch, fetchOffset, lastFetchedEpoch));
+            return;
+        }
         removeHeld(open -> open.follower().nodeId() == follower.nodeId());
         if (leaderEpoch > role.get().leaderEpoch()) {
             if (heldOpens.isEmpty()) {
@@ -86,6 +91,10 @@ final class FollowerRequestDispatcher implements LeaderPartition {
 
     @Override
     public void onAcknowledged(FollowerCursor follower, long logEndOffset) {
+        if (logHandle.isBusy()) {
+            logHandle.whenIdle(() -> onAcknowledged(follower, logEndOffset));
+            return;
+        }
         if (role.get() instanceof LeaderRole leader) {
             logHandle.runGuarded(() -> leader.onAcknowledged(follower, logEndOffset));
         }
@@ -93,6 +102,10 @@ final class FollowerRequestDispatcher implements LeaderPartition {
 
     @Override
     public void onInvalidRecordsReported(FollowerCursor follower, long offset) {
+        if (logHandle.isBusy()) {
+            logHandle.whenIdle(() -> onInvalidRecordsReported(follower, offset));
+            return;
+        }
         if (role.get() instanceof LeaderRole leader) {
             logHandle.runGuarded(() -> leader.onInvalidRecordsReported(follower, offset));
         }
@@ -100,6 +113,10 @@ final class FollowerRequestDispatcher implements LeaderPartition {
 
     @Override
     public void onDisconnected(FollowerCursor follower) {
+        if (logHandle.isBusy()) {
+            logHandle.whenIdle(() -> onDisconnected(follower));
+            return;
+        }
         removeHeld(open -> open.follower().equals(follower));
         if (role.get() instanceof LeaderRole leader) {
             logHandle.runGuarded(() -> leader.onDisconnected(follower));
@@ -109,6 +126,10 @@ final class FollowerRequestDispatcher implements LeaderPartition {
     @Override
     @SuppressWarnings("CatchingUnchecked") // A failure must not affect other partitions.
     public void fill(FollowerCursor follower, FrameBuilder frame) {
+        if (logHandle.isLent()) {
+            logHandle.whenIdle(follower::scheduleSend);
+            return;
+        }
         if (!(role.get() instanceof LeaderRole leader)) {
             sendPendingResponse(follower, frame);
             return;

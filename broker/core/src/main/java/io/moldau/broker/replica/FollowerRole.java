@@ -52,6 +52,7 @@ final class FollowerRole implements ReplicaRole, FollowerPartition {
     private long leaderHighWatermark;
     private long leaderStartOffset; // Committed, and 0 unless it is above this log's start.
     private long acknowledgedOffset = -1; // For the current handle.
+    private List<FollowerEffect> afterTruncation = List.of();
     private boolean throttled;
     private boolean ended;
 
@@ -134,6 +135,10 @@ final class FollowerRole implements ReplicaRole, FollowerPartition {
         if (ended || updateHandle != handle || !from.equals(stream)) {
             return;
         }
+        if (logHandle.isLent()) {
+            suspend();
+            return;
+        }
         long session = from.session();
         if (update.getIsProducerState()) {
             producerStateParts.add(ByteBuffer.allocate(records.remaining()).put(records).flip());
@@ -144,6 +149,9 @@ final class FollowerRole implements ReplicaRole, FollowerPartition {
             case ACCEPTED -> {
                 expectedOffset = update.getAccepted().getFromOffset();
                 run(new FollowerEvent.Accepted(session, expectedOffset));
+                if (logHandle.isLent()) {
+                    return; // The partition is opened again after the truncation.
+                }
                 installProducerState(update.getAccepted());
             }
             case DIVERGED -> {
@@ -264,17 +272,38 @@ final class FollowerRole implements ReplicaRole, FollowerPartition {
     }
 
     private void run(FollowerEvent event) {
-        if (!ended) {
+        if (logHandle.isLent()) {
+            logHandle.whenReturned(() -> run(event));
+        } else if (!ended) {
             logHandle.runGuarded(() -> perform(stateMachine.step(event, context.nowMs())));
         }
     }
 
     private void perform(List<FollowerEffect> effects) {
-        for (var effect : effects) {
-            if (!ended) { // A disk failure may have ended the role.
-                perform(effect);
+        // A disk failure may end the role.
+        for (int i = 0; i < effects.size() && !ended; i++) {
+            perform(effects.get(i));
+            if (logHandle.isLent()) {
+                afterTruncation = effects.subList(i + 1, effects.size());
+                return;
             }
         }
+    }
+
+    /// Nothing is acknowledged or appended before the truncation is durable.
+    private void truncate(long offset, boolean isFull) {
+        logHandle.truncateAsync(offset, isFull, () -> perform(afterTruncation));
+        suspend();
+    }
+
+    /// Stops the leader's updates while the log is lent. It sends their records again afterwards.
+    private void suspend() {
+        closeHandle();
+        logHandle.whenReturned(() -> {
+            if (stream != null && handle == NO_HANDLE) {
+                run(new FollowerEvent.Connected(stream.session()));
+            }
+        });
     }
 
     private void perform(FollowerEffect effect) {
@@ -295,10 +324,9 @@ final class FollowerRole implements ReplicaRole, FollowerPartition {
                         .addKeyValue("offset", offset)
                         .addKeyValue("logEndOffset", logHandle.log().logEndOffset())
                         .log("truncating log to match the leader");
-                logHandle.truncateTo(offset);
+                truncate(offset, false);
             }
-            case FollowerEffect.TruncateFullyAndStartAt(var offset) ->
-                    logHandle.truncateFullyAndStartAt(offset);
+            case FollowerEffect.TruncateFullyAndStartAt(var offset) -> truncate(offset, true);
             case FollowerEffect.CopyAgainFrom(var offset) -> copyAgainFrom(offset);
             case FollowerEffect.ExpiredUpTo(var offset) ->
                     logHandle.log().cleaning().storeExpiredUpTo(offset);
@@ -337,7 +365,7 @@ final class FollowerRole implements ReplicaRole, FollowerPartition {
                 .log(
                         "copying the log again: the leader has removed tombstones or transaction markers"
                                 + " that this replica lacks");
-        logHandle.truncateFullyAndStartAt(offset);
+        truncate(offset, true);
     }
 
     private boolean hasCommittedFrom(long offset) {

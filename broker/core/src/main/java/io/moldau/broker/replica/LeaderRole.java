@@ -331,6 +331,10 @@ final class LeaderRole implements ReplicaRole {
         if (ended) {
             return;
         }
+        if (logHandle.isLent()) {
+            logHandle.whenReturned(() -> onProposalResult(proposalId, outcome, failure));
+            return;
+        }
         if (!accepted) {
             LOGGER.atInfo()
                     .addKeyValue("partition", context)

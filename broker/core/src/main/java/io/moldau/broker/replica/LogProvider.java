@@ -22,6 +22,7 @@ public interface LogProvider {
     /// Opens a log on a background thread, so that [#open] does not block on the disk. Disk errors
     /// are left for [#open] to report.
     ///
+    /// @param isAwaited whether a request waits, so that the log does not queue behind others
     /// @param isAssigned checked just before opening: whether the replica is still assigned to this
     ///   node
     /// @param done runs afterwards, normally on the background thread
@@ -29,6 +30,7 @@ public interface LogProvider {
             TopicPartition name,
             Uuid topicId,
             LogConfig config,
+            boolean isAwaited,
             BooleanSupplier isAssigned,
             Runnable done);
 
@@ -44,6 +46,13 @@ public interface LogProvider {
 
     /// Returns the executor that reads ahead from the log's disk. It does not wait for flushes.
     Executor prefetcher(TopicPartition name);
+
+    /// Returns the executor for searches of the log's files. It leaves threads for reading ahead.
+    Executor searcher(TopicPartition name);
+
+    /// Returns the executor that truncates and removes the log. It leaves threads for flushes, and
+    /// discards its tasks when the node stops.
+    Executor fileChanger(TopicPartition name, Uuid topicId);
 
     /// Checkpoints the log start offset. One write serves all logs that request it concurrently.
     ///
@@ -78,5 +87,5 @@ public interface LogProvider {
 
     /// Unregisters a log that is no longer assigned to this node, whether or not its files could be
     /// deleted.
-    void unregister(TopicPartition name);
+    void unregister(TopicPartition name, Uuid topicId);
 }

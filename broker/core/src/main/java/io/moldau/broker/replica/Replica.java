@@ -14,6 +14,7 @@ import io.moldau.proto.tiering.TieredLog;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.apache.kafka.common.errors.KafkaStorageException;
 import org.jspecify.annotations.Nullable;
@@ -103,7 +104,9 @@ public final class Replica {
     ///
     /// @throws KafkaStorageException if the log cannot be opened
     public long highWatermark() {
-        logHandle.log();
+        if (!logHandle.isLent()) {
+            logHandle.log();
+        }
         return highWatermark.offset();
     }
 
@@ -281,12 +284,10 @@ public final class Replica {
         roleManager.stop();
     }
 
-    /// Closes the replica's log for good, and disposes of its files.
-    ///
-    /// @throws KafkaStorageException if the log cannot be opened
-    /// @throws UncheckedIOException on a disk error
-    public void delete(LogRemoval removal) {
-        logHandle.delete(removal);
+    /// Closes the replica's log for good. The result completes when its files have been disposed
+    /// of.
+    public CompletableFuture<Void> delete(LogRemoval removal) {
+        return logHandle.delete(removal);
     }
 
     private final class LogEvents implements ReplicaLogHandle.Listener {

@@ -7,6 +7,7 @@ import io.moldau.env.Tasks;
 import io.moldau.log.FlushTicket;
 import io.moldau.log.PartitionLog;
 import java.io.UncheckedIOException;
+import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.apache.kafka.common.TopicPartition;
@@ -24,6 +25,7 @@ final class ReplicaLogFlusher {
     private final Clock clock;
     private final LogProvider logProvider;
     private final Supplier<@Nullable PartitionLog> openLog;
+    private final Executor whenReturned;
     private final Runnable onFlushed;
     private final Consumer<RuntimeException> onFailed;
 
@@ -34,12 +36,14 @@ final class ReplicaLogFlusher {
     private boolean overdue;
 
     /// @param openLog returns the log, or null while it is not open
+    /// @param whenReturned runs a task once the log is not lent to another thread
     /// @param onFlushed called after each successful flush
     /// @param onFailed called if an fsync fails, in which case records may have been lost
     ReplicaLogFlusher(
             ReplicaContext context,
             LogProvider logProvider,
             Supplier<@Nullable PartitionLog> openLog,
+            Executor whenReturned,
             Runnable onFlushed,
             Consumer<RuntimeException> onFailed) {
         this.name = context.name();
@@ -47,6 +51,7 @@ final class ReplicaLogFlusher {
         this.clock = context.clock();
         this.logProvider = logProvider;
         this.openLog = openLog;
+        this.whenReturned = whenReturned;
         this.onFlushed = onFlushed;
         this.onFailed = onFailed;
     }
@@ -104,8 +109,12 @@ final class ReplicaLogFlusher {
         long delayMs = log.config().flushMs();
         if (delayMs <= TIMER_MS_MAX && !timerSet) {
             timerSet = true;
-            shard.schedule(delayMs, this::onTimer);
+            schedule(delayMs, this::onTimer);
         }
+    }
+
+    private void schedule(long delayMs, Runnable task) {
+        shard.schedule(delayMs, () -> whenReturned.execute(task));
     }
 
     private void onTimer() {
@@ -129,7 +138,7 @@ final class ReplicaLogFlusher {
             ticket = log.beginFlush();
         } catch (UncheckedIOException error) { // Starting a flush writes to disk.
             logProvider.onDiskError(name, error);
-            shard.schedule(RETRY_BACKOFF_MS, this::start);
+            schedule(RETRY_BACKOFF_MS, this::start);
             return;
         }
         flushing = true;
@@ -143,7 +152,7 @@ final class ReplicaLogFlusher {
                     if (awaited != null) {
                         awaited.end();
                     }
-                    shard.offer(() -> onSynced(log, ticket, error));
+                    shard.offer(() -> whenReturned.execute(() -> onSynced(log, ticket, error)));
                 });
     }
 
@@ -187,7 +196,7 @@ final class ReplicaLogFlusher {
     private void onSyncFailed(PartitionLog log, FlushTicket ticket, RuntimeException error) {
         if (DiskErrorType.of(error) == DiskErrorType.TOO_MANY_FILES) {
             log.cancelFlush(ticket);
-            shard.schedule(RETRY_BACKOFF_MS, this::start);
+            schedule(RETRY_BACKOFF_MS, this::start);
         } else {
             onFailed.accept(error);
         }

@@ -6,14 +6,19 @@ import io.moldau.broker.shard.Shard;
 import io.moldau.env.Clock;
 import io.moldau.env.DiskErrorType;
 import io.moldau.env.FailureCauses;
+import io.moldau.env.Tasks;
 import io.moldau.log.LogConfig;
 import io.moldau.log.PartitionLog;
+import io.moldau.log.TimestampOffset;
+import io.moldau.log.TimestampSearch;
 import io.moldau.log.segment.CorruptLogException;
 import io.moldau.log.segment.LogCorruption;
 import io.moldau.metadata.ForeignEpochs;
 import io.moldau.metadata.PartitionImage;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
@@ -26,6 +31,10 @@ import org.slf4j.LoggerFactory;
 
 /// Owns the log of one replica. It opens the log on first use and closes it when the disk fails;
 /// [ReplicaLogFlusher] flushes it. Confined to the partition's shard thread.
+///
+/// Operations that wait for the disk run on threads of the log's directory. The log is *busy* while
+/// it is opened there, while its predecessor is deleted, and while it is *lent* to such a thread.
+/// Requests wait for it with [#whenReady], and the shard serves its other partitions.
 public final class ReplicaLogHandle {
     private static final Logger LOGGER = LoggerFactory.getLogger(ReplicaLogHandle.class);
     private static final long REOPEN_BACKOFF_MS_MIN = 1_000;
@@ -68,6 +77,7 @@ public final class ReplicaLogHandle {
     private final Listener listener;
     private final AsyncLogOpener asyncOpener;
     private final ReplicaLogFlusher flusher;
+    private final WaitingTasks waiting;
 
     private @Nullable PartitionLog log;
     private DataDir directory;
@@ -79,7 +89,10 @@ public final class ReplicaLogHandle {
     private volatile @Nullable Throwable failure;
     private volatile @Nullable LogCorruption corruption;
     private long appendedBytes;
-    private @Nullable Runnable predecessorDeletion;
+    private boolean awaitsPredecessor;
+
+    /// The directory whose thread has the log, or null if it is not lent.
+    private volatile @Nullable DataDir borrower;
 
     ReplicaLogHandle(
             ReplicaContext context,
@@ -93,40 +106,117 @@ public final class ReplicaLogHandle {
         this.logProvider = logProvider;
         this.config = config;
         this.listener = listener;
+        this.waiting = new WaitingTasks(shard, this::isBusy);
         this.asyncOpener =
-                new AsyncLogOpener(context, logProvider, config, listener::onAsyncOpenFinished);
+                new AsyncLogOpener(
+                        context,
+                        logProvider,
+                        config,
+                        () -> waiting.resume(listener::onAsyncOpenFinished));
         this.flusher =
                 new ReplicaLogFlusher(
-                        context, logProvider, () -> log, listener::onFlushed, this::onFlushFailed);
+                        context,
+                        logProvider,
+                        () -> log,
+                        this::whenReturned,
+                        listener::onFlushed,
+                        this::onFlushFailed);
     }
 
-    /// Sets the pending deletion of the previous replica of this name. A timer can run before that
-    /// task, and would otherwise open the log that it deletes. Must be called before the shard can
-    /// see this replica.
-    public void setPredecessorDeletion(Runnable deletion) {
-        predecessorDeletion = deletion;
+    /// Keeps the log closed until a previous log of this name has been removed. Must be called
+    /// before the shard can see this replica.
+    public void awaitPredecessor(CompletableFuture<?> deletion) {
+        awaitsPredecessor = true;
+        var _ = deletion.whenComplete((_, _) -> shard.offer(this::onPredecessorDeleted));
     }
 
-    private void deletePredecessor() {
-        var deletion = predecessorDeletion;
-        if (deletion != null) {
-            predecessorDeletion = null;
-            deletion.run();
+    private void onPredecessorDeleted() {
+        awaitsPredecessor = false;
+        startOpening(!waiting.isEmpty());
+        if (!asyncOpener.isInProgress()) {
+            waiting.resume(listener::onAsyncOpenFinished); // It has failed or was removed.
         }
     }
 
-    /// Returns true while the log is being opened on another thread. The first call starts the
+    private void startOpening(boolean isAwaited) {
+        if (log == null && !awaitsPredecessor && (failure == null || nowMs() >= reopenAtMs)) {
+            asyncOpener.start(isAwaited);
+        }
+    }
+
+    /// Returns true until the log has been opened on another thread. The first call starts the
     /// open. A caller that cannot wait may still call [#log()].
-    boolean isOpeningAsync() {
-        deletePredecessor();
-        boolean mayOpen = failure == null || nowMs() >= reopenAtMs;
-        return log == null && !deleted && mayOpen && asyncOpener.isOpening();
+    public boolean isOpeningAsync() {
+        startOpening(false);
+        return awaitsPredecessor || asyncOpener.isInProgress();
+    }
+
+    /// Returns true if [#log()] neither waits for the disk nor fails because the log is busy.
+    /// Otherwise starts to open the log, if that is needed.
+    public boolean isReady() {
+        startOpening(true);
+        return !isBusy();
+    }
+
+    /// Runs `task` once the log [is ready][#isReady()], in the order of the calls.
+    public void whenReady(Runnable task) {
+        startOpening(true);
+        whenIdle(task);
+    }
+
+    /// Like [#whenReady], but does not open the log.
+    public void whenIdle(Runnable task) {
+        if (isBusy()) {
+            waiting.add(task);
+        } else {
+            task.run();
+        }
+    }
+
+    /// Like [#whenIdle], but waits only if the log is lent.
+    public void whenReturned(Runnable task) {
+        if (isLent()) {
+            waiting.add(task);
+        } else {
+            task.run();
+        }
+    }
+
+    boolean isBusy() {
+        return awaitsPredecessor || asyncOpener.isInProgress() || isLent();
+    }
+
+    boolean isLent() {
+        return borrower != null;
+    }
+
+    /// Returns the directory that the log waits for while it is lent, and otherwise null. May be
+    /// called from any thread.
+    public @Nullable DataDir borrower() {
+        return borrower;
+    }
+
+    /// Gives another thread the exclusive use of the log, until [#takeBack].
+    public PartitionLog lendTo(DataDir awaited) {
+        var lent = log();
+        borrower = awaited;
+        return lent;
+    }
+
+    /// @param first runs before the tasks that have waited
+    public void takeBack(Runnable first) {
+        borrower = null;
+        waiting.resume(first);
     }
 
     /// Returns the log, opening it if necessary.
     ///
-    /// @throws KafkaStorageException if the log cannot be opened or has failed recently
+    /// @throws KafkaStorageException if the log cannot be opened, has failed recently, is lent or
+    ///   waits for its predecessor
     public PartitionLog log() {
+        if (awaitsPredecessor || isLent()) {
+            throw new LogBusyException(name);
+        }
         if (log == null) {
             open();
         }
@@ -134,7 +224,6 @@ public final class ReplicaLogHandle {
     }
 
     private void open() {
-        deletePredecessor();
         if (deleted) {
             throw new KafkaStorageException(name + " was deleted");
         }
@@ -176,8 +265,9 @@ public final class ReplicaLogHandle {
         return TimeUnit.NANOSECONDS.toMillis(clock.monotonicNanos());
     }
 
+    /// Returns true if the log is open and not lent.
     public boolean isOpen() {
-        return log != null;
+        return log != null && !isLent();
     }
 
     /// Returns the log start offset, or -1 while the log is not open.
@@ -197,7 +287,8 @@ public final class ReplicaLogHandle {
             storingLogStart = true;
             long requestedOffset = logStartOffset();
             logProvider.storeLogStart(
-                    name, () -> shard.offer(() -> onLogStartStored(requestedOffset)));
+                    name,
+                    () -> shard.offer(() -> whenReturned(() -> onLogStartStored(requestedOffset))));
         }
     }
 
@@ -243,6 +334,10 @@ public final class ReplicaLogHandle {
     ///
     /// @param truncated whether recovery has already truncated the log at the corruption
     public void onCorruption(LogCorruption detected, boolean truncated) {
+        if (isLent()) {
+            waiting.add(() -> onCorruption(detected, truncated));
+            return;
+        }
         var known = corruption;
         if (known != null && !truncated && known.fromOffset() <= detected.fromOffset()) {
             return;
@@ -268,7 +363,7 @@ public final class ReplicaLogHandle {
 
     /// Tells the log that the cluster no longer relies on the records that were corrupt.
     void onCorruptionReported() {
-        if (log != null) {
+        if (isOpen()) {
             log.recoveryLoss().onReported();
         }
     }
@@ -335,11 +430,19 @@ public final class ReplicaLogHandle {
     }
 
     /// Starts to load the data for a read at `offset`, if it may not be in the page cache. Returns
-    /// true in that case, and later calls `onLoaded` on the shard. The log must be open.
+    /// true in that case or if the log is busy, and later calls `onLoaded` on the shard.
     ///
     /// @param reads how many consecutive reads of `readBytes` to load
     public boolean prefetch(long offset, int readBytes, int reads, Runnable onLoaded) {
-        var task = log.prefetcher().taskFor(offset, readBytes, reads);
+        if (isBusy()) {
+            waiting.add(() -> {
+                if (!prefetch(offset, readBytes, reads, onLoaded)) {
+                    onLoaded.run();
+                }
+            });
+            return true;
+        }
+        var task = log == null ? null : log.prefetcher().taskFor(offset, readBytes, reads);
         if (task == null) {
             return false;
         }
@@ -360,6 +463,65 @@ public final class ReplicaLogHandle {
         } catch (RejectedExecutionException _) {
             return false; // The node is shutting down.
         }
+    }
+
+    /// Runs a search on a thread of the log's directory. The result completes on the shard.
+    public CompletableFuture<Optional<TimestampOffset>> search(TimestampSearch search) {
+        var result = new CompletableFuture<Optional<TimestampOffset>>();
+        if (search.isEmpty()) {
+            result.complete(Optional.empty());
+            return result;
+        }
+        logProvider
+                .searcher(name)
+                .execute(() -> {
+                    search.run();
+                    shard.offer(() -> whenReady(() -> complete(search, result)));
+                });
+        return result;
+    }
+
+    @SuppressWarnings("CatchingUnchecked") // The request must get a response.
+    private void complete(
+            TimestampSearch search, CompletableFuture<Optional<TimestampOffset>> result) {
+        try {
+            result.complete(search.complete(log()));
+        } catch (KafkaStorageException e) {
+            result.completeExceptionally(e);
+        } catch (RuntimeException e) {
+            handleQueryFailure(e);
+            result.completeExceptionally(new KafkaStorageException(e));
+        }
+    }
+
+    /// Truncates and syncs the log on a thread of its directory.
+    ///
+    /// @param isFull whether to remove all records, and continue at `offset`
+    /// @param onTruncated runs before any other use of the log, unless the truncation fails
+    void truncateAsync(long offset, boolean isFull, Runnable onTruncated) {
+        var lent = lendTo(directory);
+        Runnable onSuccess =
+                () -> {
+                    if (isFull) {
+                        flusher.onTruncatedFully(offset);
+                    } else {
+                        flusher.onTruncated();
+                    }
+                    onTruncated.run();
+                };
+        var _ =
+                CompletableFuture.runAsync(
+                                isFull
+                                        ? () -> lent.truncateFullyAndStartAt(offset)
+                                        : () -> lent.truncateTo(offset),
+                                logProvider.fileChanger(name, topicId))
+                        .whenComplete((_, error) -> {
+                            Runnable first =
+                                    error == null
+                                            ? () -> runGuarded(onSuccess)
+                                            : () -> fail(Tasks.asException(error.getCause()));
+                            shard.offer(() -> takeBack(first));
+                        });
     }
 
     void truncateTo(long offset) {
@@ -398,31 +560,50 @@ public final class ReplicaLogHandle {
     /// Starts a flush unless one is in progress. When a flush completes, it starts the next one if
     /// more records need it.
     public void startFlush() {
-        flusher.start();
+        whenReturned(flusher::start);
     }
 
     public void reconfigure() {
-        if (log != null) {
+        if (isLent()) {
+            waiting.add(this::reconfigure);
+        } else if (log != null) {
             log.reconfigure(config.get());
             flusher.onReconfigured();
         }
     }
 
-    /// Closes the log for good, and disposes of its files.
-    void delete(LogRemoval removal) {
-        deletePredecessor();
+    /// Closes the log for good, and disposes of its files on a thread of its directory.
+    CompletableFuture<Void> delete(LogRemoval removal) {
         asyncOpener.cancel();
-        reopenAtMs = nowMs(); // A recently failed log may have been opened asynchronously since.
+        var idle = new CompletableFuture<Void>();
+        var removed =
+                idle.thenCompose(_ -> {
+                    var open = log;
+                    log = null;
+                    deleted = true;
+                    return CompletableFuture.runAsync(
+                            () -> remove(removal, open), logProvider.fileChanger(name, topicId));
+                });
+        whenIdle(() -> idle.complete(null));
+        return removed;
+    }
+
+    /// Runs on a thread of the directory.
+    private void remove(LogRemoval removal, @Nullable PartitionLog open) {
+        Supplier<PartitionLog> files =
+                () -> open != null ? open : logProvider.open(name, topicId, config.get());
         try {
             switch (removal) {
-                case LogRemoval.Delete() -> logProvider.delete(name, log());
+                case LogRemoval.Delete() -> logProvider.delete(name, files.get());
                 case LogRemoval.MoveToTrash() -> logProvider.moveToTrash(name, topicId);
-                case LogRemoval.SetAside(var reason) -> logProvider.setAside(name, log(), reason);
+                case LogRemoval.SetAside(var reason) ->
+                        logProvider.setAside(name, files.get(), reason);
             }
+        } catch (UncheckedIOException e) {
+            logProvider.onDiskError(name, e);
+            throw e;
         } finally {
-            logProvider.unregister(name);
-            log = null;
-            deleted = true;
+            logProvider.unregister(name, topicId);
         }
     }
 
@@ -498,6 +679,13 @@ public final class ReplicaLogHandle {
     }
 
     private void markFailed(RuntimeException cause, boolean mayHaveLostRecords) {
+        if (cause instanceof LogBusyException) {
+            return;
+        }
+        if (isLent()) {
+            waiting.add(() -> markFailed(cause, mayHaveLostRecords));
+            return;
+        }
         if (failure == null) {
             logFailure(cause);
         }

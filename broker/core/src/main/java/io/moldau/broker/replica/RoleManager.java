@@ -89,7 +89,7 @@ final class RoleManager implements RoleOwner {
     /// Returns the role after a deferred transition has been performed.
     ReplicaRole currentRole() {
         if (isRoleDeferred) {
-            logHandle.runGuarded(this::applyMetadata);
+            logHandle.runGuarded(() -> applyMetadata(true));
         }
         return role;
     }
@@ -115,8 +115,17 @@ final class RoleManager implements RoleOwner {
     /// Transitions to the role that the latest metadata assigns, or updates the current role if it
     /// continues.
     void applyMetadata() {
+        applyMetadata(false);
+    }
+
+    /// @param isUrgent whether a leader opens its log on this thread, for a caller that cannot wait
+    private void applyMetadata(boolean isUrgent) {
         isRoleDeferred = false;
         if (stopped) {
+            return;
+        }
+        if (logHandle.isLent()) {
+            logHandle.whenReturned(() -> logHandle.runGuarded(this::applyMetadata));
             return;
         }
         var next = view;
@@ -135,7 +144,7 @@ final class RoleManager implements RoleOwner {
             transitionView = next;
             try {
                 logHandle.runGuarded(() -> maybeRestartLog(next.image()));
-                role = createRole(next);
+                role = createRole(next, isUrgent);
             } finally {
                 transitionView = null;
             }
@@ -198,7 +207,7 @@ final class RoleManager implements RoleOwner {
         };
     }
 
-    private ReplicaRole createRole(PartitionView next) {
+    private ReplicaRole createRole(PartitionView next, boolean isUrgent) {
         var image = next.image();
         if (isSoleReplica(image)) {
             if (logHandle.isOpen()) {
@@ -212,9 +221,10 @@ final class RoleManager implements RoleOwner {
                 || failureHandler.mustStayOffline(image)) {
             return new ReplicaRole.Offline(image.leaderEpoch());
         }
-        if (image.leader() != context.nodeId() && logHandle.isOpeningAsync()) {
-            return new ReplicaRole.Offline(
-                    image.leaderEpoch()); // No request needs the follower yet.
+        if (image.leader() == context.nodeId()
+                ? !isUrgent && !logHandle.isOpen() && logHandle.isOpeningAsync()
+                : logHandle.isOpeningAsync()) {
+            return new ReplicaRole.Offline(image.leaderEpoch()); // Requests wait for the log.
         }
         try {
             logHandle.log(); // Corruption is known only once the log is open.
@@ -249,6 +259,9 @@ final class RoleManager implements RoleOwner {
     /// Called when the asynchronous open has finished. A role transition may have been waiting for
     /// it.
     void onAsyncOpenFinished() {
+        if (stopped) {
+            return;
+        }
         logHandle.runGuarded(
                 role instanceof ReplicaRole.Offline ? this::applyMetadata : logHandle::log);
     }
@@ -263,7 +276,7 @@ final class RoleManager implements RoleOwner {
     /// Runs the periodic checks. A replica that is offline after a disk failure retries its
     /// transition.
     void tick() {
-        if (isRoleDeferred) {
+        if (isRoleDeferred || logHandle.isLent()) {
             return;
         }
         logHandle.runGuarded(() -> {

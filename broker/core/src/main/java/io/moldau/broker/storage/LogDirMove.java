@@ -20,18 +20,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// The move of one replica to another data directory. [#run] copies the log on the calling thread,
-/// and uses the partition's shard thread to plan each round and for the last one.
+/// and uses the partition's shard thread to plan each round. For the last round, the shard lends
+/// the log to that thread, and the partition's requests wait.
 final class LogDirMove {
     private static final Logger LOGGER = LoggerFactory.getLogger(LogDirMove.class);
 
-    /// The shard thread copies at most this much. The limit doubles with each round, up to the
+    /// The last round copies at most this much. The limit doubles with each round, up to the
     /// maximum, so that the move of a busy partition ends.
     private static final long LAST_ROUND_BYTES_MIN = 512 << 10;
 
     private static final long LAST_ROUND_BYTES_MAX = 16 << 20;
 
-    /// No round begins during such a stall of the target, because the last one would block a shard
-    /// of the source.
+    /// No round begins during such a stall of the target, because the last one would block the
+    /// partition.
     private static final long TARGET_STALLED_MS = 400;
 
     /// How soon a waiting move notices a new throttle or a cancellation.
@@ -126,11 +127,12 @@ final class LogDirMove {
         var running = new LogCopier(copy, this::onCopied);
         copier = running;
         long lastRoundBytes = LAST_ROUND_BYTES_MIN;
-        while (!planOrFinish(running, lastRoundBytes)) {
+        while (!plan(running, lastRoundBytes)) {
             checkSpace(log.sizeBytes() - running.copiedBytes());
             running.copy();
             lastRoundBytes = Math.min(2 * lastRoundBytes, LAST_ROUND_BYTES_MAX);
         }
+        finishAndReturn(running);
         LOGGER.atInfo()
                 .addKeyValue("partition", replica.name())
                 .addKeyValue("source", source)
@@ -142,13 +144,15 @@ final class LogDirMove {
                 .log("moved replica to another log directory");
     }
 
-    private boolean planOrFinish(LogCopier running, long lastRoundBytes) {
+    /// Returns true if the round is the last one, for which the log is lent.
+    private boolean plan(LogCopier running, long lastRoundBytes) {
         while (target.stalledMs() >= TARGET_STALLED_MS) {
             park(PARK_NANOS_MAX);
         }
         try {
             return CompletableFuture.supplyAsync(
-                            () -> step(running, lastRoundBytes), replica.shard())
+                            () -> step(running, lastRoundBytes),
+                            task -> replica.shard().execute(() -> replica.whenReady(task)))
                     .join();
         } catch (CompletionException e) {
             throw Tasks.asException(e.getCause());
@@ -167,27 +171,36 @@ final class LogDirMove {
         if (!running.isWithin(lastRoundBytes)) {
             return false;
         }
-        finish(running, open);
+        replica.lendTo(target);
         return true;
     }
 
-    private synchronized void finish(LogCopier running, PartitionLog open) {
+    private void finishAndReturn(LogCopier running) {
+        long startNanos = clock.monotonicNanos();
+        Runnable onReturned = () -> {};
+        try {
+            var moved = finish(running);
+            onReturned = () -> replica.onMoved(moved);
+        } catch (UncheckedIOException e) {
+            if (ended && !discarded) {
+                onReturned = () -> replica.fail(e);
+            }
+            throw e;
+        } finally {
+            var first = onReturned;
+            CompletableFuture.runAsync(() -> replica.takeBack(first), replica.shard()).join();
+            pausedMs = TimeUnit.NANOSECONDS.toMillis(clock.monotonicNanos() - startNanos);
+        }
+    }
+
+    private synchronized PartitionLog finish(LogCopier running) {
         checkActive();
         if (copy.isNameInUse()) {
             throw failure("%s already has a directory %s".formatted(target, replica.name()));
         }
-        long startNanos = clock.monotonicNanos();
         running.complete();
         ended = true;
-        PartitionLog moved;
-        try {
-            moved = logManager.replace(open, copy, target);
-        } catch (UncheckedIOException e) {
-            replica.fail(e);
-            throw e;
-        }
-        replica.onMoved(moved);
-        pausedMs = TimeUnit.NANOSECONDS.toMillis(clock.monotonicNanos() - startNanos);
+        return logManager.replace(log, copy, target);
     }
 
     private void checkSpace(long bytes) {

@@ -12,6 +12,7 @@ import io.moldau.env.RateLimitedLogger;
 import io.moldau.log.FutureLog;
 import io.moldau.log.LogConfig;
 import io.moldau.log.LogDirectory;
+import io.moldau.log.LogName;
 import io.moldau.log.PartitionLog;
 import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.PartitionId;
@@ -23,8 +24,10 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -56,6 +59,9 @@ public final class LogManager implements LogProvider, AutoCloseable {
     private final TrashedLogs trash;
     private final Map<TopicPartition, ManagedDirectory> directoryByPartition =
             new ConcurrentHashMap<>();
+
+    /// The removed logs whose name has become free before their deletion; see [#detach].
+    private final Map<LogName, ManagedDirectory> detached = new ConcurrentHashMap<>();
 
     /// The directories that were requested for replicas that do not exist yet, oldest first.
     private final LinkedHashMap<TopicPartition, DataDir> preferred = new LinkedHashMap<>();
@@ -185,11 +191,7 @@ public final class LogManager implements LogProvider, AutoCloseable {
                             "a disk error interrupted the move of %s to another directory: restart the node"
                                     .formatted(name)));
         }
-        var log =
-                directoryByPartition
-                        .computeIfAbsent(name, _ -> directoryFor(name, topicId))
-                        .logs()
-                        .openLog(name, topicId, config);
+        var log = findOrAssign(name, topicId).logs().openLog(name, topicId, config);
         assigned.add(new AssignedReplicas.Id(topicId, name.partition()));
         return log;
     }
@@ -199,21 +201,68 @@ public final class LogManager implements LogProvider, AutoCloseable {
             TopicPartition name,
             Uuid topicId,
             LogConfig config,
+            boolean isAwaited,
             BooleanSupplier isAssigned,
             Runnable done) {
         if (assignDirectory(name, topicId) == null) {
             done.run();
             return;
         }
-        var managed = directoryByPartition.get(name);
+        var managed = findOrAssign(name, topicId);
         boolean exists = assigned.contains(topicId, name.partition());
-        (exists ? managed.openExecutor : managed.createExecutor)
-                .execute(() -> {
-                    if (!unresolvedMoves.contains(name)) {
-                        preload(managed, name, topicId, config, isAssigned);
+        var queue = exists ? managed.openExecutor : managed.createExecutor;
+        try {
+            (isAwaited ? managed.prefetcher : queue)
+                    .execute(() -> {
+                        if (!unresolvedMoves.contains(name)) {
+                            preload(managed, name, topicId, config, isAssigned);
+                        }
+                        done.run();
+                    });
+        } catch (RejectedExecutionException _) {
+            done.run(); // The node is stopping.
+        }
+    }
+
+    /// Reads the name's directory first, because [#detach] changes it last.
+    private @Nullable ManagedDirectory find(TopicPartition name, Uuid topicId) {
+        var current = directoryByPartition.get(name);
+        return detached.getOrDefault(new LogName(name, topicId), current);
+    }
+
+    private ManagedDirectory findOrAssign(TopicPartition name, Uuid topicId) {
+        var found = find(name, topicId);
+        return found != null
+                ? found
+                : directoryByPartition.computeIfAbsent(name, _ -> directoryFor(name, topicId));
+    }
+
+    /// Frees the name of removed logs if their directory is stalled, so that a new topic need not
+    /// wait for their deletion. Each needs a call of [#onDeletionFinished] later.
+    public void detach(TopicPartition name, List<Uuid> topicIds) {
+        directoryByPartition.computeIfPresent(
+                name,
+                (_, managed) -> {
+                    if (managed.dir.stalledMs() <= STALLED_MS || unresolvedMoves.contains(name)) {
+                        return managed;
                     }
-                    done.run();
+                    topicIds.forEach(id -> detached.putIfAbsent(new LogName(name, id), managed));
+                    synchronized (this) {
+                        preferred.remove(name, managed.dir);
+                        managed.partitions--;
+                    }
+                    return null;
                 });
+    }
+
+    /// Returns the directory of a [detached][#detach] log, and null for any other.
+    public @Nullable DataDir detachedDirectoryOf(TopicPartition name, Uuid topicId) {
+        var managed = detached.get(new LogName(name, topicId));
+        return managed == null ? null : managed.dir;
+    }
+
+    public void onDeletionFinished(TopicPartition name, Uuid topicId) {
+        detached.remove(new LogName(name, topicId));
     }
 
     @SuppressWarnings("CatchingUnchecked") // The next caller of open gets the same error.
@@ -225,7 +274,9 @@ public final class LogManager implements LogProvider, AutoCloseable {
             BooleanSupplier isAssigned) {
         try {
             managed.logs().preloadLog(name, topicId, config, isAssigned);
-            assigned.add(new AssignedReplicas.Id(topicId, name.partition()));
+            if (isAssigned.getAsBoolean()) {
+                assigned.add(new AssignedReplicas.Id(topicId, name.partition()));
+            }
         } catch (RuntimeException | Error e) {
             LOGGER.atDebug()
                     .addKeyValue("partition", name)
@@ -238,7 +289,7 @@ public final class LogManager implements LogProvider, AutoCloseable {
     /// directory is online. Does not use a disk.
     public @Nullable DataDir assignDirectory(TopicPartition name, Uuid topicId) {
         try {
-            return directoryByPartition.computeIfAbsent(name, _ -> directoryFor(name, topicId)).dir;
+            return findOrAssign(name, topicId).dir;
         } catch (UncheckedIOException error) {
             LOGGER.atDebug()
                     .addKeyValue("partition", name)
@@ -363,23 +414,42 @@ public final class LogManager implements LogProvider, AutoCloseable {
         return directoryByPartition.get(name).prefetcher;
     }
 
+    @Override
+    public Executor searcher(TopicPartition name) {
+        return directoryByPartition.get(name).searchExecutor;
+    }
+
+    @Override
+    public Executor fileChanger(TopicPartition name, Uuid topicId) {
+        var managed = find(name, topicId);
+        return managed == null ? Runnable::run : managed.openExecutor;
+    }
+
     /// Returns the moves that the previous process did not finish. Valid after [#reconcile].
     List<InterruptedMoves.Move> interruptedMoves() {
         return interruptedMoves;
     }
 
-    /// Replaces a log with its complete copy in `target`, and returns the new log. Must run on the
-    /// partition's shard thread.
+    /// Replaces a log with its complete copy in `target`, and returns the new log. The shard must
+    /// have lent the log to the calling thread.
     ///
     /// @throws UncheckedIOException on a disk error, after which `log` must be abandoned
     PartitionLog replace(PartitionLog log, FutureLog copy, DataDir target) {
         var name = log.partition();
-        var from = directoryByPartition.get(name);
         var to = managedDirectories.get(directories().indexOf(target));
-        unresolvedMoves.add(name);
+        var from =
+                directoryByPartition.compute(
+                        name,
+                        (_, current) -> {
+                            if (detached.containsKey(new LogName(name, log.topicId()))) {
+                                throw new CancellationException("the replica was removed");
+                            }
+                            unresolvedMoves.add(name);
+                            return current;
+                        });
         copy.replace(from.logs(), log);
-        unresolvedMoves.remove(name);
         directoryByPartition.put(name, to);
+        unresolvedMoves.remove(name);
         synchronized (this) {
             from.partitions--;
             to.partitions++;
@@ -389,22 +459,21 @@ public final class LogManager implements LogProvider, AutoCloseable {
 
     @Override
     public void setAside(TopicPartition name, PartitionLog log, String reason) {
-        directoryByPartition.get(name).logs().markAsStray(log, reason);
+        find(name, log.topicId()).logs().markAsStray(log, reason);
     }
 
     @Override
     public void delete(TopicPartition name, PartitionLog log) {
-        var managed = directoryByPartition.get(name);
-        managed.logs().deleteLog(log);
+        find(name, log.topicId()).logs().deleteLog(log);
         var id = new AssignedReplicas.Id(log.topicId(), name.partition());
         assigned.remove(id);
         trash.onDeleted(id);
-        unregister(name);
+        unregister(name, log.topicId());
     }
 
     @Override
     public void moveToTrash(TopicPartition name, Uuid topicId) {
-        var managed = directoryByPartition.get(name);
+        var managed = find(name, topicId);
         if (managed != null) {
             trash.onTrashed(new AssignedReplicas.Id(topicId, name.partition()), managed.dir);
             managed.logs().moveToTrash(name, topicId);
@@ -426,27 +495,33 @@ public final class LogManager implements LogProvider, AutoCloseable {
     /// start at which the directory is online again. Its log is released now, because the directory
     /// may recover and receive a partition of the same name, which sets the files aside as a stray.
     @Override
-    public void unregister(TopicPartition name) {
-        unresolvedMoves.remove(name);
-        var managed = directoryByPartition.remove(name);
-        if (managed != null) {
-            var logs = managed.dir.logs();
-            if (logs != null) {
-                logs.abandonIfOpen(name);
-            }
-            synchronized (this) {
-                managed.partitions--;
-                check(
-                        managed.partitions >= 0,
-                        "partition count of a data directory is negative: %s",
-                        managed.partitions);
-            }
+    public void unregister(TopicPartition name, Uuid topicId) {
+        var found = find(name, topicId);
+        var logs = found == null ? null : found.dir.logs();
+        if (logs != null) {
+            logs.abandonIfOpen(name);
         }
+        directoryByPartition.computeIfPresent(
+                name,
+                (_, managed) -> {
+                    if (detached.containsKey(new LogName(name, topicId))) {
+                        return managed; // The name belongs to another log.
+                    }
+                    unresolvedMoves.remove(name);
+                    synchronized (this) {
+                        managed.partitions--;
+                        check(
+                                managed.partitions >= 0,
+                                "partition count of a data directory is negative: %s",
+                                managed.partitions);
+                    }
+                    return null;
+                });
     }
 
     @Override
     public void abandon(TopicPartition name, PartitionLog log) {
-        var logs = directoryByPartition.get(name).dir.logs();
+        var logs = find(name, log.topicId()).dir.logs();
         if (logs != null) {
             logs.abandonLog(log);
         }

@@ -77,6 +77,9 @@ public final class MaintenanceScheduler implements AutoCloseable {
                 shard.schedule(checkIntervalMs, () -> round(shard));
                 return;
             }
+            if (log.openAsync(() -> shard.offer(() -> onOpened(shard, log, due, pauseMs)))) {
+                return;
+            }
             if (maintain(log) && pauseMs > 0) {
                 shard.schedule(pauseMs, () -> step(shard, due, pauseMs));
                 return;
@@ -84,6 +87,12 @@ public final class MaintenanceScheduler implements AutoCloseable {
         }
         if (!stopped) {
             shard.executeInTurn(() -> step(shard, due, pauseMs));
+        }
+    }
+
+    private void onOpened(Shard shard, ManagedLog log, Queue<ManagedLog> due, long pauseMs) {
+        if (!stopped) {
+            shard.schedule(maintain(log) ? pauseMs : 0, () -> step(shard, due, pauseMs));
         }
     }
 

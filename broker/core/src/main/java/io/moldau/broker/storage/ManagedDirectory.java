@@ -20,10 +20,14 @@ final class ManagedDirectory {
     /// Leaves the directory's other threads available for flushes.
     private static final int CONCURRENT_OPENS_MAX = 4;
 
+    /// Leaves the other threads available for reading ahead.
+    private static final int CONCURRENT_SEARCHES_MAX = 4;
+
     final DataDir dir;
     final DiskExecutor flusher;
     final DiskExecutor prefetcher;
     final Executor openExecutor;
+    final Executor searchExecutor;
 
     /// Creating a log waits for no disk, so more threads would only take processors from requests.
     final Executor createExecutor;
@@ -38,6 +42,7 @@ final class ManagedDirectory {
         this.dir = dir;
         this.flusher = flusher;
         this.openExecutor = new ConcurrencyLimitedExecutor(flusher, CONCURRENT_OPENS_MAX);
+        this.searchExecutor = new ConcurrencyLimitedExecutor(prefetcher, CONCURRENT_SEARCHES_MAX);
         this.createExecutor = new ConcurrencyLimitedExecutor(flusher, 1);
         this.logStartCheckpoint =
                 new CoalescedWrite(

@@ -42,4 +42,10 @@ public interface ManagedLog {
 
     /// Called after the log was recovered from an unclean shutdown. Thread-safe.
     void onRecovered();
+
+    /// Starts to open the log on another thread. Returns false if that is not needed, and otherwise
+    /// later calls `onOpened` on the shard, also if the open has failed.
+    default boolean openAsync(Runnable onOpened) {
+        return false;
+    }
 }

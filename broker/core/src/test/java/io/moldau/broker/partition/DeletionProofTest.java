@@ -115,7 +115,7 @@ class DeletionProofTest {
     private void start(ClusterImage image) {
         shards = Shards.start(1, "test-shard", Clock.system());
         directory = DataDir.of(LogDirectory.open(root, Clock.system(), 64));
-        logs = new LogManager(List.of(directory), assigned);
+        logs = new LogManager(List.of(directory), assigned, _ -> Runnable::run);
         replicas =
                 new ReplicaManager(
                         1, shards, logs, Clock.system(), _ -> LogConfig.defaults(), (_, _) -> 1);

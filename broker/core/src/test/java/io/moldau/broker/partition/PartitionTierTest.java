@@ -50,7 +50,8 @@ class PartitionTierTest {
                                 "-1")));
         partition = fixture.partition("orders", 0);
         publish(TIER, 1);
-        assertThat(onShard(this::appendOldRecord)).isInstanceOf(AppendResult.Appended.class);
+        assertThat(CompletableFuture.supplyAsync(this::appendOldRecord, partition::execute).join())
+                .isInstanceOf(AppendResult.Appended.class);
     }
 
     @AfterEach

@@ -1,6 +1,7 @@
 package io.moldau.broker.partition;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.moldau.log.AppendResult;
 import io.moldau.metadata.MetadataCommand;
@@ -9,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.errors.KafkaStorageException;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -43,13 +45,13 @@ class ReplicaManagerTest {
     }
 
     @Test
-    void aRecreatedPartitionGetsANewLogEvenBeforeTheDeletionTaskRuns() {
+    void aRecreatedPartitionNeverGetsTheLogThatIsBeingDeleted() {
         // given
         var oldId = fixture.createTopic("t", 1);
         var old = fixture.partition("t", 0);
         var recreated = new CompletableFuture<Partition>();
         var oldLog = CompletableFuture.supplyAsync(old::log, old.shard()).join();
-        var newLog = CompletableFuture.supplyAsync(() -> recreated.join().log(), old.shard());
+        var early = CompletableFuture.supplyAsync(() -> recreated.join().log(), old.shard());
 
         // when
         fixture.apply(new MetadataCommand.DeleteTopic(oldId));
@@ -57,6 +59,9 @@ class ReplicaManagerTest {
         recreated.complete(fixture.partition("t", 0));
 
         // then
+        assertThatThrownBy(early::join).hasCauseInstanceOf(KafkaStorageException.class);
+        var successor = recreated.join();
+        var newLog = CompletableFuture.supplyAsync(successor::log, successor::execute);
         assertThat(newLog.join()).isNotSameAs(oldLog);
         assertThat(newLog.join().topicId()).isEqualTo(newId);
     }

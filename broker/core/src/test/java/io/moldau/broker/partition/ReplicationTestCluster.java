@@ -242,6 +242,10 @@ final class ReplicationTestCluster implements AutoCloseable {
             apply(new MetadataCommand.UnfenceNode(id, nodeEpoch));
         }
 
+        ReplicaManager replicaManager() {
+            return replicaManager;
+        }
+
         Shards shards() {
             return shards;
         }

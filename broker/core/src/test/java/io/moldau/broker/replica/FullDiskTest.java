@@ -59,7 +59,7 @@ class FullDiskTest implements ReplicaLogHandle.Listener {
         directory.openLog(NAME, TOPIC, LogConfig.defaults());
 
         // when
-        logHandle.delete(new LogRemoval.Delete());
+        logHandle.delete(new LogRemoval.Delete()).join();
 
         // then
         var successor = new Uuid(7, 8);

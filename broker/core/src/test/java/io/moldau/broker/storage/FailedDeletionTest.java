@@ -23,7 +23,7 @@ class FailedDeletionTest {
             // given
             var deleted = fixture.create("orders", 1, LogConfig.defaults()).getFirst();
             deleted.append(LogsFixture.batch("key", "value"));
-            fixture.logManager.unregister(deleted.name());
+            fixture.logManager.unregister(deleted.name(), deleted.topicId());
             var topicId = new Uuid(7, 12);
 
             // when

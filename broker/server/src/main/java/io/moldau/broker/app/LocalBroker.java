@@ -76,13 +76,16 @@ final class LocalBroker implements LocalNode {
     }
 
     /// A replica that was moved to another directory keeps its shard until the node restarts, so a
-    /// stall of its former directory affects it too.
+    /// stall of its former directory affects it too. So does one of the target of a move in its
+    /// last round.
     private Set<PartitionId> partitionsAffectedBy(DataDir directory) {
         var names = new ArrayList<>(replicaManager.logManager().partitionsIn(directory));
         if (isStalled(directory)) {
             var shards = replicaManager.shardsOf(directory);
             replicaManager.all().stream()
-                    .filter(partition -> shards.contains(partition.shard()))
+                    .filter(partition ->
+                            shards.contains(partition.shard())
+                                    || directory.equals(partition.replica().logHandle().borrower()))
                     .forEach(partition -> names.add(partition.name()));
         }
         var current = image.get();

@@ -43,7 +43,7 @@ class PendingReplicaTest {
         try (var directory = open(empty);
                 var logs = new LogManager(List.of(directory), assigned, _ -> diskTasks::add)) {
             logs.reconcile(1, image);
-            logs.openAsync(ORDERS, topicId, LogConfig.defaults(), () -> true, () -> {});
+            logs.openAsync(ORDERS, topicId, LogConfig.defaults(), false, () -> true, () -> {});
             boolean wasListedEarly = assigned.contains(topicId, 0);
 
             // when
@@ -67,7 +67,7 @@ class PendingReplicaTest {
             Files.createSymbolicLink(empty.resolve("orders-0"), empty.resolve("missing"));
 
             // when
-            logs.openAsync(ORDERS, TOPIC_ID, LogConfig.defaults(), () -> true, () -> {});
+            logs.openAsync(ORDERS, TOPIC_ID, LogConfig.defaults(), false, () -> true, () -> {});
             assertThatThrownBy(() -> logs.open(ORDERS, TOPIC_ID, LogConfig.defaults()))
                     .isInstanceOf(UncheckedIOException.class);
 

@@ -22,6 +22,7 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -100,6 +101,30 @@ class StalledDiskTest {
             produce(node, TOPIC, 0, "new");
 
             assertThat(consume(node, TOPIC, 0)).containsExactly("new");
+        }
+    }
+
+    @Test
+    void recreatedTopicUsesAnotherDirectoryWhileTheOldOneHangs() throws Exception {
+        try (var node = DataFixture.start(root.resolve("a"), root.resolve("b"))) {
+            // given
+            createAndFill(node, TOPIC, "old");
+            Path oldLog;
+            try (var disk = new HungDisk(node, 0)) {
+                oldLog = disk.directory.root().resolve(TOPIC + "-0");
+                await().atMost(TIMEOUT).until(() -> disk.directory.stalledMs() > 1_000);
+
+                // when
+                DataFixture.delete(node, TOPIC);
+                createTopic(node, new NewTopic(TOPIC, 2, (short) 1));
+
+                // then
+                produce(node, TOPIC, 0, "during");
+                assertThat(oldLog).exists();
+            }
+            await().atMost(TIMEOUT).until(() -> Files.notExists(oldLog));
+            produce(node, TOPIC, 0, "after");
+            assertThat(consume(node, TOPIC, 0)).containsExactly("during", "after");
         }
     }
 

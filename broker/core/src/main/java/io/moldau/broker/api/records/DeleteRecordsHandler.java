@@ -109,9 +109,8 @@ public record DeleteRecordsHandler(
         return switch (replicaManager.findLeader(name, -1)) {
             case PartitionLookup.Found(var partition) -> {
                 var deleted = new CompletableFuture<RecordDeletionResult>();
-                partition
-                        .shard()
-                        .execute(() -> deleteFrom(partition, offset, timeoutMs, deleted::complete));
+                partition.execute(
+                        () -> deleteFrom(partition, offset, timeoutMs, deleted::complete));
                 yield deleted.thenAccept(result ->
                         partitionResult
                                 .setLowWatermark(result.logStartOffset())

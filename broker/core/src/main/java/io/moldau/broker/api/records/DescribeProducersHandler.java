@@ -53,7 +53,7 @@ public record DescribeProducersHandler(ReplicaManager replicaManager)
         // The admin client may query a specific replica, so followers respond too.
         return switch (replicaManager.findReplica(name, -1)) {
             case PartitionLookup.Found(var partition) ->
-                    CompletableFuture.supplyAsync(() -> describe(partition), partition.shard());
+                    CompletableFuture.supplyAsync(() -> describe(partition), partition::execute);
             case PartitionLookup.Unavailable(var error, var leader, _) ->
                     CompletableFuture.completedFuture(
                             partitionError(

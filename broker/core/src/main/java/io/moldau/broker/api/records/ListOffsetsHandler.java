@@ -37,6 +37,10 @@ import org.apache.kafka.common.requests.ListOffsetsRequest;
 public record ListOffsetsHandler(ReplicaManager replicaManager)
         implements RequestHandler<ListOffsetsRequestData, ListOffsetsResponseData> {
     private static final byte READ_COMMITTED = 1;
+
+    /// The partitions of a larger request wait for turns of their shards.
+    private static final int PARTITIONS_AT_ONCE_MAX = 64;
+
     private static final short FIRST_WITH_EPOCHS = 4;
     private static final short FIRST_WITH_NOT_AVAILABLE = 5;
 
@@ -77,7 +81,10 @@ public record ListOffsetsHandler(ReplicaManager replicaManager)
                 futures.add(
                         error == Errors.NONE
                                 ? listOffset(
-                                        name, query, request.isolationLevel() == READ_COMMITTED)
+                                        name,
+                                        query,
+                                        request.isolationLevel() == READ_COMMITTED,
+                                        occurrences.size() > PARTITIONS_AT_ONCE_MAX)
                                 : CompletableFuture.completedFuture(partitionError(query, error)));
             }
         }
@@ -121,12 +128,16 @@ public record ListOffsetsHandler(ReplicaManager replicaManager)
     }
 
     private CompletableFuture<ListOffsetsPartitionResponse> listOffset(
-            TopicPartition name, ListOffsetsPartition query, boolean committedOnly) {
+            TopicPartition name,
+            ListOffsetsPartition query,
+            boolean committedOnly,
+            boolean inTurn) {
         return switch (replicaManager.findLeader(name, query.currentLeaderEpoch())) {
             case PartitionLookup.Found(var partition) ->
                     CompletableFuture.completedFuture(query)
                             .thenComposeAsync(
-                                    _ -> find(partition, query, committedOnly), partition.shard());
+                                    _ -> find(partition, query, committedOnly),
+                                    inTurn ? partition::executeInTurn : partition::execute);
             case PartitionLookup.Unavailable(var error, _, _) ->
                     CompletableFuture.completedFuture(partitionError(query, error));
         };

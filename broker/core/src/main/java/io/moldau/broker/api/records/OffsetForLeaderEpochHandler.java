@@ -57,7 +57,7 @@ public record OffsetForLeaderEpochHandler(ReplicaManager replicaManager)
         return switch (replicaManager.findLeader(name, requested.currentLeaderEpoch())) {
             case PartitionLookup.Found(var partition) ->
                     CompletableFuture.completedFuture(requested.leaderEpoch())
-                            .thenComposeAsync(epoch -> findIn(partition, epoch), partition.shard())
+                            .thenComposeAsync(epoch -> findIn(partition, epoch), partition::execute)
                             .handle((end, failure) ->
                                     failure == null
                                             ? partitionResult

@@ -53,7 +53,7 @@ final class PartitionTask {
 
     /// Runs an operation on the partition's shard.
     <T extends @Nullable Object> CompletableFuture<T> onShard(Function<LinkedLog, T> operation) {
-        return CompletableFuture.supplyAsync(() -> operation.apply(log), partition.shard());
+        return CompletableFuture.supplyAsync(() -> operation.apply(log), partition::execute);
     }
 
     /// Returns the source's leader, or null while no session has the task.
