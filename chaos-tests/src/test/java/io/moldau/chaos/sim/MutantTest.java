@@ -87,6 +87,12 @@ class MutantTest {
                 .contains(mutant.violation());
     }
 
+    @ParameterizedTest
+    @EnumSource
+    void detectsTimerMutant(TimerMutant mutant) {
+        assertThat(assertDetected(mutant, _ -> true)).contains("has not responded to the");
+    }
+
     /// Returns the first failure.
     ///
     /// @param canExpose selects the scenarios that can expose the bug; other seeds are skipped, but

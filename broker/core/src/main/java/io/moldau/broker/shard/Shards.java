@@ -83,7 +83,7 @@ public final class Shards implements AutoCloseable {
     }
 
     /// Creates shards without threads, for a simulation. The caller runs their tasks with
-    /// [Shard#runDue()].
+    /// [#runDue].
     public static Shards driven(int count, String name, Clock clock) {
         return new Shards(create(0, count, name, clock, null), List.of(), null, null);
     }
@@ -93,6 +93,27 @@ public final class Shards implements AutoCloseable {
         return IntStream.range(firstIndex, firstIndex + count)
                 .mapToObj(i -> new Shard(i, name + "-" + i, clock, workers))
                 .toList();
+    }
+
+    /// Runs [driven][#driven] shards until none of them has a task or a timer that is due.
+    ///
+    /// @return the time at which the next timer is due, or [Long#MAX_VALUE] if there is none
+    public long runDue(long nowNanos) {
+        long nextNanos;
+        boolean hasRun;
+        do {
+            nextNanos = Long.MAX_VALUE;
+            hasRun = false;
+            for (var shard : shards) {
+                long timerNanos = shard.nextTimerNanos();
+                if (timerNanos <= nowNanos || !shard.isIdle() || shard.hasTurns()) {
+                    shard.runDue();
+                    hasRun = true; // It may have submitted a task to another shard.
+                }
+                nextNanos = Math.min(nextNanos, timerNanos);
+            }
+        } while (hasRun);
+        return nextNanos;
     }
 
     /// Returns the socket shards' threads as event loops. Closing the shards shuts them down.

@@ -115,7 +115,7 @@ final class RestoreNode implements BackupHost {
         var dataDir = DataDir.of(disk.open(clock), disk.visibleDisk(), DiskSpaceThresholds.NONE, 0);
         var settings = new ConfigService(DEFAULTS.withNodeId(id));
         settings.start(image());
-        var shards = Shards.driven(1, "restored-" + id, clock);
+        var shards = Shards.driven(context.scenario().shardsOf(id), "restored-" + id, clock);
         long opened = incarnation;
         Executor executor =
                 task ->

@@ -22,6 +22,10 @@ interface BrokerHost extends SimPeer, BackupHost {
     /// Returns how long the data disk will not respond.
     long diskHungForMs();
 
+    /// Returns the simulation time until which a pause, or a slow or hung data disk, may have
+    /// delayed this incarnation's responses.
+    long delayedUntilMs();
+
     /// Returns the node epoch, or a negative value until this incarnation has registered.
     long nodeEpoch();
 

@@ -1,6 +1,5 @@
 package io.moldau.chaos.sim.cluster;
 
-import io.moldau.broker.shard.Shard;
 import io.moldau.broker.shard.Shards;
 import io.moldau.chaos.sim.network.SimProcess;
 import io.moldau.chaos.sim.world.EventScheduler;
@@ -13,7 +12,7 @@ public final class ShardDriver {
     private final SimProcess node;
     private final EventScheduler scheduler;
     private final long incarnation;
-    private final Shard[] shards;
+    private final Shards shards;
     private final Runnable afterRun;
     private long wakeAtMs = Long.MAX_VALUE;
 
@@ -23,7 +22,7 @@ public final class ShardDriver {
         this.node = node;
         this.scheduler = scheduler;
         this.incarnation = node.incarnation();
-        this.shards = shards.all().toArray(Shard[]::new);
+        this.shards = shards;
         this.afterRun = afterRun;
     }
 
@@ -52,16 +51,7 @@ public final class ShardDriver {
             wakeIn(0);
             return;
         }
-        long nextNanos = Long.MAX_VALUE;
-        for (var shard : shards) {
-            nextNanos = Math.min(nextNanos, shard.runDue());
-        }
-        if (shards.length > 1) {
-            // One shard may have submitted a task to another.
-            for (var shard : shards) {
-                nextNanos = Math.min(nextNanos, shard.runDue());
-            }
-        }
+        long nextNanos = shards.runDue(TimeUnit.MILLISECONDS.toNanos(node.nowMs()));
         afterRun.run();
         if (nextNanos != Long.MAX_VALUE) {
             wakeIn(TimeUnit.NANOSECONDS.toMillis(nextNanos) - node.nowMs());

@@ -54,12 +54,17 @@ import java.util.function.Supplier;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.errors.KafkaStorageException;
+import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
 /// One incarnation of a broker: the production partition, replication and log code, wired as in
 /// production. Time, threads, the disk, the network and the metadata quorum are simulated.
 public final class SimBroker implements ClusterAccess, ReplicationTransport {
+    /// The longest operation of a slow disk.
+    static final long SLOW_DISK_MS_MAX = 1_500;
+
+    private static final int DELETION_TIMEOUT_MS = 1_000;
     private static final int SCRUB_BYTES = 64 * 1024;
     private static final BrokerConfig DEFAULTS = BrokerConfig.load(SettingSources.of(Map.of()));
     private static final BrokerConfig STORES_UNCOMPRESSED =
@@ -79,6 +84,7 @@ public final class SimBroker implements ClusterAccess, ReplicationTransport {
     private final @Nullable TieredStorage tiering;
     private final @Nullable BackupService backups;
     private final ShardDriver driver;
+    private final RequestDeadlines deadlines;
     private final List<TopicPartition> topicPartitions;
     private final @Nullable Partition[] hostedPartitions;
     private @Nullable ReplicationService replication;
@@ -100,7 +106,9 @@ public final class SimBroker implements ClusterAccess, ReplicationTransport {
         var defaults = context.scenario().compressesBatches() ? STORES_UNCOMPRESSED : DEFAULTS;
         settings = new ConfigService(defaults.withNodeId(node.id()));
         settings.start(image);
-        var shards = Shards.driven(1, "node-" + node.id(), clock);
+        deadlines = new RequestDeadlines(node, context.scheduler());
+        var shards =
+                Shards.driven(context.scenario().shardsOf(node.id()), "node-" + node.id(), clock);
         driver = new ShardDriver(node, context.scheduler(), shards, this::observeReplicas);
         replicaManager =
                 new ReplicaManager(
@@ -127,7 +135,12 @@ public final class SimBroker implements ClusterAccess, ReplicationTransport {
         backups = context.scenario().hasBackups() ? openBackups(stores.owner()) : null;
         endpoint =
                 new SimConsumerEndpoint(
-                        replicaManager, clock, this::schedule, metadataStore(), context.hooks());
+                        replicaManager,
+                        clock,
+                        this::startRequestTimer,
+                        deadlines,
+                        metadataStore(),
+                        context.hooks());
         transactions =
                 new SimTransactionApis(
                         replicaManager,
@@ -136,6 +149,7 @@ public final class SimBroker implements ClusterAccess, ReplicationTransport {
                         shards.all().getFirst(),
                         clock,
                         () -> node.image().appliedIndex(),
+                        deadlines,
                         this::drive);
         findPartitions();
         drive();
@@ -207,6 +221,15 @@ public final class SimBroker implements ClusterAccess, ReplicationTransport {
         return () -> pending.set(null);
     }
 
+    /// Like [#schedule], for the timer of a request on its connection's event loop.
+    public Runnable startRequestTimer(long delayMs, Runnable task) {
+        return context.hooks().startRequestTimer(this::schedule, delayMs, task);
+    }
+
+    public RequestDeadlines deadlines() {
+        return deadlines;
+    }
+
     SimConsumerEndpoint endpoint() {
         return endpoint;
     }
@@ -225,7 +248,10 @@ public final class SimBroker implements ClusterAccess, ReplicationTransport {
     /// proceeds even while the process is paused.
     private void runOnDisk(Runnable task) {
         boolean isSlow = !node.hasSteadyDisk() && random.chance(node.hasSlowDisk() ? 0.9 : 0.1);
-        long ms = isSlow ? random.between(20, node.hasSlowDisk() ? 1500 : 500) : random.below(8);
+        long ms =
+                isSlow
+                        ? random.between(20, node.hasSlowDisk() ? SLOW_DISK_MS_MAX : 500)
+                        : random.below(8);
         context.scheduler().schedule(ms, () -> completeOnDisk(task));
     }
 
@@ -342,10 +368,11 @@ public final class SimBroker implements ClusterAccess, ReplicationTransport {
                         context.scenario().compressesBatches()
                                 ? CompressedBatches.of(batch)
                                 : batch);
+        var respond = deadlines.expect(ApiKeys.PRODUCE, timeoutMs, reply);
         var _ =
                 new AppendJob(List.of(item), new AppendOptions(acksAll, timeoutMs, true))
                         .start()
-                        .thenAccept(items -> reply.accept(items.getFirst()));
+                        .thenAccept(items -> respond.accept(items.getFirst()));
         drive();
     }
 
@@ -390,7 +417,13 @@ public final class SimBroker implements ClusterAccess, ReplicationTransport {
         var topic = partition.topicId();
         partition
                 .recordDeleter()
-                .delete(offset, 1_000, result -> onDeleted(logIndex, topic, result));
+                .delete(
+                        offset,
+                        DELETION_TIMEOUT_MS,
+                        deadlines.expect(
+                                ApiKeys.DELETE_RECORDS,
+                                DELETION_TIMEOUT_MS,
+                                result -> onDeleted(logIndex, topic, result)));
         if (context.hooks().acknowledgesDeletionsEarly()) {
             onDeleted(logIndex, topic, new RecordDeletionResult(offset, Errors.NONE));
         }
@@ -433,6 +466,7 @@ public final class SimBroker implements ClusterAccess, ReplicationTransport {
             scrub(random.below(topicPartitions.size()));
         }
         drive();
+        deadlines.check();
     }
 
     private void runBackgroundTasks() {

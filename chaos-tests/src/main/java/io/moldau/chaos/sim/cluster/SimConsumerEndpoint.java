@@ -23,6 +23,7 @@ import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.message.ListOffsetsRequestData;
 import org.apache.kafka.common.message.ListOffsetsResponseData;
+import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.protocol.MessageUtil;
@@ -37,14 +38,17 @@ public final class SimConsumerEndpoint {
     private final RequestHandler<FetchRequestData, FetchResponseData> fetchHandler;
     private final ListOffsetsHandler listOffsetsHandler;
     private final ClientConnection connection;
+    private final RequestDeadlines deadlines;
 
     /// @param scheduler schedules tasks on the node's local clock
     SimConsumerEndpoint(
             ReplicaManager replicaManager,
             Clock clock,
             DelayedRequest.Scheduler scheduler,
+            RequestDeadlines deadlines,
             MetadataStore metadata,
             MutationHooks hooks) {
+        this.deadlines = deadlines;
         var production =
                 new FetchHandler(
                         replicaManager,
@@ -69,14 +73,21 @@ public final class SimConsumerEndpoint {
                 fetchHandler,
                 new FetchRequestData(serialized, version),
                 version,
-                response -> reply.accept(withCopiedRecords(response)));
+                deadlines.expect(
+                        ApiKeys.FETCH,
+                        request.maxWaitMs(),
+                        response -> reply.accept(withCopiedRecords(response))));
     }
 
     public void listOffsets(
             ListOffsetsRequestData request,
             short version,
             Consumer<ListOffsetsResponseData> reply) {
-        handle(listOffsetsHandler, request, version, reply);
+        handle(
+                listOffsetsHandler,
+                request,
+                version,
+                deadlines.expect(ApiKeys.LIST_OFFSETS, request.timeoutMs(), reply));
     }
 
     private <Q extends ApiMessage, S extends ApiMessage> void handle(

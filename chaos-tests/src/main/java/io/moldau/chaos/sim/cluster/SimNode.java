@@ -49,6 +49,7 @@ public final class SimNode implements BrokerHost, ControlledNode {
     private boolean alive;
     private long pausedUntilMs;
     private long slowDiskUntilMs;
+    private long delayedUntilMs;
     private boolean steadyDisk;
     private boolean isolated;
     private double clockRate = 1;
@@ -222,7 +223,19 @@ public final class SimNode implements BrokerHost, ControlledNode {
         return (long) Math.ceil(ms / clockRate);
     }
 
+    /// A fault that is ended early still counts in full, because the events that it has postponed
+    /// keep their times.
+    @Override
+    public long delayedUntilMs() {
+        return delayedUntilMs;
+    }
+
+    private void delayFor(long ms) {
+        delayedUntilMs = Math.max(delayedUntilMs, scheduler.nowMs() + ms);
+    }
+
     public void pause(long ms) {
+        delayFor(ms);
         pausedUntilMs = Math.max(pausedUntilMs, scheduler.nowMs() + ms);
     }
 
@@ -235,6 +248,7 @@ public final class SimNode implements BrokerHost, ControlledNode {
 
     /// Blocks the shards and the disk's executors for the given duration, or until a restart.
     public void hangDisk(long ms) {
+        delayFor(ms);
         dataDiskHang.extend(ms);
     }
 
@@ -280,6 +294,7 @@ public final class SimNode implements BrokerHost, ControlledNode {
 
     /// Makes syncs slow for the given duration.
     public void slowDisk(long ms) {
+        delayFor(ms + SimBroker.SLOW_DISK_MS_MAX);
         slowDiskUntilMs = Math.max(slowDiskUntilMs, scheduler.nowMs() + ms);
     }
 
@@ -345,6 +360,7 @@ public final class SimNode implements BrokerHost, ControlledNode {
         incarnation++;
         nodeEpoch = -1;
         pausedUntilMs = 0;
+        delayedUntilMs = slowDiskUntilMs + SimBroker.SLOW_DISK_MS_MAX;
         dataDiskHang.end();
         metadataDiskHang.end();
         incarnationId = new Uuid(id, 1000 + incarnation);

@@ -29,6 +29,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.stream.IntStream;
+import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
@@ -41,6 +42,7 @@ public final class SimTransactionApis {
     private final TransactionCoordinator coordinator;
     private final TxnPartitionVerifier verifier;
     private final LongSupplier appliedIndex;
+    private final RequestDeadlines deadlines;
     private final Runnable drive;
 
     /// @param appliedIndex supplies the node's applied index in the metadata log
@@ -52,7 +54,9 @@ public final class SimTransactionApis {
             Shard shard,
             Clock clock,
             LongSupplier appliedIndex,
+            RequestDeadlines deadlines,
             Runnable drive) {
+        this.deadlines = deadlines;
         this.appliedIndex = appliedIndex;
         this.replicaManager = replicaManager;
         this.metadata = metadata;
@@ -171,7 +175,7 @@ public final class SimTransactionApis {
                                             ? append(new AppendJob.Item(lookup, batch), options)
                                             : CompletableFuture.completedFuture(error);
                                 })
-                        .thenAccept(reply);
+                        .thenAccept(deadlines.expect(ApiKeys.PRODUCE, options.timeoutMs(), reply));
         drive.run();
     }
 

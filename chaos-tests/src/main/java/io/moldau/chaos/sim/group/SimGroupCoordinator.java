@@ -27,7 +27,6 @@ import org.jspecify.annotations.Nullable;
 /// Runs the production group coordinator on one node, on shards without threads. It uses its own
 /// metadata state, to which it applies every command, as each real node does.
 final class SimGroupCoordinator implements NodeComponent {
-    private static final int SHARDS = 2;
 
     private final SimNode node;
     private final SimCluster cluster;
@@ -74,7 +73,7 @@ final class SimGroupCoordinator implements NodeComponent {
         epochStates.clear();
         started = false;
         var clock = ShardDriver.clockOf(node);
-        var shards = Shards.driven(SHARDS, "groups", clock);
+        var shards = Shards.driven(cluster.scenario().shardsOf(node.id()), "groups", clock);
         driver = new ShardDriver(node, cluster.scheduler(), shards, () -> {});
         store = cluster.hooks().groupStore(newStore());
         coordinator = new GroupCoordinator(node.id(), shards, store, settings, clock);

@@ -34,6 +34,7 @@ import org.apache.kafka.common.message.ShareAcknowledgeRequestData;
 import org.apache.kafka.common.message.ShareAcknowledgeResponseData;
 import org.apache.kafka.common.message.ShareFetchRequestData;
 import org.apache.kafka.common.message.ShareFetchResponseData;
+import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 
@@ -90,6 +91,7 @@ final class SimShareBroker {
             Connection connection,
             ShareFetchRequestData request,
             Consumer<ShareFetchResponseData> reply) {
+        var respond = broker.deadlines().expect(ApiKeys.SHARE_FETCH, request.maxWaitMs(), reply);
         handle(
                 fetchHandler,
                 connection,
@@ -103,7 +105,7 @@ final class SimShareBroker {
                             partition.setRecords(MemoryRecords.EMPTY);
                         }
                     }
-                    reply.accept(response);
+                    respond.accept(response);
                 });
     }
 
@@ -155,7 +157,7 @@ final class SimShareBroker {
 
         @Override
         public Runnable schedule(long delayMs, Runnable task) {
-            return broker.schedule(delayMs, task);
+            return broker.startRequestTimer(delayMs, task);
         }
     }
 

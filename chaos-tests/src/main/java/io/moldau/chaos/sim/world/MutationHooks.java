@@ -21,6 +21,7 @@ import io.moldau.metadata.streams.StreamsGroupImage;
 import io.moldau.quorum.balancer.plan.Thresholds;
 import io.moldau.quorum.controller.HealthSettings;
 import java.nio.file.Path;
+import java.util.function.BiFunction;
 import java.util.function.Supplier;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchResponseData;
@@ -77,6 +78,12 @@ public interface MutationHooks extends ReplicaStateMachineFactory {
     default RequestHandler<FetchRequestData, FetchResponseData> fetchHandler(
             FetchHandler production) {
         return production;
+    }
+
+    /// Starts the timer of a delayed request, and returns the action that cancels it.
+    default Runnable startRequestTimer(
+            BiFunction<Long, Runnable, Runnable> scheduler, long delayMs, Runnable task) {
+        return scheduler.apply(delayMs, task);
     }
 
     /// Returns whether a node rejects a log directory that was replaced while it runs.

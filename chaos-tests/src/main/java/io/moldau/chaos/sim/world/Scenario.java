@@ -1,12 +1,14 @@
 package io.moldau.chaos.sim.world;
 
 import io.moldau.broker.replication.ReplicationSettings;
+import io.moldau.env.ShardCounts;
 import java.util.EnumMap;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /// The cluster configuration, workload and faults that are drawn from one seed.
@@ -305,6 +307,11 @@ public record Scenario(
         return "rack-" + (isShared ? 1 : nodeId);
     }
 
+    /// Returns the number of a node's shards, and of its coordinator threads.
+    public int shardsOf(int nodeId) {
+        return ShardCounts.draw(seed, nodeId);
+    }
+
     private static boolean hasBalancer(long seed) {
         return new SimRandom(seed, 98).chance(BALANCER_PROBABILITY);
     }
@@ -416,12 +423,13 @@ public record Scenario(
 
     @Override
     public String toString() {
-        return ("seed %s: %s nodes, %s partitions of %s replicas, min.insync.replicas %s, %s, %s"
+        return ("seed %s: %s nodes with %s shards, %s partitions of %s replicas, min.insync.replicas %s, %s, %s"
                         + " producers, %s standalone consumers, %s groups, %s%s, lag time %s ms, %s ms of"
                         + " %s")
                 .formatted(
                         seed,
                         nodes,
+                        IntStream.rangeClosed(1, nodes).mapToObj(this::shardsOf).toList(),
                         partitions,
                         replicas,
                         minIsr,
