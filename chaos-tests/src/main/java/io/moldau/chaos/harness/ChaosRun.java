@@ -22,6 +22,7 @@ import io.moldau.chaos.timeline.Outage;
 import io.moldau.chaos.timeline.RunClock;
 import io.moldau.chaos.timeline.Stall;
 import io.moldau.chaos.workload.AvailabilityProbe;
+import io.moldau.chaos.workload.IdleFetchProbe;
 import io.moldau.chaos.workload.LoadTopic;
 import io.moldau.chaos.workload.Workload;
 import io.moldau.chaos.workload.WorkloadConfig;
@@ -133,8 +134,15 @@ public final class ChaosRun {
                     "%s nodes, %s, seed %s: workload started"
                             .formatted(
                                     cluster.nodes().ids().size(), cluster.name(), config.seed()));
+            if (cluster.nodes() instanceof ManagedCluster managed) {
+                progress.print(
+                        "shards of the nodes: "
+                                + managed.ids().stream().map(managed::shards).toList());
+            }
             try (var sampler = new ClusterSampler(monitor, ticker(progress, workload, monitor))) {
-                try (var probe = workload.startProbe(cluster.nodes().ids().size())) {
+                var idleFetches = workload.startIdleFetches(cluster.nodes().ids().size());
+                try (idleFetches;
+                        var probe = workload.startProbe(cluster.nodes().ids().size())) {
                     var liveness = newLivenessCheck(cluster.nodes(), probe);
                     faultContext =
                             new FaultContext(
@@ -147,6 +155,7 @@ public final class ChaosRun {
                     injectFaults(cluster.nodes(), monitor, liveness, progress);
                     probeOutages = probe.outages();
                 }
+                checkIdleFetches(idleFetches, progress);
                 if (config.changesMembers()) {
                     memberTotals =
                             Optional.of(
@@ -317,6 +326,13 @@ public final class ChaosRun {
         progress.print("PROBLEM: " + message);
     }
 
+    private void checkIdleFetches(IdleFetchProbe fetches, ProgressReporter progress) {
+        progress.print("%s fetches of an idle topic had a response".formatted(fetches.responses()));
+        new DeadlineChecker(progress.spans())
+                .checkFetches(fetches.lateResponses())
+                .forEach(message -> reportProblem(progress, message));
+    }
+
     private void checkStalls(WorkloadResult result, Duration allowance) {
         var checker = new StallChecker(outages, allowance);
         for (var stall : result.stalls()) {
@@ -350,6 +366,8 @@ public final class ChaosRun {
         problems.addAll(result.problems());
         if (cluster.nodes() instanceof ManagedCluster managed) {
             problems.addAll(managed.loggedBugs());
+            problems.addAll(
+                    new DeadlineChecker(spans).checkLogs(managed.overdueRequests(), startTime));
         }
         if (plannedFaults > 0
                 && spans.size() < Math.max(1, plannedFaults / PLANNED_PER_INJECTED_MAX)) {

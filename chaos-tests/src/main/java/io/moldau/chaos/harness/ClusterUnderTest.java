@@ -99,7 +99,8 @@ record ClusterUnderTest(
                                 settings,
                                 needsSmallDisk ? diskMb(config) : 0,
                                 config.faults().contains(FaultKind.RACK_LOSS),
-                                security.map(RunSecurity::nodeArguments).orElse(List.of())));
+                                security.map(RunSecurity::nodeArguments).orElse(List.of()),
+                                config.seed()));
         nodes.spareIds().forEach(id -> nodes.replaceExecutable(id, config.executable()));
         return new ClusterUnderTest(
                 nodes, "Moldau " + BuildInfo.version(), baseDirectory, security, store, backups);
@@ -128,7 +129,8 @@ record ClusterUnderTest(
                         settings,
                         0,
                         false,
-                        security.map(RunSecurity::restoredNodeArguments).orElse(List.of()));
+                        security.map(RunSecurity::restoredNodeArguments).orElse(List.of()),
+                        config.seed());
         return ManagedCluster.restore(setup, backups.orElseThrow().restoreOptions(backupId));
     }
 

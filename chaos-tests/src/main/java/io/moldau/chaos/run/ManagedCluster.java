@@ -5,6 +5,7 @@ import io.moldau.chaos.agent.DiskImpairment;
 import io.moldau.chaos.proxy.ProxyNetwork;
 import io.moldau.chaos.run.BrokerProcess.Launch;
 import io.moldau.chaos.run.ClusterProcess.Addresses;
+import io.moldau.env.ShardCounts;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -32,6 +33,7 @@ public final class ManagedCluster implements ClusterControl {
     private static final String SMALL_HEAP = "-Xms24m -Xmx384m";
 
     private static final int RACKS = 3;
+    private static final String SHARDS = "num.io.threads=";
 
     private final Path hostsDirectory = newHostsDirectory();
     private final DiskImpairer diskImpairer = new DiskImpairer(hostsDirectory);
@@ -56,6 +58,7 @@ public final class ManagedCluster implements ClusterControl {
     /// @param hasRacks whether the nodes are in three racks, with consecutive ids in each
     /// @param securityArguments the security options of every node; if there are any, clients use a
     ///   SASL_SSL listener, and the plaintext listener serves only the startup probe
+    /// @param seed determines the number of shards of each node, unless it is overridden
     public record Setup(
             Path executable,
             Path home,
@@ -64,7 +67,8 @@ public final class ManagedCluster implements ClusterControl {
             List<String> overrides,
             int smallDiskMb,
             boolean hasRacks,
-            List<String> securityArguments) {
+            List<String> securityArguments,
+            long seed) {
         public Setup {
             overrides = List.copyOf(overrides);
         }
@@ -121,7 +125,7 @@ public final class ManagedCluster implements ClusterControl {
         network.writeHosts(id, hostsDirectory.resolve("node-" + id));
         var prefix = new ArrayList<>(Sessions.prefix());
         onSmallDisk(id).ifPresent(disk -> prefix.addAll(List.of(disk.prefix())));
-        var launch = base.withArguments(placementArguments(id));
+        var launch = base.withArguments(placementArguments(id)).withOverrides(SHARDS + shards(id));
         if (!setup.securityArguments().isEmpty()) {
             var secure = "127.0.0.1:" + ports.secure(id);
             launch =
@@ -211,6 +215,14 @@ public final class ManagedCluster implements ClusterControl {
                 .filter(setting -> setting.startsWith("cluster.secret="))
                 .reduce((_, last) -> last)
                 .map(setting -> setting.substring(setting.indexOf('=') + 1));
+    }
+
+    /// Returns the value of `num.io.threads` of a node.
+    public String shards(int id) {
+        return setup.overrides().stream()
+                .filter(setting -> setting.startsWith(SHARDS))
+                .map(setting -> setting.substring(SHARDS.length()))
+                .reduce(Integer.toString(ShardCounts.draw(setup.seed(), id)), (_, last) -> last);
     }
 
     /// Returns the rack of a node. In a cluster without racks, each node counts as one.
@@ -365,10 +377,17 @@ public final class ManagedCluster implements ClusterControl {
 
     /// Describes the errors that the nodes have logged and no fault explains; see [LoggedBugs].
     public List<String> loggedBugs() {
-        return LoggedBugs.findIn(
-                processes.nodes().stream()
-                        .flatMap(node -> node.logsOfExecutable().stream())
-                        .toList());
+        return LoggedBugs.findIn(logs());
+    }
+
+    public List<OverdueRequest> overdueRequests() {
+        return OverdueRequest.findIn(logs());
+    }
+
+    private List<Path> logs() {
+        return processes.nodes().stream()
+                .flatMap(node -> node.logsOfExecutable().stream())
+                .toList();
     }
 
     @Override

@@ -128,6 +128,11 @@ public final class Workload implements AutoCloseable {
         return AvailabilityProbe.start(config, nodes, context.clock(), history::comment);
     }
 
+    /// Starts the fetchers of an idle topic. The caller must close them.
+    public IdleFetchProbe startIdleFetches(int nodes) {
+        return new IdleFetchProbe(config, nodes, context.clock());
+    }
+
     /// Requests that one client crash. It restarts shortly afterwards.
     ///
     /// @return the name of the client, or an empty string if there is none
