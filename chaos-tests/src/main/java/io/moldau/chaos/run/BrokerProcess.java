@@ -31,6 +31,7 @@ public final class BrokerProcess implements AutoCloseable {
     private long startNanos;
     private Process process;
     private boolean isRestoring;
+    private boolean mayDelayResponses;
 
     private BrokerProcess(Launch launch) {
         this.launch = launch;
@@ -47,6 +48,7 @@ public final class BrokerProcess implements AutoCloseable {
     /// @param prefix a wrapper command that runs the broker, for example with a lower resource
     ///   limit
     /// @param bare whether to omit the address and the data directory from the command line
+    /// @param checksDeadlines whether [#close()] fails if the broker has logged an overdue request
     public record Launch(
             Path executable,
             Path home,
@@ -54,16 +56,18 @@ public final class BrokerProcess implements AutoCloseable {
             List<String> arguments,
             Map<String, String> environment,
             List<String> prefix,
-            boolean bare) {
+            boolean bare,
+            boolean checksDeadlines) {
         public static Launch of(Path executable, Path home, int port) {
-            return new Launch(executable, home, port, List.of(), Map.of(), List.of(), false);
+            return new Launch(executable, home, port, List.of(), Map.of(), List.of(), false, false);
         }
 
         /// Starts the broker as a container does: without command-line arguments, configured by its
         /// environment.
         public static Launch bare(
                 Path executable, Path home, int port, Map<String, String> environment) {
-            return new Launch(executable, home, port, List.of(), environment, List.of(), true);
+            return new Launch(
+                    executable, home, port, List.of(), environment, List.of(), true, false);
         }
 
         public Launch withOverrides(String... keyValues) {
@@ -76,23 +80,58 @@ public final class BrokerProcess implements AutoCloseable {
         public Launch withArguments(String... moreArguments) {
             var more = new ArrayList<>(arguments);
             more.addAll(List.of(moreArguments));
-            return new Launch(executable, home, port, List.copyOf(more), environment, prefix, bare);
+            return new Launch(
+                    executable,
+                    home,
+                    port,
+                    List.copyOf(more),
+                    environment,
+                    prefix,
+                    bare,
+                    checksDeadlines);
         }
 
         public Launch withPrefix(String... command) {
             return new Launch(
-                    executable, home, port, arguments, environment, List.of(command), bare);
+                    executable,
+                    home,
+                    port,
+                    arguments,
+                    environment,
+                    List.of(command),
+                    bare,
+                    checksDeadlines);
         }
 
         public Launch withEnvironment(Map<String, String> more) {
             var all = new HashMap<>(environment);
             all.putAll(more);
-            return new Launch(executable, home, port, arguments, Map.copyOf(all), prefix, bare);
+            return new Launch(
+                    executable,
+                    home,
+                    port,
+                    arguments,
+                    Map.copyOf(all),
+                    prefix,
+                    bare,
+                    checksDeadlines);
+        }
+
+        public Launch withDeadlineCheck() {
+            return new Launch(executable, home, port, arguments, environment, prefix, bare, true);
         }
 
         /// Adds a listener, such as `SSL://127.0.0.1:9093`, after the plaintext one.
         public Launch withSecondListener(String listener) {
-            return new Launch(executable, home, port, arguments, environment, prefix, true)
+            return new Launch(
+                            executable,
+                            home,
+                            port,
+                            arguments,
+                            environment,
+                            prefix,
+                            true,
+                            checksDeadlines)
                     .withArguments(dataArguments())
                     .withOverrides(
                             "listeners=PLAINTEXT://127.0.0.1:%s,%s".formatted(port, listener));
@@ -147,7 +186,8 @@ public final class BrokerProcess implements AutoCloseable {
                         launch.arguments(),
                         launch.environment(),
                         launch.prefix(),
-                        launch.bare());
+                        launch.bare(),
+                        launch.checksDeadlines());
     }
 
     /// Starts the broker on its existing data and waits until it serves requests.
@@ -250,11 +290,17 @@ public final class BrokerProcess implements AutoCloseable {
 
     /// Sends SIGSTOP. The sockets stay open, but the broker does not respond.
     public void pause() {
+        allowOverdueRequests();
         signal("-STOP");
         // A thread first completes its system call, such as a rename, unless its disk hangs.
         for (int i = 0; i < 200 && !ProcessStats.isStopped(pid()); i++) {
             await(Duration.ofMillis(10));
         }
+    }
+
+    /// Declares that a fault, such as a hung disk, may delay the broker's responses.
+    public void allowOverdueRequests() {
+        mayDelayResponses = true;
     }
 
     /// Sends SIGCONT after [#pause()].
@@ -352,10 +398,20 @@ public final class BrokerProcess implements AutoCloseable {
         return text.substring(Math.max(0, text.length() - 4000));
     }
 
+    /// @throws IllegalStateException if the broker does not stop in time, or fails the deadline
+    ///   check
     @Override
     public void close() {
         if (isAlive()) {
             stop();
+        }
+        if (launch.checksDeadlines() && !mayDelayResponses) {
+            var overdue = OverdueRequest.findIn(logsOfExecutable());
+            if (!overdue.isEmpty()) {
+                throw new IllegalStateException(
+                        "%s requests were overdue, first %s"
+                                .formatted(overdue.size(), overdue.getFirst()));
+            }
         }
     }
 }

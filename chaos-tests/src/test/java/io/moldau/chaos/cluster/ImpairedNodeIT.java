@@ -182,6 +182,7 @@ class ImpairedNodeIT {
                 node.addArguments("--data", "data," + SECOND_LOG_DIR);
             }
         }
+        processes.nodes().forEach(BrokerProcess::allowOverdueRequests);
         cluster = ReplicatedTopicCluster.start(processes, PARTITIONS);
         int controller = cluster.view().controller();
         impaired = role == Role.CONTROLLER ? controller : controller % 3 + 1;

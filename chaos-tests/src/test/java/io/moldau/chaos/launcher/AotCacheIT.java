@@ -17,7 +17,7 @@ class AotCacheIT {
     @Test
     void aNodeCompilesWithTheProfilesOfTheTrainingRun() throws IOException {
         var launch =
-                AcceptanceSupport.launch("aot-cache")
+                AcceptanceSupport.launchWithDefaults("aot-cache")
                         .withEnvironment(
                                 Map.of(
                                         "MOLDAU_JVM_OPTS",

@@ -21,7 +21,7 @@ class ClassArchiveIT {
 
     @Test
     void aNodeThatStopsEarlyLeavesItsClassesForTheNextStart() throws IOException {
-        var original = AcceptanceSupport.launch("class-archive");
+        var original = AcceptanceSupport.launchWithDefaults("class-archive");
         var copy =
                 Files.copy(
                         original.executable(),

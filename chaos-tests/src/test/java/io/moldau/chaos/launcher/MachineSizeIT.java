@@ -33,7 +33,7 @@ class MachineSizeIT {
     @Test
     void sizesItsThreadsForThirtyTwoProcessors() throws Exception {
         var launch =
-                AcceptanceSupport.launch("32-processors")
+                AcceptanceSupport.launchWithDefaults("32-processors")
                         .withEnvironment(Map.of("MOLDAU_JVM_OPTS", "-XX:ActiveProcessorCount=32"));
         try (var broker = BrokerProcess.start(launch)) {
             commitsAndListsGroups(broker);
@@ -54,7 +54,7 @@ class MachineSizeIT {
             throws Exception {
         var metrics = "127.0.0.1:" + AcceptanceSupport.freePort();
         var launch =
-                AcceptanceSupport.launch("collector-" + variable)
+                AcceptanceSupport.launchWithDefaults("collector-" + variable)
                         .withEnvironment(Map.of(variable, options))
                         .withOverrides("admin.listen=" + metrics);
         try (var broker = BrokerProcess.start(launch)) {

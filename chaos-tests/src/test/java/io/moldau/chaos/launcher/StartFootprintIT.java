@@ -43,7 +43,7 @@ class StartFootprintIT {
         var options =
                 "-XX:TieredStopAtLevel=1 -XX:ActiveProcessorCount=2 -Xlog:class+load:file=classes.txt:none";
         var launch =
-                AcceptanceSupport.launch("start-footprint")
+                AcceptanceSupport.launchWithDefaults("start-footprint")
                         .withEnvironment(Map.of("MOLDAU_AOT", "off", "MOLDAU_JVM_OPTS", options));
 
         try (var broker = BrokerProcess.start(launch)) {

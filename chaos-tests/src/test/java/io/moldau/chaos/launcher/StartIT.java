@@ -110,7 +110,9 @@ class StartIT {
         var command =
                 new ArrayList<>(
                         List.of(
-                                AcceptanceSupport.launch("refused").executable().toString(),
+                                AcceptanceSupport.launchWithDefaults("refused")
+                                        .executable()
+                                        .toString(),
                                 "start"));
         command.addAll(List.of(arguments));
         var output = directory.resolve("output.txt").toFile();

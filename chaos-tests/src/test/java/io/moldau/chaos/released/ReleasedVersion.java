@@ -185,12 +185,15 @@ public final class ReleasedVersion {
 
     /// Returns a cluster that uses [#executable()] and has not been started.
     public ClusterProcess cluster(int size) {
-        return ClusterProcess.of(
+        return new ClusterProcess(
                 executable(),
                 directory.resolve("nodes-" + ProcessHandle.current().pid()),
                 size,
-                AcceptanceSupport::freePort,
-                "group.initial.rebalance.delay.ms=0",
-                "cluster.upgrade.finalize.after.ms=-1");
+                _ -> ClusterProcess.Addresses.from(AcceptanceSupport::freePort),
+                (id, launch) ->
+                        AcceptanceSupport.varied("released", id, launch)
+                                .withOverrides(
+                                        "group.initial.rebalance.delay.ms=0",
+                                        "cluster.upgrade.finalize.after.ms=-1"));
     }
 }

@@ -2,6 +2,7 @@ package io.moldau.chaos.run;
 
 import io.moldau.chaos.run.BrokerProcess.Launch;
 import io.moldau.env.FreePorts;
+import io.moldau.env.ShardCounts;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URISyntaxException;
@@ -54,9 +55,7 @@ public final class AcceptanceSupport {
 
     /// Creates a cluster without starting it.
     public static ClusterProcess cluster(String name, int size, String... overrides) {
-        requireOwnBrokers();
-        return ClusterProcess.of(
-                executable(), freshHome(name), size, AcceptanceSupport::freePort, overrides);
+        return cluster(name, size, (_, launch) -> launch.withOverrides(overrides));
     }
 
     /// Creates a cluster whose nodes differ, without starting it.
@@ -68,10 +67,22 @@ public final class AcceptanceSupport {
                 freshHome(name),
                 size,
                 _ -> ClusterProcess.Addresses.from(AcceptanceSupport::freePort),
-                customizer);
+                (id, launch) -> customizer.apply(id, varied(name, id, launch)));
     }
 
     public static Launch launch(String name) {
+        return varied(name, 1, launchWithDefaults(name));
+    }
+
+    /// Draws the node's number of shards, which later overrides replace, and lets the test fail if
+    /// the node leaves a request without a response.
+    public static Launch varied(String name, int id, Launch launch) {
+        return launch.withOverrides("num.io.threads=" + ShardCounts.drawFor(name, id, System.out))
+                .withDeadlineCheck();
+    }
+
+    /// Like [#launch], with the number of shards that the node chooses itself.
+    public static Launch launchWithDefaults(String name) {
         requireOwnBrokers();
         return Launch.of(executable(), freshHome(name), freePort());
     }

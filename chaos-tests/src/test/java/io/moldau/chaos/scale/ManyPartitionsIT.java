@@ -65,6 +65,7 @@ class ManyPartitionsIT {
     void worksUnderALowFileDescriptorLimit() throws Exception {
         var launch =
                 AcceptanceSupport.launch("few-files")
+                        .withOverrides("num.io.threads=1")
                         .withPrefix(
                                 "bash",
                                 "-c",

@@ -53,7 +53,7 @@ final class DataFixture {
         var settings = new HashMap<String, String>();
         settings.put("disk.reserve.bytes", "0");
         settings.put("num.network.threads", "1");
-        settings.put("num.io.threads", "1");
+
         settings.put(
                 "log.dirs",
                 Arrays.stream(logDirs).map(Path::toString).collect(Collectors.joining(",")));

@@ -4,6 +4,7 @@ import io.moldau.broker.config.BrokerConfig;
 import io.moldau.broker.config.SettingSources;
 import io.moldau.env.Clock;
 import io.moldau.env.FreePorts;
+import io.moldau.env.ShardCounts;
 import io.moldau.metadata.FeatureLevel;
 import io.moldau.metadata.NodeImage;
 import io.moldau.metadata.UserImage;
@@ -23,7 +24,8 @@ import java.util.stream.IntStream;
 /// have that `node.id`. Closing kills the running nodes. Thread-safe.
 ///
 /// By default a node is standalone, and has a plaintext listener on a free loopback port and no
-/// admin endpoint. Its settings must name its data directory.
+/// admin endpoint. Its settings must name its data directory. Unless they set `num.io.threads`, its
+/// number of shards is drawn from the name of the test class.
 public final class InProcessNodes implements AutoCloseable {
     /// The options of a normal start.
     public static final StartOptions OPTIONS = StartOptions.of(() -> {});
@@ -79,7 +81,25 @@ public final class InProcessNodes implements AutoCloseable {
             List<UserImage> users,
             Clock clock,
             StartOptions options) {
-        return BrokerNode.start(config(settings), users, clock, options);
+        return BrokerNode.start(config(withShards(settings, 1)), users, clock, options);
+    }
+
+    private static Map<String, String> withShards(Map<String, String> settings, int number) {
+        var all = new HashMap<>(settings);
+        all.computeIfAbsent(
+                "num.io.threads",
+                _ -> Integer.toString(ShardCounts.drawFor(testName(), number, System.out)));
+        return all;
+    }
+
+    /// Returns the name of the outermost test class that has called this method.
+    private static String testName() {
+        return StackWalker.getInstance(StackWalker.Option.RETAIN_CLASS_REFERENCE)
+                .walk(frames ->
+                        frames.map(frame -> frame.getDeclaringClass().getNestHost())
+                                .filter(type -> type.getName().matches("io\\.moldau\\..*(Test|IT)"))
+                                .map(Class::getSimpleName)
+                                .reduce("test", (_, outer) -> outer));
     }
 
     /// Returns the settings with which a node forms a cluster with the nodes 1 to `count`.
@@ -99,7 +119,7 @@ public final class InProcessNodes implements AutoCloseable {
 
     /// Starts or restarts a node and waits until it serves requests.
     public void start(int number, Map<String, String> settings) {
-        nodes.put(number, startNode(settings, users, clock, OPTIONS));
+        nodes.put(number, startNode(withShards(settings, number), users, clock, OPTIONS));
         running.add(number);
     }
 
@@ -113,7 +133,8 @@ public final class InProcessNodes implements AutoCloseable {
     /// @param settings is called on the caller's thread
     public void startAll(IntStream numbers, IntFunction<Map<String, String>> settings) {
         var starts =
-                numbers.mapToObj(number -> startAsync(number, settings.apply(number)))
+                numbers.mapToObj(number ->
+                                startAsync(number, withShards(settings.apply(number), number)))
                         .toArray(CompletableFuture<?>[]::new);
         CompletableFuture.allOf(starts).orTimeout(START_TIMEOUT_S, TimeUnit.SECONDS).join();
     }

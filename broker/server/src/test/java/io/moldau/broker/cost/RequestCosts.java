@@ -89,6 +89,7 @@ final class RequestCosts {
         settings.put("log.dirs", directory.resolve("node" + id).toString());
         settings.put("offsets.topic.num.partitions", "3");
         settings.put("disk.reserve.bytes", "0");
+        settings.put("num.io.threads", "1");
         return settings;
     }
 
