@@ -64,6 +64,9 @@ public final class SimBroker implements ClusterAccess, ReplicationTransport {
     /// The longest operation of a slow disk.
     static final long SLOW_DISK_MS_MAX = 1_500;
 
+    /// The longest time for which a shard's thread is descheduled.
+    private static final long DESCHEDULED_MS_MAX = 20;
+
     private static final int DELETION_TIMEOUT_MS = 1_000;
     private static final int SCRUB_BYTES = 64 * 1024;
     private static final BrokerConfig DEFAULTS = BrokerConfig.load(SettingSources.of(Map.of()));
@@ -85,6 +88,7 @@ public final class SimBroker implements ClusterAccess, ReplicationTransport {
     private final @Nullable BackupService backups;
     private final ShardDriver driver;
     private final RequestDeadlines deadlines;
+    private final SimRandom threadRandom;
     private final List<TopicPartition> topicPartitions;
     private final @Nullable Partition[] hostedPartitions;
     private @Nullable ReplicationService replication;
@@ -107,6 +111,9 @@ public final class SimBroker implements ClusterAccess, ReplicationTransport {
         settings = new ConfigService(defaults.withNodeId(node.id()));
         settings.start(image);
         deadlines = new RequestDeadlines(node, context.scheduler());
+        threadRandom =
+                new SimRandom(
+                        context.scenario().seed(), 7_800_000 + node.id() * 10_000L + incarnation);
         var shards =
                 Shards.driven(context.scenario().shardsOf(node.id()), "node-" + node.id(), clock);
         driver = new ShardDriver(node, context.scheduler(), shards, this::observeReplicas);
@@ -223,7 +230,19 @@ public final class SimBroker implements ClusterAccess, ReplicationTransport {
 
     /// Like [#schedule], for the timer of a request on its connection's event loop.
     public Runnable startRequestTimer(long delayMs, Runnable task) {
-        return context.hooks().startRequestTimer(this::schedule, delayMs, task);
+        return context.hooks().startRequestTimer(this::scheduleOnEventLoop, delayMs, task);
+    }
+
+    /// With several shards, the caller may be another thread than the event loop. If it is
+    /// descheduled, a short timer fires before the call returns.
+    private Runnable scheduleOnEventLoop(long delayMs, Runnable task) {
+        if (replicaManager.shards().all().size() > 1
+                && delayMs <= DESCHEDULED_MS_MAX
+                && threadRandom.chance(0.25)) {
+            task.run();
+            return () -> {};
+        }
+        return schedule(delayMs, task);
     }
 
     public RequestDeadlines deadlines() {
