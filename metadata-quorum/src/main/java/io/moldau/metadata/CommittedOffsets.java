@@ -54,6 +54,11 @@ public interface CommittedOffsets {
         return !all(group).isEmpty();
     }
 
+    /// Estimates the heap of the offsets, their history and those in the trash, in constant time.
+    default long heapBytes() {
+        return 0;
+    }
+
     /// Returns the number of committed offsets of all groups. Visits every topic of every group.
     default long count() {
         return groups().stream().mapToLong(group -> all(group).size()).sum();

@@ -23,6 +23,9 @@ public final class OffsetHistory {
     /// The estimated memory use of an entry in addition to its serialized bytes.
     private static final int OVERHEAD_BYTES = 100;
 
+    /// A group's list, its entry in the map and a typical ID.
+    private static final int GROUP_BYTES = 200;
+
     private final long bytesMax;
 
     /// The entries by group, least recently updated group first. Modified while holding the lock of
@@ -30,6 +33,7 @@ public final class OffsetHistory {
     private final Map<String, List<OffsetBlock>> groups = new LinkedHashMap<>();
 
     private long bytes;
+    private volatile long heapBytes;
 
     OffsetHistory() {
         this(8L << 20);
@@ -80,6 +84,12 @@ public final class OffsetHistory {
         while (bytes > bytesMax) {
             evictOldest();
         }
+        heapBytes = bytes + (long) GROUP_BYTES * groups.size();
+    }
+
+    /// Thread-safe.
+    public long heapBytes() {
+        return heapBytes;
     }
 
     private static int size(OffsetBlock entry) {

@@ -14,6 +14,9 @@ final class OffsetPage {
 
     private static final long NO_EXPIRY = -1;
 
+    /// This object and the headers of its arrays.
+    private static final int OVERHEAD_BYTES = 104;
+
     /// Bit `partition % 64` is set if the partition has an offset.
     private long present;
 
@@ -24,6 +27,17 @@ final class OffsetPage {
     // These columns are null until a row has a value other than the default.
     private long @Nullable [] expireTimestampsMs;
     private String @Nullable [] metadata;
+
+    private int metadataBytes;
+
+    int heapBytes() {
+        int rowBytes =
+                2 * Long.BYTES
+                        + Integer.BYTES
+                        + (expireTimestampsMs == null ? 0 : Long.BYTES)
+                        + (metadata == null ? 0 : Integer.BYTES);
+        return OVERHEAD_BYTES + offsets.length * rowBytes + metadataBytes;
+    }
 
     int size() {
         return Long.bitCount(present);
@@ -50,6 +64,9 @@ final class OffsetPage {
                 grow(size() + rows.count() - sourceRow);
             }
             moveRows(row, row + 1);
+            if (metadata != null) {
+                metadata[row] = ""; // The string has moved with its row.
+            }
             present |= bit(partition);
         }
         offsets[row] = rows.offset(sourceRow);
@@ -76,6 +93,7 @@ final class OffsetPage {
         }
         // Keeping an equal string lets the new one be collected in the young generation.
         if (metadata != null && !value.equals(metadata[row])) {
+            metadataBytes += (int) (HeapSize.ofString(value) - HeapSize.ofString(metadata[row]));
             metadata[row] = value;
         }
     }
@@ -83,6 +101,7 @@ final class OffsetPage {
     /// Removes the offset of a partition that has one.
     void remove(int partition) {
         int row = rowOf(partition);
+        metadataBytes -= (int) HeapSize.ofString(metadata(row));
         moveRows(row + 1, row);
         present &= ~bit(partition);
         if (metadata != null) {

@@ -19,6 +19,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
@@ -29,6 +30,9 @@ import org.jspecify.annotations.Nullable;
 /// Only the apply thread writes, and any thread may read. Deleting a topic deletes its offsets, so
 /// a new topic with the same name does not inherit them.
 public final class OffsetTable implements CommittedOffsets {
+    /// The map of a group and its entry, without the group ID.
+    private static final int GROUP_BYTES = 152;
+
     private final ConcurrentMap<String, ConcurrentMap<String, PartitionOffsets>> groups =
             new ConcurrentHashMap<>();
 
@@ -38,6 +42,9 @@ public final class OffsetTable implements CommittedOffsets {
 
     private final OffsetHistory history = new OffsetHistory();
     private final List<OffsetCapture> captures = new CopyOnWriteArrayList<>();
+
+    /// The heap of `groups` and `trash`.
+    private final AtomicLong heapBytes = new AtomicLong();
 
     /// Captures the current content without copying the offsets. Must be called by the thread that
     /// applies commands.
@@ -112,6 +119,11 @@ public final class OffsetTable implements CommittedOffsets {
     }
 
     @Override
+    public long heapBytes() {
+        return heapBytes.get() + history.heapBytes();
+    }
+
+    @Override
     public List<OffsetHistoryEntry> offsetHistory(String group) {
         return history.of(group);
     }
@@ -136,7 +148,7 @@ public final class OffsetTable implements CommittedOffsets {
             case DeleteGroup(var group, _) -> {
                 recordHistory(group, before);
                 beforeChange(group);
-                groups.remove(group);
+                removeGroup(group);
             }
             case SaveGroup(var group, _) when group.members().isEmpty() ->
                     recordHistory(group.groupId(), before);
@@ -151,7 +163,7 @@ public final class OffsetTable implements CommittedOffsets {
             case DeleteTopic(var topicId) -> removeTopic(before.topicName(topicId));
             case MetadataCommand.TrashTopic(var topicId, _, _) -> moveToTrash(topicId, before);
             case MetadataCommand.RestoreTopic(var topicId) -> restoreFromTrash(topicId, before);
-            case MetadataCommand.PurgeTopic(var topicId) -> trash.remove(topicId);
+            case MetadataCommand.PurgeTopic(var topicId) -> removeFromTrash(topicId);
             case EndTransaction end when end.isCommit() -> commitPendingOffsets(end, before);
             case MetadataCommand.SetClusterId _,
                     MetadataCommand.RaiseFeatureLevel _,
@@ -213,8 +225,10 @@ public final class OffsetTable implements CommittedOffsets {
         block.read((topicId, rows) -> {
             var topic = image.topic(topicId);
             if (topic != null && topic.hasPartition(rows.partition(0))) {
-                getOrCreateOffsets(block.group(), topic.name(), topic.id())
-                        .put(rows, topic.partitions().size());
+                put(
+                        getOrCreateOffsets(block.group(), topic.name(), topic.id()),
+                        rows,
+                        topic.partitions().size());
             }
         });
     }
@@ -246,7 +260,7 @@ public final class OffsetTable implements CommittedOffsets {
 
     private void moveToTrash(Uuid topicId, ClusterImage before) {
         if (before.trash().all().size() >= TopicTrash.TOPICS_MAX) {
-            trash.remove(before.trash().oldestFirst().getFirst().id());
+            removeFromTrash(before.trash().oldestFirst().getFirst().id());
         }
         var name = before.topicName(topicId);
         var blocks = new ArrayList<OffsetBlock>();
@@ -263,15 +277,24 @@ public final class OffsetTable implements CommittedOffsets {
 
     /// Appends to the offsets of a topic in the trash. Also used to restore a snapshot.
     public void addToTrash(Uuid topicId, List<OffsetBlock> blocks) {
+        blocks.forEach(block -> heapBytes.addAndGet(HeapSize.of(block)));
         trash.merge(
                 topicId,
                 List.copyOf(blocks),
                 (earlier, later) -> Stream.concat(earlier.stream(), later.stream()).toList());
     }
 
+    private @Nullable List<OffsetBlock> removeFromTrash(Uuid topicId) {
+        var blocks = trash.remove(topicId);
+        if (blocks != null) {
+            blocks.forEach(block -> heapBytes.addAndGet(-HeapSize.of(block)));
+        }
+        return blocks;
+    }
+
     private void restoreFromTrash(Uuid topicId, ClusterImage before) {
         var topic = before.trash().get(topicId);
-        var blocks = trash.remove(topicId);
+        var blocks = removeFromTrash(topicId);
         if (topic == null || blocks == null) {
             return; // A retry.
         }
@@ -284,16 +307,34 @@ public final class OffsetTable implements CommittedOffsets {
         }
     }
 
+    private void put(PartitionOffsets offsets, CommittedOffsetRows rows, int partitionCount) {
+        long before = offsets.heapBytes();
+        offsets.put(rows, partitionCount);
+        if (offsets.heapBytes() != before) {
+            heapBytes.addAndGet(offsets.heapBytes() - before);
+        }
+    }
+
+    private void removeGroup(String group) {
+        var topics = groups.remove(group);
+        if (topics != null) {
+            heapBytes.addAndGet(-GROUP_BYTES - HeapSize.ofString(group));
+            topics.values().forEach(offsets -> heapBytes.addAndGet(-offsets.heapBytes()));
+        }
+    }
+
     private PartitionOffsets getOrCreateOffsets(String group, String topic, Uuid topicId) {
         var topics = groups.get(group);
         if (topics == null) {
             topics = new ConcurrentHashMap<>(4);
             groups.put(group, topics);
+            heapBytes.addAndGet(GROUP_BYTES + HeapSize.ofString(group));
         }
         var offsets = topics.get(topic);
         if (offsets == null) {
             offsets = new PartitionOffsets(topicId);
             topics.put(topic, offsets);
+            heapBytes.addAndGet(offsets.heapBytes());
         }
         return offsets;
     }
@@ -309,13 +350,16 @@ public final class OffsetTable implements CommittedOffsets {
             if (offsets == null) {
                 continue;
             }
+            heapBytes.addAndGet(-offsets.heapBytes());
             deleted.partitions().forEach(offsets::remove);
             if (offsets.isEmpty()) {
                 topics.remove(deleted.topic());
+            } else {
+                heapBytes.addAndGet(offsets.heapBytes());
             }
         }
         if (topics.isEmpty()) {
-            groups.remove(command.group());
+            removeGroup(command.group());
         }
     }
 
@@ -326,16 +370,18 @@ public final class OffsetTable implements CommittedOffsets {
         groups.forEach((group, topics) -> {
             if (topics.containsKey(topic)) {
                 beforeChange(group);
-                topics.remove(topic);
+                heapBytes.addAndGet(-topics.remove(topic).heapBytes());
+            }
+            if (topics.isEmpty()) {
+                removeGroup(group);
             }
         });
-        groups.values().removeIf(Map::isEmpty);
     }
 
     /// Restores offsets from a snapshot.
     public void restore(String group, String topic, Uuid topicId, CommittedOffsetRows rows) {
         beforeChange(group);
-        getOrCreateOffsets(group, topic, topicId).put(rows, Integer.MAX_VALUE);
+        put(getOrCreateOffsets(group, topic, topicId), rows, Integer.MAX_VALUE);
     }
 
     public OffsetHistory history() {

@@ -11,14 +11,24 @@ import org.jspecify.annotations.Nullable;
 /// There is one writer. Rows are modified in place, so readers hold this object's lock, for one
 /// page at a time.
 final class PartitionOffsets {
+    /// This object, the header of its array and its entry in the map of its group.
+    private static final int OVERHEAD_BYTES = 96;
+
     private final Uuid topicId;
     private @Nullable OffsetPage[] pages = new OffsetPage[1];
 
     /// The number of partitions with an offset. Other threads may read a stale value.
     private int used;
 
+    private long pageBytes;
+
     PartitionOffsets(Uuid topicId) {
         this.topicId = topicId;
+    }
+
+    /// Only the writer may call this.
+    long heapBytes() {
+        return OVERHEAD_BYTES + (long) Integer.BYTES * pages.length + pageBytes;
     }
 
     Uuid topicId() {
@@ -45,7 +55,9 @@ final class PartitionOffsets {
             if (!page.contains(rows.partition(row))) {
                 used++;
             }
+            int bytesBefore = page.heapBytes();
             page.put(rows, row);
+            pageBytes += page.heapBytes() - bytesBefore;
         }
     }
 
@@ -57,6 +69,7 @@ final class PartitionOffsets {
         if (page == null) {
             page = new OffsetPage();
             pages[index] = page;
+            pageBytes += page.heapBytes();
         }
         return page;
     }
@@ -64,10 +77,13 @@ final class PartitionOffsets {
     synchronized void remove(int partition) {
         var page = pageWith(partition);
         if (page != null) {
+            pageBytes -= page.heapBytes();
             page.remove(partition);
             used--;
             if (page.size() == 0) {
                 pages[partition / PARTITIONS] = null;
+            } else {
+                pageBytes += page.heapBytes();
             }
         }
     }

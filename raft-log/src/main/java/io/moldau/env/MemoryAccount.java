@@ -42,6 +42,11 @@ public final class MemoryAccount {
         usedBytes.addAndGet(-bytes);
     }
 
+    /// For a use that is measured as a whole instead of being reserved in parts.
+    public void setUsedBytes(long bytes) {
+        usedBytes.set(bytes);
+    }
+
     public long usedBytes() {
         return usedBytes.get();
     }

@@ -26,8 +26,13 @@ public final class MemoryBudget {
                     case REQUESTS -> Math.max(16 * MB, directBytes / 3);
                     case RESPONSES -> Math.min(heapBytes / 6, directBytes / 3);
                     case DECOMPRESSION -> Math.clamp(nativeBytes / 8, 16 * MB, 1024 * MB);
-                    case PRODUCER_STATE -> heapBytes / 6;
                     case METADATA -> heapBytes / 4;
+                    case PRODUCER_STATE -> heapBytes / 8;
+                    case GROUP_MEMBERS, CONNECTIONS -> heapBytes / 16;
+                    case SESSIONS, COMPACTION -> heapBytes / 24;
+                    case CLIENT_METRICS -> heapBytes / 48;
+                    case TASK_OFFSETS -> heapBytes / 64;
+                    case QUOTA_USAGE -> heapBytes / 128;
                 });
     }
 

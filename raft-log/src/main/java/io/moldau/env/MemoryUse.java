@@ -10,6 +10,20 @@ public enum MemoryUse {
     DECOMPRESSION,
     /// The sequence numbers of the producers of all partitions.
     PRODUCER_STATE,
-    /// The state of the metadata quorum.
-    METADATA
+    /// The state of the metadata quorum, and the replicas of this node.
+    METADATA,
+    /// The members of the groups that this node coordinates.
+    GROUP_MEMBERS,
+    /// The task offsets that the members of streams groups report.
+    TASK_OFFSETS,
+    /// Fetch sessions and share sessions.
+    SESSIONS,
+    /// The objects of client connections, without their requests and responses.
+    CONNECTIONS,
+    /// The key maps of the log cleaner.
+    COMPACTION,
+    /// The metrics that clients push.
+    CLIENT_METRICS,
+    /// The usage of each client that has a quota.
+    QUOTA_USAGE
 }

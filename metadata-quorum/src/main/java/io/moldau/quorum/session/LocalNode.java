@@ -1,9 +1,11 @@
 package io.moldau.quorum.session;
 
+import io.moldau.metadata.NodeMemory;
 import io.moldau.metadata.PartitionId;
 import io.moldau.quorum.controller.ProgressReport;
 import java.util.List;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /// The node for which a [NodeSession] runs. The session's thread calls the methods, which must
 /// neither block nor use a disk.
@@ -25,4 +27,12 @@ public interface LocalNode {
 
     /// Called when the node has applied the changes that [#onMetadataStale] announced.
     default void onMetadataCurrent() {}
+
+    /// Returns what the other nodes should know about this node's memory.
+    default @Nullable NodeMemory memory() {
+        return null;
+    }
+
+    /// Receives what the nodes have reported to the current controller.
+    default void onMemoryReports(List<NodeMemory> reports) {}
 }

@@ -125,7 +125,8 @@ public final class NodeSession implements AutoCloseable {
                                 new ProgressReport(
                                         TimeUnit.NANOSECONDS.toMillis(System.nanoTime()),
                                         quorum.stalledMs(),
-                                        directories)));
+                                        directories),
+                                node.memory()));
             }
         }
 
@@ -140,6 +141,7 @@ public final class NodeSession implements AutoCloseable {
                 if (attempt == this) {
                     endSilence();
                     updateStaleness(response);
+                    node.onMemoryReports(response.memory());
                 }
                 if (attempt == this && wantsShutdown && response.shutdownWaiting() == 0) {
                     shutdownCompleted.complete(null);

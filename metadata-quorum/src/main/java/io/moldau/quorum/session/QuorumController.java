@@ -6,10 +6,12 @@ import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.MetadataCommand;
 import io.moldau.metadata.MetadataCommand.FenceNode;
 import io.moldau.metadata.MetadataCommand.SetImpairments;
+import io.moldau.metadata.NodeMemory;
 import io.moldau.metadata.Outcome;
 import io.moldau.metadata.decision.LeadershipCounts;
 import io.moldau.peer.PeerChannels;
 import io.moldau.peer.ProbeResult;
+import io.moldau.proto.replication.Hello;
 import io.moldau.quorum.MetadataQuorum;
 import io.moldau.quorum.QuorumConfig;
 import io.moldau.quorum.controller.ControllerCore;
@@ -21,13 +23,19 @@ import io.moldau.quorum.controller.ControllerEffect.ShutdownProgress;
 import io.moldau.quorum.controller.ControllerEffect.Submit;
 import io.moldau.quorum.controller.ControllerEvent;
 import io.moldau.quorum.controller.ControllerEvent.FormerControllerSilent;
+import io.moldau.quorum.controller.ControllerEvent.Heartbeat;
 import io.moldau.quorum.controller.ControllerEvent.Member;
 import io.moldau.quorum.controller.ControllerEvent.Membership;
 import io.moldau.quorum.controller.ControllerSettings;
+import io.moldau.quorum.session.SessionHost.Handle;
+import io.moldau.quorum.session.SessionHost.HeartbeatResponse;
+import io.moldau.quorum.session.SessionHost.SessionClient;
+import io.moldau.quorum.session.SessionHost.SessionEnd;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
@@ -54,6 +62,7 @@ public final class QuorumController implements SessionHost, AutoCloseable {
     private static final int TICKS_PER_SESSION_TIMEOUT = 10;
     private static final long TICK_MS_MAX = 200;
     private static final int SHUTDOWN_NOT_STARTED = -1;
+    private static final long MEMORY_INTERVAL_MS = 200;
 
     /// Ratis dates the last response of a follower that has sent none back by the longest election
     /// timeout, which is at least this.
@@ -74,6 +83,7 @@ public final class QuorumController implements SessionHost, AutoCloseable {
     private @Nullable ScheduledFuture<?> tickTask;
     private @Nullable FormerController formerController;
     private final Map<Long, HostedSession> sessions = new HashMap<>();
+    private final Map<Integer, NodeMemory> memory = new HashMap<>();
     private final List<Waiter> waiters = new ArrayList<>();
     private Membership membership = Membership.NONE;
     private ControllerSettings appliedSettings = ControllerSettings.DEFAULTS;
@@ -85,6 +95,7 @@ public final class QuorumController implements SessionHost, AutoCloseable {
         private final int sessionNodeId;
         private final SessionClient client;
         private int waiting = SHUTDOWN_NOT_STARTED;
+        private long memoryDueMs = Long.MIN_VALUE;
 
         private HostedSession(long sessionId, int sessionNodeId, SessionClient client) {
             this.sessionId = sessionId;
@@ -96,6 +107,10 @@ public final class QuorumController implements SessionHost, AutoCloseable {
         public void heartbeat(Heartbeat heartbeat) {
             run(() -> {
                 if (sessions.containsKey(sessionId)) {
+                    memory.put(
+                            sessionNodeId,
+                            Objects.requireNonNullElse(
+                                    heartbeat.memory(), NodeMemory.unknown(sessionNodeId)));
                     step(
                             new ControllerEvent.Heartbeat(
                                     sessionId,
@@ -114,7 +129,18 @@ public final class QuorumController implements SessionHost, AutoCloseable {
                     new HeartbeatResponse(
                             quorum.committedIndex(),
                             waiting,
-                            isStale ? LeadershipCounts.ledBy(sessionNodeId, image()) : null));
+                            isStale ? LeadershipCounts.ledBy(sessionNodeId, image()) : null,
+                            memoryIfDue()));
+        }
+
+        /// Heartbeats are much more frequent while topics are created.
+        private List<NodeMemory> memoryIfDue() {
+            if (nowMs() < memoryDueMs) {
+                return List.of();
+            }
+            memoryDueMs = nowMs() + MEMORY_INTERVAL_MS;
+            memory.keySet().retainAll(image().nodes().keySet());
+            return List.copyOf(memory.values());
         }
 
         @Override
@@ -265,6 +291,7 @@ public final class QuorumController implements SessionHost, AutoCloseable {
         }
         sessions.values().forEach(hosted -> hosted.client.onSessionEnd(SessionEnd.NOT_CONTROLLER));
         sessions.clear();
+        memory.clear();
         waiters.forEach(waiter -> waiter.visible.complete(false));
         waiters.clear();
     }

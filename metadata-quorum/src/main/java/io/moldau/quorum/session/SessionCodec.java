@@ -1,5 +1,6 @@
 package io.moldau.quorum.session;
 
+import io.moldau.metadata.NodeMemory;
 import io.moldau.metadata.codec.ImpairmentCodec;
 import io.moldau.proto.cluster.DirectoryProgress;
 import io.moldau.proto.cluster.Progress;
@@ -28,8 +29,11 @@ final class SessionCodec {
                 proto.setPartitions(ImpairmentCodec.encode(directory.partitions()));
             }
         }
-        return io.moldau.proto.cluster.Heartbeat.newBuilder()
-                .setAppliedIndex(heartbeat.appliedIndex())
+        var message = io.moldau.proto.cluster.Heartbeat.newBuilder();
+        if (heartbeat.memory() != null) {
+            message.setMemory(encode(heartbeat.memory()));
+        }
+        return message.setAppliedIndex(heartbeat.appliedIndex())
                 .setVisibleIndex(heartbeat.visibleIndex())
                 .setWantsShutdown(heartbeat.wantsShutdown())
                 .setProgress(progress)
@@ -41,7 +45,25 @@ final class SessionCodec {
                 proto.getAppliedIndex(),
                 proto.getVisibleIndex(),
                 proto.getWantsShutdown(),
-                proto.hasProgress() ? decode(proto.getProgress()) : ProgressReport.NONE);
+                proto.hasProgress() ? decode(proto.getProgress()) : ProgressReport.NONE,
+                proto.hasMemory() ? decode(proto.getMemory()) : null);
+    }
+
+    private static io.moldau.proto.cluster.NodeMemory encode(NodeMemory memory) {
+        return io.moldau.proto.cluster.NodeMemory.newBuilder()
+                .setNodeId(memory.nodeId())
+                .setMetadataLimitBytes(memory.metadataLimitBytes())
+                .setProducerLimitBytes(memory.producerLimitBytes())
+                .setProducerBytes(memory.producerBytes())
+                .build();
+    }
+
+    private static NodeMemory decode(io.moldau.proto.cluster.NodeMemory proto) {
+        return new NodeMemory(
+                proto.getNodeId(),
+                proto.getMetadataLimitBytes(),
+                proto.getProducerLimitBytes(),
+                proto.getProducerBytes());
     }
 
     private static ProgressReport decode(Progress proto) {
@@ -64,6 +86,7 @@ final class SessionCodec {
                 io.moldau.proto.cluster.HeartbeatResponse.newBuilder()
                         .setCommittedIndex(response.committedIndex())
                         .setShutdownWaiting(response.shutdownWaiting());
+        response.memory().forEach(memory -> proto.addMemory(encode(memory)));
         if (response.remainingLeaderships() != null) {
             proto.setRemainingLeaderships(ImpairmentCodec.encode(response.remainingLeaderships()));
         }
@@ -76,6 +99,7 @@ final class SessionCodec {
                 proto.getShutdownWaiting(),
                 proto.hasRemainingLeaderships()
                         ? ImpairmentCodec.decode(proto.getRemainingLeaderships())
-                        : null);
+                        : null,
+                proto.getMemoryList().stream().map(SessionCodec::decode).toList());
     }
 }

@@ -1,7 +1,9 @@
 package io.moldau.quorum.session;
 
+import io.moldau.metadata.NodeMemory;
 import io.moldau.metadata.PartitionId;
 import io.moldau.quorum.controller.ProgressReport;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.Uuid;
@@ -16,17 +18,24 @@ public interface SessionHost {
     /// @param appliedIndex the index up to which the node has applied the log
     /// @param visibleIndex the index up to which its clients see the metadata
     /// @param wantsShutdown the node requests a controlled shutdown
+    /// @param memory null if the node reports nothing
     record Heartbeat(
-            long appliedIndex, long visibleIndex, boolean wantsShutdown, ProgressReport progress) {}
+            long appliedIndex,
+            long visibleIndex,
+            boolean wantsShutdown,
+            ProgressReport progress,
+            @Nullable NodeMemory memory) {}
 
     /// @param shutdownWaiting the number of partitions that still need another leader; -1 until the
     ///   controlled shutdown has started
     /// @param remainingLeaderships the partitions that the node still leads if its metadata is too
     ///   stale to show that, and otherwise `null`
+    /// @param memory the latest reports of the nodes; empty if they were sent recently
     record HeartbeatResponse(
             long committedIndex,
             int shutdownWaiting,
-            @Nullable Set<PartitionId> remainingLeaderships) {}
+            @Nullable Set<PartitionId> remainingLeaderships,
+            List<NodeMemory> memory) {}
 
     /// The node's side of a session.
     interface SessionClient {

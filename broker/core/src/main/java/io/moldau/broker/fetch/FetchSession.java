@@ -1,6 +1,7 @@
 package io.moldau.broker.fetch;
 
 import io.moldau.broker.partition.FetchItem;
+import io.moldau.env.MemoryAccount;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -15,6 +16,11 @@ import org.apache.kafka.common.requests.FetchMetadata;
 /// A client has at most one request per session in flight. The methods are synchronized to guard
 /// against clients that violate this rule.
 public final class FetchSession {
+    /// The heap of a session, and that of one of its partitions without the topic's name.
+    static final int SESSION_BYTES = 256;
+
+    private static final int PARTITION_BYTES = 224;
+
     private final int id;
     private final boolean usesTopicIds;
     private final Map<FetchTarget.Key, FetchTarget> targets = new LinkedHashMap<>();
@@ -24,12 +30,20 @@ public final class FetchSession {
     /// The number of partitions that the cache has counted for this session.
     private int countedPartitions;
 
+    private final MemoryAccount account;
+    private long bytes = SESSION_BYTES;
+    private long countedBytes;
     private boolean closed;
 
-    FetchSession(int id, boolean usesTopicIds, long nowNanos) {
+    FetchSession(int id, boolean usesTopicIds, MemoryAccount account, long nowNanos) {
         this.id = id;
+        this.account = account;
         this.usesTopicIds = usesTopicIds;
         this.lastUsedNanos = nowNanos;
+    }
+
+    static long partitionBytes(String topic) {
+        return (long) PARTITION_BYTES + topic.length();
     }
 
     int id() {
@@ -64,22 +78,33 @@ public final class FetchSession {
         }
         for (var topic : request.forgottenTopicsData()) {
             for (int partition : topic.partitions()) {
-                targets.remove(new FetchTarget.Key(topic.topicId(), topic.topic(), partition));
+                var key = new FetchTarget.Key(topic.topicId(), topic.topic(), partition);
+                bytes -= targets.remove(key) == null ? 0 : partitionBytes(topic.topic());
             }
         }
         return List.copyOf(targets.values());
     }
 
-    /// Returns the change in the number of partitions since the last call; 0 once closed.
+    /// Updates the account. Returns the change in the number of partitions since the last call; 0
+    /// once closed.
     synchronized int recount() {
         int change = closed ? 0 : targets.size() - countedPartitions;
         countedPartitions += change;
+        if (!closed && bytes != countedBytes) {
+            account.reserve(bytes - countedBytes);
+            countedBytes = bytes;
+        }
         return change;
+    }
+
+    synchronized long bytes() {
+        return bytes;
     }
 
     /// Returns the number of partitions that were counted for this session.
     synchronized int close() {
         closed = true;
+        account.release(countedBytes);
         return countedPartitions;
     }
 
@@ -88,6 +113,7 @@ public final class FetchSession {
         var existing = targets.get(key);
         if (existing == null) {
             targets.put(key, new FetchTarget(key, fetchPartition));
+            bytes += partitionBytes(topic);
         } else {
             existing.update(fetchPartition);
         }

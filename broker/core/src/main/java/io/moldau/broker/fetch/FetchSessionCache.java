@@ -1,6 +1,7 @@
 package io.moldau.broker.fetch;
 
 import io.moldau.env.Clock;
+import io.moldau.env.MemoryAccount;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -19,6 +20,7 @@ public final class FetchSessionCache {
 
     private final int sessionsMax;
     private final int partitionsMax;
+    private final MemoryAccount account;
     private final Clock clock;
 
     /// The total number of partitions in all sessions.
@@ -30,11 +32,13 @@ public final class FetchSessionCache {
     /// @param sessionsMax `max.incremental.fetch.session.cache.slots`; 0 makes every fetch
     ///   sessionless
     public FetchSessionCache(int sessionsMax, Clock clock) {
-        this(sessionsMax, Integer.MAX_VALUE, clock);
+        this(sessionsMax, Integer.MAX_VALUE, MemoryAccount.unlimited(), clock);
     }
 
     /// @param partitionsMax `max.incremental.fetch.session.cache.partitions`
-    public FetchSessionCache(int sessionsMax, int partitionsMax, Clock clock) {
+    public FetchSessionCache(
+            int sessionsMax, int partitionsMax, MemoryAccount account, Clock clock) {
+        this.account = account;
         this.partitionsMax = partitionsMax;
         this.sessionsMax = sessionsMax;
         this.clock = clock;
@@ -74,7 +78,11 @@ public final class FetchSessionCache {
     private FetchPlan createSession(FetchRequestData request, boolean withTopicIds) {
         long requested =
                 request.topics().stream().mapToLong(topic -> topic.partitions().size()).sum();
-        if (request.topics().isEmpty() || !ensureCapacity(requested)) {
+        long bytes = FetchSession.SESSION_BYTES;
+        for (var topic : request.topics()) {
+            bytes += topic.partitions().size() * FetchSession.partitionBytes(topic.topic());
+        }
+        if (request.topics().isEmpty() || !ensureCapacity(requested, bytes)) {
             return withoutSession(request);
         }
         var session = newSession(withTopicIds);
@@ -94,9 +102,11 @@ public final class FetchSessionCache {
         if (!session.advance(request.sessionEpoch(), clock.monotonicNanos())) {
             return new FetchPlan.Rejected(Errors.INVALID_FETCH_SESSION_EPOCH);
         }
+        long bytesBefore = session.bytes();
         var targets = session.update(request);
         int added = session.recount();
-        if (added != 0 && cachedPartitions.addAndGet(added) > partitionsMax && added > 0) {
+        if ((added != 0 && cachedPartitions.addAndGet(added) > partitionsMax && added > 0)
+                || (session.bytes() > bytesBefore && !hasMemoryFor(0))) {
             // The client sends a full request next, which is served without a session.
             remove(session.id());
             return new FetchPlan.Rejected(Errors.FETCH_SESSION_ID_NOT_FOUND);
@@ -115,12 +125,19 @@ public final class FetchSessionCache {
         }
     }
 
-    private boolean fits(long requested) {
-        return sessions.size() < sessionsMax && cachedPartitions.get() + requested <= partitionsMax;
+    /// A quarter of the account is left to share sessions, whose clients cannot do without one.
+    private boolean hasMemoryFor(long bytes) {
+        return account.usedBytes() + bytes <= account.limitBytes() / 4 * 3;
     }
 
-    private synchronized boolean ensureCapacity(long requested) {
-        if (fits(requested)) {
+    private boolean fits(long requested, long bytes) {
+        return hasMemoryFor(bytes)
+                && sessions.size() < sessionsMax
+                && cachedPartitions.get() + requested <= partitionsMax;
+    }
+
+    private synchronized boolean ensureCapacity(long requested, long bytes) {
+        if (fits(requested, bytes)) {
             return true;
         }
         long now = clock.monotonicNanos();
@@ -130,13 +147,13 @@ public final class FetchSessionCache {
                 remove(session.id());
             }
         }
-        return fits(requested);
+        return fits(requested, bytes);
     }
 
     private FetchSession newSession(boolean withTopicIds) {
         while (true) {
             int id = ThreadLocalRandom.current().nextInt(1, Integer.MAX_VALUE);
-            var session = new FetchSession(id, withTopicIds, clock.monotonicNanos());
+            var session = new FetchSession(id, withTopicIds, account, clock.monotonicNanos());
             if (sessions.putIfAbsent(id, session) == null) {
                 return session;
             }

@@ -6,7 +6,7 @@ import java.util.Collection;
 /// The members of the groups that a node coordinates.
 ///
 /// @param members includes member ids that were issued and not yet used
-/// @param bytes the metadata of classic, share and streams members
+/// @param bytes the metadata and subscriptions of the members
 public record GroupUsage(long members, long bytes) {
     static final GroupUsage NONE = new GroupUsage(0, 0);
 

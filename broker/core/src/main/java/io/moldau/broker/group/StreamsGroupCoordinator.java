@@ -7,6 +7,7 @@ import io.moldau.broker.group.streams.StreamsGroupType;
 import io.moldau.broker.group.streams.StreamsGroupView;
 import io.moldau.broker.group.streams.StreamsHeartbeat;
 import io.moldau.broker.group.streams.StreamsHeartbeatResult;
+import io.moldau.env.MemoryAccount;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -22,6 +23,11 @@ public final class StreamsGroupCoordinator {
     public StreamsGroupCoordinator(GroupCoordinator groups) {
         this.groups = groups;
         this.type = groups.type(StreamsGroupType.class);
+    }
+
+    /// Limits the task offsets that members report. Must be called before the first request.
+    public void countTaskOffsetsIn(MemoryAccount account) {
+        type.offsetBudget().countIn(account);
     }
 
     public void reconfigure(StreamsGroupSettings settings) {

@@ -3,6 +3,9 @@ package io.moldau.broker.limits;
 import io.moldau.broker.config.BrokerConfig;
 import io.moldau.broker.group.GroupUsage;
 import io.moldau.env.Clock;
+import io.moldau.env.MemoryAccount;
+import io.moldau.env.MemoryUse;
+import io.moldau.metadata.HeapSize;
 import io.moldau.metadata.MetadataStore;
 import io.moldau.metadata.Outcome;
 import io.moldau.metadata.streams.StreamsGroupImage;
@@ -17,14 +20,22 @@ import org.jspecify.annotations.Nullable;
 ///
 /// The methods return the rejection, or null if the request is admitted.
 final class GroupAdmission {
-    private static final Outcome.Rejected RECOUNTING =
+    /// The objects of a member without its metadata, in the coordinator or in the image.
+    private static final int MEMBER_BYTES = 1024;
+
+    /// The heap of a topology for each of its serialized bytes.
+    private static final int TOPOLOGY_FACTOR = 3;
+
+    static final Outcome.Rejected RECOUNTING =
             new Outcome.Rejected(
                     Errors.COORDINATOR_LOAD_IN_PROGRESS,
-                    "A limit on groups is almost reached and is being counted again.");
+                    "A limit is almost reached and is being counted again.");
 
     private final MetadataStore store;
     private final Supplier<CompletableFuture<GroupUsage>> usage;
     private final Supplier<BrokerConfig> settings;
+    private final MetadataMemory memory;
+    private final MemoryAccount account;
     private final SampledCount groups;
     private final SampledCount offsets;
     private final SampledCount members;
@@ -36,8 +47,11 @@ final class GroupAdmission {
             MetadataStore store,
             Supplier<CompletableFuture<GroupUsage>> usage,
             Supplier<BrokerConfig> settings,
+            MetadataMemory memory,
             Clock clock) {
         this.store = store;
+        this.memory = memory;
+        this.account = memory.cluster().account(MemoryUse.GROUP_MEMBERS);
         this.usage = usage;
         this.settings = settings;
         this.groups = new SampledCount(clock);
@@ -47,43 +61,57 @@ final class GroupAdmission {
         this.topologyBytes = new SampledCount(clock);
     }
 
-    /// @param bytes the size of the new member's metadata
-    CompletableFuture<Outcome.@Nullable Rejected> admitMember(String groupId, long bytes) {
+    /// @param metadataBytes the size of the new member's metadata
+    CompletableFuture<Outcome.@Nullable Rejected> admitMember(String groupId, long metadataBytes) {
         var config = settings.get();
         long membersMax = ResourceLimit.MEMBERS.valueIn(config);
-        long bytesMax = ResourceLimit.MEMBER_BYTES.valueIn(config);
+        long bytesMax = memberBytesMax(config);
+        long bytes = metadataBytes + overheadBytes(config);
         boolean stale = members.isStale(1, membersMax) || memberBytes.isStale(bytes, bytesMax);
         var sampled = stale ? sampleMembers() : CompletableFuture.<Void>completedFuture(null);
         return sampled.thenApply(_ -> {
             if (!members.fits(1, membersMax)) {
-                return reject(ResourceLimit.MEMBERS, members, 1, config);
+                return reject(ResourceLimit.MEMBERS, members, 1, membersMax);
             }
             if (!memberBytes.fits(bytes, bytesMax)) {
-                return reject(ResourceLimit.MEMBER_BYTES, memberBytes, bytes, config);
+                return reject(ResourceLimit.MEMBER_BYTES, memberBytes, bytes, bytesMax);
             }
-            if (!admitsGroup(groupId, config)) {
-                return reject(ResourceLimit.GROUPS, groups, 1, config);
+            var rejection = admitGroup(groupId, config);
+            if (rejection == null) {
+                rejection = memory.admitGrowth(MEMBER_BYTES + metadataBytes);
             }
-            members.add(1);
-            memberBytes.add(bytes);
-            return null;
+            if (rejection == null) {
+                members.add(1);
+                memberBytes.add(bytes);
+            }
+            return rejection;
         });
+    }
+
+    private long memberBytesMax(BrokerConfig config) {
+        long configured = ResourceLimit.MEMBER_BYTES.valueIn(config);
+        return configured < 0 ? account.limitBytes() : configured;
+    }
+
+    /// A configured limit applies only to the metadata.
+    private static long overheadBytes(BrokerConfig config) {
+        return ResourceLimit.MEMBER_BYTES.valueIn(config) < 0 ? MEMBER_BYTES : 0;
     }
 
     /// Admits the growth of a member's metadata.
     CompletableFuture<Outcome.@Nullable Rejected> admitBytes(long bytes) {
-        var config = settings.get();
-        long bytesMax = ResourceLimit.MEMBER_BYTES.valueIn(config);
+        long bytesMax = memberBytesMax(settings.get());
         var sampled =
                 memberBytes.isStale(bytes, bytesMax)
                         ? sampleMembers()
                         : CompletableFuture.<Void>completedFuture(null);
         return sampled.thenApply(_ -> {
             if (!memberBytes.fits(bytes, bytesMax)) {
-                return reject(ResourceLimit.MEMBER_BYTES, memberBytes, bytes, config);
+                return reject(ResourceLimit.MEMBER_BYTES, memberBytes, bytes, bytesMax);
             }
-            memberBytes.add(bytes);
-            return null;
+            var rejection = memory.admitGrowth(bytes);
+            memberBytes.add(rejection == null ? bytes : 0);
+            return rejection;
         });
     }
 
@@ -94,17 +122,18 @@ final class GroupAdmission {
         var config = settings.get();
         long limit = ResourceLimit.MEMBER_BYTES.valueIn(config);
         long bytes = Math.max(0, addedBytes);
-        if (bytes > 0 && topologyBytes.isStale(bytes, limit)) {
+        if (limit >= 0 && bytes > 0 && topologyBytes.isStale(bytes, limit)) {
             topologyBytes.update(
                     store.image().streamsGroups().values().stream()
                             .mapToLong(StreamsGroupImage::topologyBytes)
                             .sum());
         }
-        if (!topologyBytes.fits(bytes, limit)) {
-            return reject(ResourceLimit.MEMBER_BYTES, topologyBytes, bytes, config);
+        if (limit >= 0 && !topologyBytes.fits(bytes, limit)) {
+            return reject(ResourceLimit.MEMBER_BYTES, topologyBytes, bytes, limit);
         }
-        topologyBytes.add(bytes);
-        return null;
+        var rejection = memory.admitGrowth(TOPOLOGY_FACTOR * bytes);
+        topologyBytes.add(rejection == null ? bytes : 0);
+        return rejection;
     }
 
     private synchronized CompletableFuture<Void> sampleMembers() {
@@ -113,7 +142,11 @@ final class GroupAdmission {
                     usage.get()
                             .thenAccept(sample -> {
                                 members.update(sample.members());
-                                memberBytes.update(sample.bytes());
+                                memberBytes.update(
+                                        sample.bytes()
+                                                + sample.members() * overheadBytes(settings.get()));
+                                account.setUsedBytes(
+                                        sample.bytes() + sample.members() * MEMBER_BYTES);
                             });
         }
         return sampling;
@@ -135,28 +168,24 @@ final class GroupAdmission {
             added = uncommitted.getAsLong();
         }
         if (!offsets.fits(added, limit)) {
-            return reject(ResourceLimit.OFFSETS, offsets, added, config);
+            return reject(ResourceLimit.OFFSETS, offsets, added, limit);
         }
-        if (isFirstCommit && !admitsGroup(groupId, config)) {
-            return reject(ResourceLimit.GROUPS, groups, 1, config);
-        }
-        offsets.add(added);
-        return null;
+        var rejection = isFirstCommit ? admitGroup(groupId, config) : null;
+        offsets.add(rejection == null ? added : 0);
+        return rejection;
     }
 
     /// The estimate counts a request twice if the client had to retry it. The rejection is fatal to
     /// clients, so they get a retriable error until a sample confirms that the limit is reached.
     private static Outcome.Rejected reject(
-            ResourceLimit limit, SampledCount count, long amount, BrokerConfig config) {
-        return count.exceedsSample(amount, limit.valueIn(config))
-                ? limit.reject(config)
-                : RECOUNTING;
+            ResourceLimit limit, SampledCount count, long amount, long value) {
+        return count.exceedsSample(amount, value) ? limit.reject(value) : RECOUNTING;
     }
 
-    private boolean admitsGroup(String groupId, BrokerConfig config) {
+    private Outcome.@Nullable Rejected admitGroup(String groupId, BrokerConfig config) {
         var image = store.image();
         if (image.hasGroup(groupId) || store.offsets().contains(groupId)) {
-            return true;
+            return null;
         }
         long limit = ResourceLimit.GROUPS.valueIn(config);
         if (groups.isStale(1, limit)) {
@@ -165,9 +194,10 @@ final class GroupAdmission {
             groups.update(offsetsOnly + image.groupCount());
         }
         if (!groups.fits(1, limit)) {
-            return false;
+            return reject(ResourceLimit.GROUPS, groups, 1, limit);
         }
-        groups.add(1);
-        return true;
+        var rejection = memory.admitNew(MEMBER_BYTES + HeapSize.ofString(groupId));
+        groups.add(rejection == null ? 1 : 0);
+        return rejection;
     }
 }

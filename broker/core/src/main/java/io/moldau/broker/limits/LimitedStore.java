@@ -27,10 +27,11 @@ import org.apache.kafka.common.internals.Topic;
 import org.jspecify.annotations.Nullable;
 
 /// A [MetadataStore] that rejects commands which would create state beyond a limit. Commands that
-/// change or delete existing state always pass. Thread-safe.
+/// delete state, or change it without enlarging it, always pass. Thread-safe.
 public final class LimitedStore implements MetadataStore {
     private final MetadataStore store;
     private final Supplier<BrokerConfig> settings;
+    private final MetadataMemory memory;
     private final Map<ResourceLimit, Usage> usage = new EnumMap<>(ResourceLimit.class);
 
     /// The use of one limit, including this node's commands in flight. Guarded by the store's lock.
@@ -61,8 +62,10 @@ public final class LimitedStore implements MetadataStore {
         }
     }
 
-    public LimitedStore(MetadataStore store, Supplier<BrokerConfig> settings) {
+    public LimitedStore(
+            MetadataStore store, Supplier<BrokerConfig> settings, MetadataMemory memory) {
         this.store = store;
+        this.memory = memory;
         this.settings = settings;
         usage.put(ResourceLimit.TOPICS, new Usage(image -> image.topics().size()));
         usage.put(
@@ -88,18 +91,32 @@ public final class LimitedStore implements MetadataStore {
 
     @Override
     public CompletableFuture<Outcome> submit(MetadataCommand command) {
-        var created = createdBy(command, store.image());
+        var image = store.image();
+        var created = createdBy(command, image);
         if (created.isEmpty()) {
-            return store.submit(command);
+            var rejection = memory.admitGrowth(CommandGrowth.ofExistingState(command, image));
+            return rejection == null
+                    ? store.submit(command)
+                    : CompletableFuture.completedFuture(rejection);
         }
         var config = settings.get();
         var exceeded = reserve(created, config);
         if (exceeded != null) {
             return CompletableFuture.completedFuture(exceeded.reject(config));
         }
+        int partitions = created.getOrDefault(ResourceLimit.PARTITIONS, 0);
+        var footprint = CommandGrowth.ofNewState(command, Math.max(0, partitions), image);
+        var rejection = memory.reserve(footprint);
+        if (rejection != null) {
+            release(created, true);
+            return CompletableFuture.completedFuture(rejection);
+        }
         return store.submit(command)
-                .whenComplete(
-                        (outcome, _) -> release(created, outcome instanceof Outcome.Rejected));
+                .whenComplete((outcome, _) -> {
+                    boolean rejected = outcome instanceof Outcome.Rejected;
+                    release(created, rejected);
+                    memory.release(footprint, !rejected);
+                });
     }
 
     /// Returns the limit that would be exceeded, or null if the amounts were reserved.

@@ -22,6 +22,7 @@ import org.apache.kafka.common.message.JoinGroupRequestData;
 import org.apache.kafka.common.message.OffsetCommitRequestData;
 import org.apache.kafka.common.message.ShareGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData;
+import org.apache.kafka.common.message.SyncGroupRequestData;
 import org.apache.kafka.common.message.TxnOffsetCommitRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
@@ -46,6 +47,7 @@ public final class RequestAdmission {
 
     private final MetadataStore store;
     private final Supplier<BrokerConfig> settings;
+    private final MetadataMemory memory;
     private final GroupAdmission groups;
 
     /// @param usage samples the members that this node coordinates
@@ -53,10 +55,12 @@ public final class RequestAdmission {
             MetadataStore store,
             Supplier<CompletableFuture<GroupUsage>> usage,
             Supplier<BrokerConfig> settings,
+            MetadataMemory memory,
             Clock clock) {
         this.store = store;
+        this.memory = memory;
         this.settings = settings;
-        this.groups = new GroupAdmission(store, usage, settings, clock);
+        this.groups = new GroupAdmission(store, usage, settings, memory, clock);
     }
 
     /// Returns handlers that check each request before the given ones see it.
@@ -79,8 +83,13 @@ public final class RequestAdmission {
                             join.protocols().stream()
                                     .mapToLong(protocol -> protocol.metadata().length)
                                     .sum());
+            case JoinGroupRequestData join -> admitBytes(MemberGrowth.of(join, store.image()));
+            case SyncGroupRequestData sync -> admitBytes(MemberGrowth.of(sync, store.image()));
             case ConsumerGroupHeartbeatRequestData heartbeat when heartbeat.memberEpoch() == 0 ->
-                    groups.admitMember(heartbeat.groupId(), 0);
+                    groups.admitMember(
+                            heartbeat.groupId(), MemberGrowth.of(heartbeat, store.image()));
+            case ConsumerGroupHeartbeatRequestData heartbeat when heartbeat.memberEpoch() > 0 ->
+                    admitBytes(MemberGrowth.of(heartbeat, store.image()));
             case StreamsGroupHeartbeatRequestData heartbeat when heartbeat.memberEpoch() == 0 ->
                     checkJoin(heartbeat);
             case StreamsGroupHeartbeatRequestData heartbeat when heartbeat.memberEpoch() > 0 ->
@@ -92,6 +101,10 @@ public final class RequestAdmission {
             case TxnOffsetCommitRequestData commit -> resultOf(checkCommit(commit));
             default -> resultOf(checkCost(request));
         };
+    }
+
+    private CompletableFuture<Outcome.@Nullable Rejected> admitBytes(long added) {
+        return added > 0 ? groups.admitBytes(added) : ADMITTED;
     }
 
     private CompletableFuture<Outcome.@Nullable Rejected> checkShareMember(
@@ -107,7 +120,7 @@ public final class RequestAdmission {
         if (heartbeat.memberEpoch() == 0) {
             return groups.admitMember(heartbeat.groupId(), Math.max(0, added));
         }
-        return added > 0 ? groups.admitBytes(added) : ADMITTED;
+        return admitBytes(added);
     }
 
     /// A new member counts with the largest permitted metadata until the next sample.
@@ -137,7 +150,7 @@ public final class RequestAdmission {
         long added =
                 Math.min(sent, StreamsHeartbeat.MEMBER_BYTES_MAX)
                         - (member == null ? 0 : member.metadata().sizeBytes());
-        return added > 0 ? groups.admitBytes(added) : ADMITTED;
+        return admitBytes(added);
     }
 
     /// Returns the rejection if the stored topologies of streams groups may not grow by
@@ -173,8 +186,30 @@ public final class RequestAdmission {
 
     private Outcome.@Nullable Rejected checkCommit(OffsetCommitRequestData commit) {
         long partitions = 0;
+        long metadataChars = 0;
         for (var topic : commit.topics()) {
             partitions += topic.partitions().size();
+            for (var partition : topic.partitions()) {
+                var metadata = partition.committedMetadata();
+                metadataChars += metadata == null ? 0 : metadata.length();
+            }
+        }
+        if (!memory.hasRoomFor(
+                CommitGrowth.bytesMax(commit.groupId(), partitions, metadataChars))) {
+            var growth = new CommitGrowth(store, commit.groupId());
+            for (var topic : commit.topics()) {
+                for (var partition : topic.partitions()) {
+                    growth.add(
+                            topic.name(),
+                            topic.topicId(),
+                            partition.partitionIndex(),
+                            partition.committedMetadata());
+                }
+            }
+            var rejection = growth.admitTo(memory);
+            if (rejection != null) {
+                return rejection;
+            }
         }
         return groups.admitCommit(
                 commit.groupId(),
@@ -194,8 +229,30 @@ public final class RequestAdmission {
 
     private Outcome.@Nullable Rejected checkCommit(TxnOffsetCommitRequestData commit) {
         long partitions = 0;
+        long metadataChars = 0;
         for (var topic : commit.topics()) {
             partitions += topic.partitions().size();
+            for (var partition : topic.partitions()) {
+                var metadata = partition.committedMetadata();
+                metadataChars += metadata == null ? 0 : metadata.length();
+            }
+        }
+        if (!memory.hasRoomFor(
+                CommitGrowth.bytesMax(commit.groupId(), partitions, metadataChars))) {
+            var growth = new CommitGrowth(store, commit.groupId());
+            for (var topic : commit.topics()) {
+                for (var partition : topic.partitions()) {
+                    growth.add(
+                            topic.name(),
+                            topic.topicId(),
+                            partition.partitionIndex(),
+                            partition.committedMetadata());
+                }
+            }
+            var rejection = growth.admitTo(memory);
+            if (rejection != null) {
+                return rejection;
+            }
         }
         return groups.admitCommit(
                 commit.groupId(),

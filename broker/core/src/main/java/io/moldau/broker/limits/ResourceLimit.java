@@ -8,6 +8,7 @@ import io.moldau.metadata.Outcome;
 import org.apache.kafka.common.protocol.Errors;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
+import org.slf4j.spi.LoggingEventBuilder;
 
 /// A setting that limits the number or total size of one kind of resource.
 enum ResourceLimit {
@@ -38,19 +39,25 @@ enum ResourceLimit {
     }
 
     long valueIn(BrokerConfig config) {
-        long value = config.getLong(setting);
-        return this == MEMBER_BYTES && value < 0 ? Runtime.getRuntime().maxMemory() / 4 : value;
+        return config.getLong(setting);
     }
 
     /// Returns the rejection of a request that would exceed this limit. It is also logged, because
     /// several responses have no field for a message.
     Outcome.Rejected reject(BrokerConfig config) {
-        long value = valueIn(config);
-        REJECTIONS
-                .event(setting.name())
-                .addKeyValue("setting", setting.name())
-                .addKeyValue("limit", value)
-                .log("rejected request: limit reached");
+        return reject(valueIn(config));
+    }
+
+    static LoggingEventBuilder logRejection(String setting, long limit) {
+        return REJECTIONS
+                .event(setting)
+                .addKeyValue("setting", setting)
+                .addKeyValue("limit", limit);
+    }
+
+    /// @param value the limit in effect
+    Outcome.Rejected reject(long value) {
+        logRejection(setting.name(), value).log("rejected request: limit reached");
         var error =
                 this == MEMBERS || this == MEMBER_BYTES
                         ? Errors.GROUP_MAX_SIZE_REACHED

@@ -5,5 +5,8 @@
 /// agree whatever their version or settings, and state beyond a limit stays usable. Requests that
 /// arrive at several nodes at once can exceed a limit by the amount in flight.
 ///
+/// Counts are limited by settings, and bytes by the memory that each node reports
+/// ([ClusterMemory]).
+///
 /// `broker.app` wraps the handlers and the metadata store with these classes.
 package io.moldau.broker.limits;

@@ -28,7 +28,7 @@ public final class ConnectionMetrics extends MetricSource {
         sink.gauge(
                 "moldau_connections_max",
                 "Maximum number of client connections: max.connections, or fewer if file"
-                        + " descriptors limit them",
+                        + " descriptors or the heap limit them",
                 connectionsMax.getAsInt());
     }
 }

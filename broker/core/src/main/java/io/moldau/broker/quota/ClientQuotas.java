@@ -1,8 +1,10 @@
 package io.moldau.broker.quota;
 
 import io.moldau.env.Clock;
+import io.moldau.env.MemoryAccount;
 import io.moldau.env.RateLimit;
 import io.moldau.metadata.ClusterImage;
+import io.moldau.metadata.HeapSize;
 import io.moldau.metadata.ImageListener;
 import io.moldau.metadata.QuotaKey;
 import java.net.InetAddress;
@@ -22,11 +24,15 @@ public final class ClientQuotas implements ImageListener {
     /// ids.
     private static final int EVICTION_THRESHOLD = 10_000;
 
+    /// The heap of a rate limit and its scope, without the client's names.
+    private static final int LIMIT_BYTES = 256;
+
     private static final ClientQuotas NONE =
             new ClientQuotas(Clock.system(), new QuotaWindows(1, 1, 1, 1));
 
     private final Clock clock;
     private final QuotaWindows windows;
+    private final MemoryAccount account;
     private final Map<QuotaResolver.Scope, RateLimit> limits = new ConcurrentHashMap<>();
     private volatile QuotaResolver resolver = QuotaResolver.NONE;
     private volatile ClusterImage image = ClusterImage.empty();
@@ -35,6 +41,11 @@ public final class ClientQuotas implements ImageListener {
     private final Map<String, RateLimit> connectionRateByListener = new ConcurrentHashMap<>();
 
     public ClientQuotas(Clock clock, QuotaWindows windows) {
+        this(clock, windows, MemoryAccount.unlimited());
+    }
+
+    public ClientQuotas(Clock clock, QuotaWindows windows, MemoryAccount account) {
+        this.account = account;
         this.clock = clock;
         this.windows = windows;
         this.nextSweepNanos = clock.monotonicNanos();
@@ -160,15 +171,29 @@ public final class ClientQuotas implements ImageListener {
         if (scope == null) {
             return null;
         }
-        if (limits.size() >= EVICTION_THRESHOLD) {
+        if (limits.size() >= EVICTION_THRESHOLD || account.usedBytes() > account.limitBytes() / 2) {
             evictIdleLimits();
         }
         long burstMs =
                 scope.key() == QuotaKey.CONTROLLER_MUTATION_RATE
                         ? windows.mutationBurstMs()
                         : windows.burstMs();
-        return limits.computeIfAbsent(
-                scope, _ -> new RateLimit(scope.perSecond(), burstMs, nowNanos()));
+        var shared =
+                limits.computeIfAbsent(
+                        scope,
+                        _ ->
+                                account.tryReserve(bytesOf(scope))
+                                        ? new RateLimit(scope.perSecond(), burstMs, nowNanos())
+                                        : null);
+        // Without memory, the quota applies to each connection separately.
+        return shared == null ? new RateLimit(scope.perSecond(), burstMs, nowNanos()) : shared;
+    }
+
+    private static long bytesOf(QuotaResolver.Scope scope) {
+        return LIMIT_BYTES
+                + (scope.owner() instanceof QuotaResolver.ClientKey client
+                        ? HeapSize.ofString(client.user()) + HeapSize.ofString(client.clientId())
+                        : 0);
     }
 
     /// Evicts idle rate limits. It also replaces the [QuotaResolver] instance, so that a connection
@@ -180,7 +205,16 @@ public final class ClientQuotas implements ImageListener {
         }
         // A sweep visits every rate limit, so it must not run for every new client id.
         nextSweepNanos = now + TimeUnit.MILLISECONDS.toNanos(windows.sizeMs());
-        if (limits.values().removeIf(limit -> limit.isFull(now))) {
+        boolean hasEvicted = false;
+        for (var all = limits.entrySet().iterator(); all.hasNext(); ) {
+            var entry = all.next();
+            if (entry.getValue().isFull(now)) {
+                all.remove();
+                account.release(bytesOf(entry.getKey()));
+                hasEvicted = true;
+            }
+        }
+        if (hasEvicted) {
             resolver = new QuotaResolver(image.quotas());
         }
     }

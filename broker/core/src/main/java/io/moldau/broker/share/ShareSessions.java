@@ -1,5 +1,6 @@
 package io.moldau.broker.share;
 
+import io.moldau.env.MemoryAccount;
 import io.moldau.metadata.PartitionId;
 import java.util.HashMap;
 import java.util.Map;
@@ -14,6 +15,9 @@ public final class ShareSessions {
     public static final int OPEN_EPOCH = 0;
     public static final int CLOSE_EPOCH = -1;
 
+    private static final int SESSION_BYTES = 512;
+    private static final int PARTITION_BYTES = 128;
+
     public sealed interface Lookup {
         record Found(ShareSession session) implements Lookup {}
 
@@ -25,6 +29,7 @@ public final class ShareSessions {
     private final int maxSessions;
     private final int maxPartitions;
     private final int maxSessionPartitions;
+    private final MemoryAccount account;
     private final Consumer<ShareSession> onDisconnected;
     private final Map<Key, ShareSession> sessions = new HashMap<>();
     private long partitionCount;
@@ -37,7 +42,9 @@ public final class ShareSessions {
             int maxSessions,
             int maxPartitions,
             int maxSessionPartitions,
+            MemoryAccount account,
             Consumer<ShareSession> onDisconnected) {
+        this.account = account;
         this.maxSessionPartitions = maxSessionPartitions;
         this.maxSessions = maxSessions;
         this.maxPartitions = maxPartitions;
@@ -66,6 +73,7 @@ public final class ShareSessions {
         }
         var session = new ShareSession(groupId, memberId);
         sessions.put(key, session);
+        account.reserve(bytesOf(session));
         session.stopWatchingConnection = onConnectionEnd.apply(() -> onConnectionEnded(session));
         return update(session, partitions, Set.of());
     }
@@ -102,9 +110,19 @@ public final class ShareSessions {
             return new Lookup.Rejected(
                     Errors.SHARE_SESSION_NOT_FOUND, "The connection has been closed.");
         }
-        partitionCount -= session.partitions().size();
+        boolean isNew = session.partitions().isEmpty();
+        int change = -session.partitions().size();
         session.update(added, forgotten);
-        partitionCount += session.partitions().size();
+        change += session.partitions().size();
+        partitionCount += change;
+        account.reserve((long) change * PARTITION_BYTES);
+        if ((isNew || change > 0) && account.usedBytes() > account.limitBytes()) {
+            onConnectionEnded(session);
+            return new Lookup.Rejected(
+                    Errors.SHARE_SESSION_LIMIT_REACHED,
+                    "The node's sessions would use more than %s bytes, their share of its heap. Use fewer consumers or partitions, or give the node a larger heap."
+                            .formatted(account.limitBytes()));
+        }
         if (session.partitions().size() > maxSessionPartitions) {
             onConnectionEnded(session);
             return new Lookup.Rejected(
@@ -132,7 +150,15 @@ public final class ShareSessions {
     private void remove(ShareSession session) {
         sessions.remove(new Key(session.groupId(), session.memberId()));
         partitionCount -= session.partitions().size();
+        account.release(bytesOf(session));
         session.close();
+    }
+
+    private static long bytesOf(ShareSession session) {
+        return SESSION_BYTES
+                + session.groupId().length()
+                + session.memberId().length()
+                + (long) PARTITION_BYTES * session.partitions().size();
     }
 
     public synchronized int size() {

@@ -1,5 +1,6 @@
 package io.moldau.broker.storage;
 
+import io.moldau.env.MemoryAccount;
 import io.moldau.log.clean.LogCleaner;
 
 /// Concurrency, throughput and memory limits of log compaction.
@@ -10,20 +11,21 @@ import io.moldau.log.clean.LogCleaner;
 /// @param ioBytes the total I/O buffer size of all threads
 /// @param loadFactor the maximum load factor of the dedupe buffer
 /// @param bytesPerSecond the total read and write rate of all threads
+/// @param account limits the dedupe buffers further
 public record CleanerLimits(
         int threads,
         long backoffMs,
         long dedupeBytes,
         int ioBytes,
         double loadFactor,
-        double bytesPerSecond) {
+        double bytesPerSecond,
+        MemoryAccount account) {
     private static final double LOAD_FACTOR_MIN = 0.1;
     private static final double LOAD_FACTOR_MAX = 0.95;
 
-    /// Returns the memory limits of one thread. The dedupe buffers together use at most a quarter
-    /// of the heap.
+    /// Returns the memory limits of one thread.
     LogCleaner.Memory perThread() {
-        long totalDedupeBytes = Math.min(dedupeBytes, Runtime.getRuntime().maxMemory() / 4);
+        long totalDedupeBytes = Math.min(dedupeBytes, account.limitBytes());
         int threadCount = Math.max(1, threads);
         return new LogCleaner.Memory(
                 totalDedupeBytes / threadCount,

@@ -231,11 +231,14 @@ public final class LogCleanerManager implements AutoCloseable {
                 return false;
             }
             long startNanos = clock.monotonicNanos();
+            var current = limits.get();
+            var memory = current.perThread();
+            current.account().reserve(memory.mapBytes());
             try {
                 var cleaner =
                         new LogCleaner(
                                 job,
-                                limits.get().perThread(),
+                                memory,
                                 random.nextLong(),
                                 throttler,
                                 (group, cleaned) ->
@@ -248,6 +251,8 @@ public final class LogCleanerManager implements AutoCloseable {
                     throw e;
                 }
                 throw new CleaningStoppedException("the log was closed or truncated: " + e);
+            } finally {
+                current.account().release(memory.mapBytes());
             }
         }
 

@@ -16,6 +16,11 @@ final class ClientMetricsInstance {
     private static final long EXPIRY_MS_MIN = 60_000;
     private static final long NEVER = Long.MIN_VALUE;
 
+    /// The heap of an instance and of a series, without their text.
+    private static final int INSTANCE_BYTES = 512;
+
+    private static final int SERIES_BYTES = 320;
+
     private final Map<MetricSeries, Double> metrics = new HashMap<>();
     private TelemetrySender sender;
     private ResolvedSubscription subscription;
@@ -26,6 +31,7 @@ final class ClientMetricsInstance {
     private Errors lastError = Errors.NONE;
     private boolean isTerminated;
     private int droppedSeries;
+    private long seriesBytes;
 
     ClientMetricsInstance(
             TelemetrySender sender, ClientMetricsSubscriptions subscriptions, long nowMs) {
@@ -97,18 +103,37 @@ final class ClientMetricsInstance {
     /// value of its series.
     ///
     /// @param seriesMax the maximum number of series for this client; further series are dropped
-    void update(List<MetricSample> samples, int seriesMax) {
+    /// @param bytesMax likewise for [#heapBytes]
+    void update(List<MetricSample> samples, int seriesMax, long bytesMax) {
         metrics.keySet().removeIf(series -> !series.isCounter());
+        seriesBytes = metrics.keySet().stream().mapToLong(ClientMetricsInstance::bytesOf).sum();
         droppedSeries = 0;
         for (var sample : samples) {
             var previous = metrics.get(sample.series());
-            if (previous == null && metrics.size() >= seriesMax) {
+            long added = previous == null ? bytesOf(sample.series()) : 0;
+            if (previous == null
+                    && (metrics.size() >= seriesMax || heapBytes() + added > bytesMax)) {
                 droppedSeries++;
             } else {
+                seriesBytes += added;
                 double base = previous != null && sample.isDelta() ? previous : 0;
                 metrics.put(sample.series(), base + sample.value());
             }
         }
+    }
+
+    private static long bytesOf(MetricSeries series) {
+        return SERIES_BYTES
+                + series.name().length()
+                + series.labels().stream().mapToLong(label -> 8 + label.length()).sum();
+    }
+
+    long heapBytes() {
+        return INSTANCE_BYTES
+                + sender.clientId().length()
+                + sender.softwareName().length()
+                + sender.softwareVersion().length()
+                + seriesBytes;
     }
 
     boolean isExpired(long nowMs) {

@@ -2,6 +2,7 @@ package io.moldau.broker.telemetry;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.moldau.env.Clock;
+import io.moldau.env.MemoryAccount;
 import io.moldau.log.batch.CodecMissingException;
 import io.moldau.log.batch.Decompressor;
 import io.moldau.log.batch.MalformedBatchException;
@@ -31,6 +32,7 @@ public final class ClientTelemetry implements ImageListener {
 
     private final Clock clock;
     private final int bytesMax;
+    private final MemoryAccount account;
     private final long startNanos;
 
     /// In access order: the least recently active client comes first. Guarded by this.
@@ -40,7 +42,8 @@ public final class ClientTelemetry implements ImageListener {
     private volatile ClientMetricsSubscriptions subscriptions = ClientMetricsSubscriptions.NONE;
 
     /// @param bytesMax the maximum size of a push, `telemetry.max.bytes`
-    public ClientTelemetry(Clock clock, int bytesMax) {
+    public ClientTelemetry(Clock clock, int bytesMax, MemoryAccount account) {
+        this.account = account;
         this.clock = clock;
         this.bytesMax = bytesMax;
         startNanos = clock.monotonicNanos();
@@ -110,7 +113,13 @@ public final class ClientTelemetry implements ImageListener {
         var instance = instances.get(sender.instanceId());
         if (instance != null) {
             int otherSeries = seriesCount - instance.metrics().size();
-            instance.update(samples, SERIES_MAX - otherSeries);
+            account.release(instance.heapBytes());
+            // Series leave a quarter to new clients, which would otherwise evict the others.
+            instance.update(
+                    samples,
+                    SERIES_MAX - otherSeries,
+                    account.limitBytes() / 4 * 3 - account.usedBytes());
+            account.reserve(instance.heapBytes());
             seriesCount = otherSeries + instance.metrics().size();
         }
     }
@@ -118,11 +127,15 @@ public final class ClientTelemetry implements ImageListener {
     private ClientMetricsInstance instanceFor(TelemetrySender sender, long nowMs) {
         evictExpired(nowMs);
         var current = subscriptions;
-        var instance =
-                instances.computeIfAbsent(
-                        sender.instanceId(),
-                        _ -> new ClientMetricsInstance(sender, current, nowMs));
+        var instance = instances.get(sender.instanceId());
+        if (instance == null) {
+            instance = new ClientMetricsInstance(sender, current, nowMs);
+            instances.put(sender.instanceId(), instance);
+        } else {
+            account.release(instance.heapBytes());
+        }
         instance.onRequest(sender, current, nowMs);
+        account.reserve(instance.heapBytes());
         return instance;
     }
 
@@ -132,10 +145,13 @@ public final class ClientTelemetry implements ImageListener {
         var oldest = instances.values().iterator();
         while (oldest.hasNext()) {
             var instance = oldest.next();
-            if (!instance.isExpired(nowMs) && instances.size() <= INSTANCES_MAX) {
+            if (!instance.isExpired(nowMs)
+                    && instances.size() <= INSTANCES_MAX
+                    && account.usedBytes() <= account.limitBytes()) {
                 return;
             }
             seriesCount -= instance.metrics().size();
+            account.release(instance.heapBytes());
             oldest.remove();
         }
     }

@@ -3,6 +3,7 @@ package io.moldau.broker.fetch;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.env.Clock;
+import io.moldau.env.MemoryAccount;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.Uuid;
@@ -16,7 +17,29 @@ import org.junit.jupiter.api.Test;
 class FetchSessionCacheTest {
     private static final short VERSION = 12;
     private final TestClock clock = new TestClock();
-    private final FetchSessionCache sessions = new FetchSessionCache(2, 100, clock);
+    private final MemoryAccount account = MemoryAccount.unlimited();
+    private final FetchSessionCache sessions = new FetchSessionCache(2, 100, account, clock);
+
+    @Test
+    void aSessionBeyondTheMemoryIsServedWithoutOne() {
+        account.setLimitBytes(10_000);
+
+        var plan = read(sessions.plan(request(0, 0, "t".repeat(10_000), 0), VERSION, false));
+
+        assertThat(plan.sessionId()).isZero();
+        assertThat(account.usedBytes()).isZero();
+    }
+
+    @Test
+    void aSessionThatOutgrowsTheMemoryEndsAndHoldsNone() {
+        account.setLimitBytes(10_000);
+        int id = read(sessions.plan(request(0, 0, "t", 0), VERSION, false)).sessionId();
+
+        var plan = sessions.plan(request(id, 1, "t".repeat(10_000), 0), VERSION, false);
+
+        assertThat(plan).isEqualTo(new FetchPlan.Rejected(Errors.FETCH_SESSION_ID_NOT_FOUND));
+        assertThat(account.usedBytes()).isZero();
+    }
 
     @Test
     void anOldClientIsServedWithoutASession() {

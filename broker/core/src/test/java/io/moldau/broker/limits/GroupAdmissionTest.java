@@ -36,6 +36,7 @@ class GroupAdmissionTest {
                 new InMemoryMetadataStore(),
                 () -> CompletableFuture.completedFuture(usage),
                 () -> config,
+                TestMemory.unlimited(),
                 clock);
     }
 
@@ -76,6 +77,7 @@ class GroupAdmissionTest {
                         new InMemoryMetadataStore(),
                         () -> CompletableFuture.completedFuture(new GroupUsage(1, 1_000)),
                         () -> config,
+                        TestMemory.unlimited(),
                         Clock.system());
         var heartbeat =
                 new StreamsGroupHeartbeatRequestData()

@@ -18,7 +18,8 @@ class LimitedStoreTest {
     private static final KafkaPrincipal ANN = new KafkaPrincipal(KafkaPrincipal.USER_TYPE, "ann");
 
     private final HandlerFixture fixture = new HandlerFixture("max.delegation.tokens", "2");
-    private final LimitedStore store = new LimitedStore(fixture.store, fixture::config);
+    private final LimitedStore store =
+            new LimitedStore(fixture.store, fixture::config, TestMemory.unlimited());
 
     private Outcome issue(String id) {
         return store.submit(new IssueToken(new TokenImage(id, ANN, ANN, List.of(), 0, 2, 1)))

@@ -34,6 +34,7 @@ class ShareAdmissionTest {
                         new InMemoryMetadataStore(),
                         () -> CompletableFuture.completedFuture(new GroupUsage(1, 800)),
                         () -> config,
+                        TestMemory.unlimited(),
                         Clock.system());
         var heartbeat =
                 new ShareGroupHeartbeatRequestData()

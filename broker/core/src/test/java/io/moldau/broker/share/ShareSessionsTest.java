@@ -2,6 +2,7 @@ package io.moldau.broker.share;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.moldau.env.MemoryAccount;
 import io.moldau.metadata.PartitionId;
 import java.util.ArrayList;
 import java.util.List;
@@ -15,11 +16,13 @@ import org.junit.jupiter.api.Test;
 class ShareSessionsTest {
     private final List<String> released = new ArrayList<>();
     private final List<Runnable> connectionEndTasks = new ArrayList<>();
+    private final MemoryAccount account = MemoryAccount.unlimited();
     private final ShareSessions sessions =
             new ShareSessions(
                     /* maxSessions= */ 2,
                     /* maxPartitions= */ 15,
                     /* maxSessionPartitions= */ 10,
+                    account,
                     session -> released.add(session.memberId()));
 
     private static Set<PartitionId> partitions(int from, int to) {
@@ -44,6 +47,17 @@ class ShareSessionsTest {
                             connectionEndTasks.add(task);
                             return () -> {};
                         }));
+    }
+
+    @Test
+    void aSessionBeyondTheMemoryIsRejectedAndHoldsNone() {
+        assertThat(open("a", 5)).isEqualTo(Errors.NONE);
+        account.setLimitBytes(account.usedBytes());
+
+        assertThat(open("b", 1)).isEqualTo(Errors.SHARE_SESSION_LIMIT_REACHED);
+
+        connectionEndTasks.forEach(Runnable::run);
+        assertThat(account.usedBytes()).isZero();
     }
 
     @Test

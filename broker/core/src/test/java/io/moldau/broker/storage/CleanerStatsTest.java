@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.moldau.broker.disk.DataDir;
 import io.moldau.env.Clock;
+import io.moldau.env.MemoryAccount;
 import io.moldau.log.LogConfig;
 import io.moldau.log.LogDirectory;
 import java.nio.file.Path;
@@ -16,7 +17,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 class CleanerStatsTest {
     private static final CleanerLimits LIMITS =
-            new CleanerLimits(1, 5, 24 * 64, 8192, 0.9, Double.MAX_VALUE);
+            new CleanerLimits(
+                    1, 5, 24 * 64, 8192, 0.9, Double.MAX_VALUE, MemoryAccount.unlimited());
 
     @TempDir Path root;
     private DataDir directory;

@@ -8,6 +8,7 @@ import io.moldau.broker.disk.DiskSpaceThresholds;
 import io.moldau.broker.disk.FaultyDisk;
 import io.moldau.broker.disk.FaultyDisk.DiskCall;
 import io.moldau.env.Clock;
+import io.moldau.env.MemoryAccount;
 import io.moldau.log.LogConfig;
 import io.moldau.log.LogDirectory;
 import java.io.RandomAccessFile;
@@ -110,7 +111,9 @@ class MaintenanceSchedulerTest {
     }
 
     private LogCleanerManager cleaner() {
-        var limits = new CleanerLimits(1, 5, 24 * 64, 8192, 0.9, Double.MAX_VALUE);
+        var limits =
+                new CleanerLimits(
+                        1, 5, 24 * 64, 8192, 0.9, Double.MAX_VALUE, MemoryAccount.unlimited());
         return new LogCleanerManager(
                 fixture.logs(), fixture.logManager, fixture.shards, fixture.clock, () -> limits);
     }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.entry;
 
 import io.moldau.broker.group.InMemoryMetadataStore;
 import io.moldau.broker.quota.ManualClock;
+import io.moldau.env.MemoryAccount;
 import io.moldau.metadata.MetadataCommand.AlterConfigs;
 import io.moldau.metadata.MetadataCommand.ConfigChange;
 import io.opentelemetry.proto.common.v1.AnyValue;
@@ -43,7 +44,8 @@ class ClientTelemetryTest {
 
     private final ManualClock clock = new ManualClock();
     private final InMemoryMetadataStore metadata = new InMemoryMetadataStore();
-    private final ClientTelemetry telemetry = new ClientTelemetry(clock, BYTES_MAX);
+    private final MemoryAccount account = MemoryAccount.unlimited();
+    private final ClientTelemetry telemetry = new ClientTelemetry(clock, BYTES_MAX, account);
 
     private static TelemetrySender sender(Uuid instance, String clientId) {
         var address = new InetSocketAddress(InetAddress.getLoopbackAddress(), 50_000);
@@ -131,6 +133,21 @@ class ClientTelemetryTest {
     }
 
     @Test
+    void clientsWithLongIdsStayWithinTheAccount() {
+        account.setLimitBytes(100_000);
+        var address = new InetSocketAddress(InetAddress.getLoopbackAddress(), 1);
+
+        for (int i = 0; i < 100; i++) {
+            var _ =
+                    telemetry.getSubscription(
+                            new TelemetrySender(
+                                    new Uuid(1, i), "c".repeat(30_000), "java", "1", address));
+        }
+
+        assertThat(account.usedBytes()).isBetween(60_000L, 131_000L);
+    }
+
+    @Test
     void reportsWhetherASubscriptionExists() {
         boolean before = telemetry.hasSubscriptions();
         subscribe();
@@ -197,7 +214,7 @@ class ClientTelemetryTest {
     @Test
     void anotherNodeAcceptsTheSubscriptionId() {
         subscribe();
-        var other = new ClientTelemetry(clock, BYTES_MAX);
+        var other = new ClientTelemetry(clock, BYTES_MAX, MemoryAccount.unlimited());
         other.start(metadata.image());
         var sender = newSender();
         int id = subscriptionOf(sender).id();

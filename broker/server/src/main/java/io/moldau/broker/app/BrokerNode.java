@@ -2,6 +2,7 @@ package io.moldau.broker.app;
 
 import io.moldau.broker.api.ClientGate;
 import io.moldau.broker.api.CoordinatorTopic;
+import io.moldau.broker.api.Futures;
 import io.moldau.broker.api.HandlerDependencies;
 import io.moldau.broker.api.MetadataAccess;
 import io.moldau.broker.api.RequestRouter;
@@ -18,7 +19,8 @@ import io.moldau.broker.config.definition.TransactionSettings;
 import io.moldau.broker.kafkaimport.ImportException;
 import io.moldau.broker.kafkaimport.ImportLoader;
 import io.moldau.broker.kafkaimport.PendingImport;
-import io.moldau.broker.limits.LimitedStore;
+import io.moldau.broker.limits.ClusterMemory;
+import io.moldau.broker.limits.MetadataMemory;
 import io.moldau.broker.metrics.RemoteStats;
 import io.moldau.broker.net.BindFailedException;
 import io.moldau.broker.net.BoundListener;
@@ -27,6 +29,7 @@ import io.moldau.broker.storage.LogManager;
 import io.moldau.broker.telemetry.ClientTelemetry;
 import io.moldau.env.Clock;
 import io.moldau.env.Disk;
+import io.moldau.env.MemoryBudget;
 import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.FeatureLevel;
 import io.moldau.metadata.MetadataCommand.RaiseFeatureLevel;
@@ -63,6 +66,7 @@ public final class BrokerNode implements AutoCloseable {
     private BrokerConfig config;
     private ClusterMembership membership;
     private MetadataQuorum quorum;
+    private final MemoryBudget memory = ProcessMemory.budget();
     private StorageSubsystem storage;
     private ClusterServices clusterServices;
     private SocketServer socketServer;
@@ -174,7 +178,13 @@ public final class BrokerNode implements AutoCloseable {
         add(new OffsetsTopicSubsystem(node, replicas));
 
         var router =
-                RequestHandlers.router(subsystems, shared, access, audit, coordinators.groups());
+                RequestHandlers.router(
+                        subsystems,
+                        shared,
+                        access,
+                        audit,
+                        coordinators.groups(),
+                        node.metadataMemory());
         if (quorum.image().brokers().isEmpty()) {
             quorum.submit(node.settings().bootstrapCommand()).join();
         }
@@ -291,12 +301,17 @@ public final class BrokerNode implements AutoCloseable {
         }
         var settings = new ConfigService(config);
         quorum.follow(settings::start, settings);
+
+        var clusterMemory = new ClusterMemory(nodeId(), memory, quorum::image);
+        settings.onBrokerConfigChanged(clusterMemory::reconfigure);
+        clusterMemory.reconfigure(settings.current());
         return new NodeContext(
                 config,
                 settings,
                 quorum,
                 clock,
-                ProcessMemory.budget(),
+                memory,
+                new MetadataMemory(quorum, clusterMemory, Futures.BACKGROUND_EXECUTOR, clock),
                 components,
                 failure,
                 expectsRestore);
@@ -329,9 +344,7 @@ public final class BrokerNode implements AutoCloseable {
         var settings = node.settings();
         accessPlugins.configure(settings.current());
         var metadata =
-                new MetadataAccess(
-                        new LimitedStore(quorum, settings::current),
-                        clusterServices.metadataPropagation());
+                new MetadataAccess(node.limitedStore(), clusterServices.metadataPropagation());
         return HandlerDependencies.of(
                 nodeId(), settings::current, quorum, metadata, accessPlugins.policies(), clock);
     }
@@ -366,7 +379,8 @@ public final class BrokerNode implements AutoCloseable {
                                 config.role(),
                                 membership.summary().isVoter(),
                                 quorum.image())),
-                socketServer);
+                socketServer,
+                node.metadataMemory().cluster());
         finalizeIfNewAndAlone();
         reportSettings(node.settings());
         directories.onRegistered();
@@ -452,6 +466,11 @@ public final class BrokerNode implements AutoCloseable {
     /// Returns the metadata that this node has applied.
     public ClusterImage image() {
         return quorum.image();
+    }
+
+    /// Package-private for tests.
+    MemoryBudget memory() {
+        return memory;
     }
 
     /// Package-private for tests.

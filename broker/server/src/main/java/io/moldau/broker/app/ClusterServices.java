@@ -6,6 +6,7 @@ import io.moldau.broker.config.ConfigService;
 import io.moldau.broker.config.definition.ClusterSettings;
 import io.moldau.broker.config.definition.GroupSettings;
 import io.moldau.broker.config.definition.TransactionSettings;
+import io.moldau.broker.limits.ClusterMemory;
 import io.moldau.broker.net.NetConfig;
 import io.moldau.broker.net.SocketServer;
 import io.moldau.broker.partition.ClusterAccess;
@@ -165,7 +166,7 @@ final class ClusterServices implements Subsystem, AutoCloseable {
     /// complete.
     ///
     /// @throws StartupException if the cluster rejects the node
-    void register(NodeRegistration registration, SocketServer server) {
+    void register(NodeRegistration registration, SocketServer server, ClusterMemory memory) {
         var rejected = new CompletableFuture<Void>();
         session =
                 NodeSession.open(
@@ -173,7 +174,7 @@ final class ClusterServices implements Subsystem, AutoCloseable {
                         channels,
                         controller,
                         registration,
-                        new LocalBroker(quorum::image, replicaManager, server),
+                        new LocalBroker(quorum::image, replicaManager, server, memory),
                         config.getLong(ClusterSettings.BROKER_SESSION_TIMEOUT_MS),
                         reason -> {
                             rejected.completeExceptionally(

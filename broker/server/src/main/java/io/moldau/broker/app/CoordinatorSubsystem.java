@@ -15,7 +15,7 @@ import io.moldau.broker.group.StreamsGroupCoordinator;
 import io.moldau.broker.group.UpcomingOffsetExpiry;
 import io.moldau.broker.group.common.GroupView;
 import io.moldau.broker.group.streams.StreamsGroupSettings;
-import io.moldau.broker.limits.LimitedStore;
+import io.moldau.broker.limits.MetadataMemory;
 import io.moldau.broker.metrics.GroupMetrics;
 import io.moldau.broker.metrics.MetricSource;
 import io.moldau.broker.metrics.StreamsGroupMetrics;
@@ -25,6 +25,7 @@ import io.moldau.broker.shard.Shard;
 import io.moldau.broker.shard.Shards;
 import io.moldau.broker.txn.TransactionCoordinator;
 import io.moldau.broker.txn.TransactionLimits;
+import io.moldau.env.MemoryUse;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -50,7 +51,7 @@ record CoordinatorSubsystem(
         var groups = openGroups(node, shards);
         var transactions =
                 new TransactionCoordinator(
-                        new LimitedStore(node.quorum(), settings::current),
+                        node.limitedStore(),
                         replicaManager,
                         () -> TransactionLimits.read(settings.current()),
                         shards.all().getLast(),
@@ -59,6 +60,7 @@ record CoordinatorSubsystem(
         var tokens = new ExpiredTokenRemover(node.quorum(), node.nodeId(), node.clock());
         long tokenCheckMs = node.config().getLong(TokenSettings.EXPIRY_CHECK_INTERVAL_MS);
         shards.all().getFirst().repeat(() -> tokenCheckMs, tokens::removeExpired);
+        shards.all().getFirst().repeat(() -> MetadataMemory.TICK_MS, node.metadataMemory()::tick);
         return new CoordinatorSubsystem(
                 node, replicaManager, groups, transactions, shards.all().getFirst());
     }
@@ -77,6 +79,7 @@ record CoordinatorSubsystem(
         });
         groups.reconfigure(groupSettings(settings)); // The settings may have changed meanwhile.
         var streams = new StreamsGroupCoordinator(groups);
+        streams.countTaskOffsetsIn(node.memory().account(MemoryUse.TASK_OFFSETS));
         settings.onBrokerConfigChanged(
                 _ -> streams.reconfigure(StreamsGroupSettings.read(settings.current())));
         streams.reconfigure(StreamsGroupSettings.read(settings.current()));
@@ -92,6 +95,7 @@ record CoordinatorSubsystem(
 
     @Override
     public void start() {
+        node.metadataMemory().tick();
         groups.start();
         transactions.start();
     }

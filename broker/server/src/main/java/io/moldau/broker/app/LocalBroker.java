@@ -2,10 +2,12 @@ package io.moldau.broker.app;
 
 import io.moldau.broker.disk.DataDir;
 import io.moldau.broker.disk.DiskSpaceLevel;
+import io.moldau.broker.limits.ClusterMemory;
 import io.moldau.broker.net.SocketServer;
 import io.moldau.broker.partition.ReplicaManager;
 import io.moldau.env.Clock;
 import io.moldau.metadata.ClusterImage;
+import io.moldau.metadata.NodeMemory;
 import io.moldau.metadata.PartitionId;
 import io.moldau.quorum.controller.ProgressReport;
 import io.moldau.quorum.session.LocalNode;
@@ -37,16 +39,32 @@ final class LocalBroker implements LocalNode {
     private final Supplier<ClusterImage> image;
     private final ReplicaManager replicaManager;
     private final SocketServer server;
+    private final ClusterMemory memory;
     private final List<DataDir> directories;
     private @Nullable Set<PartitionId> remaining;
     private long lostRolesNanos;
     private boolean suspended;
 
-    LocalBroker(Supplier<ClusterImage> image, ReplicaManager replicaManager, SocketServer server) {
+    LocalBroker(
+            Supplier<ClusterImage> image,
+            ReplicaManager replicaManager,
+            SocketServer server,
+            ClusterMemory memory) {
+        this.memory = memory;
         this.image = image;
         this.replicaManager = replicaManager;
         this.server = server;
         this.directories = replicaManager.logManager().directories();
+    }
+
+    @Override
+    public NodeMemory memory() {
+        return memory.local();
+    }
+
+    @Override
+    public void onMemoryReports(List<NodeMemory> reports) {
+        memory.onReports(reports);
     }
 
     @Override

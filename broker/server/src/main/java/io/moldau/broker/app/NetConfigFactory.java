@@ -14,6 +14,9 @@ import java.util.List;
 
 /// Derives the socket server's configuration from the broker settings.
 final class NetConfigFactory {
+    /// The heap of an idle connection without TLS.
+    static final int CONNECTION_BYTES = 3 << 10;
+
     private NetConfigFactory() {}
 
     /// @param security the security state of each listener, in the order of the `listeners` setting
@@ -38,7 +41,7 @@ final class NetConfigFactory {
                 config.getInt(NetworkSettings.SOCKET_REQUEST_MAX_BYTES),
                 queuedBytes > 0 ? queuedBytes : memory.account(MemoryUse.REQUESTS).limitBytes(),
                 Math.min(
-                        config.getInt(NetworkSettings.MAX_CONNECTIONS),
+                        connectionsMax(config, memory),
                         FileDescriptors.forConnections(FileDescriptors.limit())),
                 config.getInt(NetworkSettings.MAX_CONNECTIONS_PER_IP),
                 config.connectionsPerIpOverrides(),
@@ -47,5 +50,11 @@ final class NetConfigFactory {
                 config.getInt(NetworkSettings.SOCKET_RECEIVE_BUFFER_BYTES),
                 config.getInt(NetworkSettings.SOCKET_LISTEN_BACKLOG_SIZE),
                 RequestLimits.read(config));
+    }
+
+    private static int connectionsMax(BrokerConfig config, MemoryBudget memory) {
+        int configured = config.getInt(NetworkSettings.MAX_CONNECTIONS);
+        long fitting = memory.account(MemoryUse.CONNECTIONS).limitBytes() / CONNECTION_BYTES;
+        return configured == Integer.MAX_VALUE ? (int) Math.min(configured, fitting) : configured;
     }
 }

@@ -19,6 +19,7 @@ import io.moldau.broker.quota.QuotaWindows;
 import io.moldau.broker.shard.Shards;
 import io.moldau.broker.telemetry.ClientTelemetry;
 import io.moldau.env.MemoryBudget;
+import io.moldau.env.MemoryUse;
 import java.util.List;
 
 /// The client listeners, with the quotas and the telemetry of their clients.
@@ -30,6 +31,7 @@ record NetworkSubsystem(
         ClientUsageReporter clientUsage,
         MemoryBudget memory)
         implements Subsystem {
+    private static final long COUNT_INTERVAL_MS = 5_000;
 
     /// Binds the listeners, which serve requests from then on.
     static NetworkSubsystem bind(
@@ -50,6 +52,9 @@ record NetworkSubsystem(
                         router,
                         quotas,
                         auditor);
+        shards.all()
+                .getFirst()
+                .repeat(() -> COUNT_INTERVAL_MS, () -> countConnections(node, server));
         return new NetworkSubsystem(
                 node.nodeId(),
                 node.components().add(server),
@@ -60,18 +65,31 @@ record NetworkSubsystem(
                 node.memory());
     }
 
+    private static void countConnections(NodeContext node, SocketServer server) {
+        long count =
+                server.connectionsByListener().values().stream().mapToLong(Number::longValue).sum();
+        node.memory()
+                .account(MemoryUse.CONNECTIONS)
+                .setUsedBytes(count * NetConfigFactory.CONNECTION_BYTES);
+    }
+
     /// Creates the store of the metrics that clients push (KIP-714).
     static ClientTelemetry openTelemetry(NodeContext node) {
         var telemetry =
                 new ClientTelemetry(
                         node.clock(),
-                        node.settings().current().getInt(MetricsSettings.TELEMETRY_MAX_BYTES));
+                        node.settings().current().getInt(MetricsSettings.TELEMETRY_MAX_BYTES),
+                        node.memory().account(MemoryUse.CLIENT_METRICS));
         node.quorum().follow(telemetry::start, telemetry);
         return telemetry;
     }
 
     private static ClientQuotas openQuotas(NodeContext node) {
-        var quotas = new ClientQuotas(node.clock(), QuotaWindows.read(node.config()));
+        var quotas =
+                new ClientQuotas(
+                        node.clock(),
+                        QuotaWindows.read(node.config()),
+                        node.memory().account(MemoryUse.QUOTA_USAGE));
         applyConnectionCreationRates(quotas, node.settings().current());
         node.settings()
                 .onBrokerConfigChanged(changed -> applyConnectionCreationRates(quotas, changed));

@@ -3,9 +3,12 @@ package io.moldau.broker.app;
 import io.moldau.broker.app.backup.ScheduleHealth;
 import io.moldau.broker.config.BrokerConfig;
 import io.moldau.broker.config.ConfigService;
+import io.moldau.broker.limits.LimitedStore;
+import io.moldau.broker.limits.MetadataMemory;
 import io.moldau.env.Clock;
 import io.moldau.env.DaemonThreads;
 import io.moldau.env.MemoryBudget;
+import io.moldau.metadata.MetadataStore;
 import io.moldau.quorum.MetadataQuorum;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -23,10 +26,16 @@ record NodeContext(
         MetadataQuorum quorum,
         Clock clock,
         MemoryBudget memory,
+        MetadataMemory metadataMemory,
         Components components,
         CompletableFuture<String> failure,
         boolean expectsRestore) {
     private static final long THREAD_IDLE_S = 30;
+
+    /// Returns the quorum for commands that clients cause.
+    MetadataStore limitedStore() {
+        return new LimitedStore(quorum, settings::current, metadataMemory);
+    }
 
     int nodeId() {
         return config.nodeId();

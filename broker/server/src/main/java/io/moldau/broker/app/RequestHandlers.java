@@ -8,6 +8,7 @@ import io.moldau.broker.api.cluster.ClusterHandlers;
 import io.moldau.broker.api.streams.StreamsHandlers;
 import io.moldau.broker.group.GroupCoordinator;
 import io.moldau.broker.group.StreamsGroupCoordinator;
+import io.moldau.broker.limits.MetadataMemory;
 import io.moldau.broker.limits.RequestAdmission;
 import java.util.ArrayList;
 import java.util.List;
@@ -26,7 +27,8 @@ final class RequestHandlers {
             HandlerDependencies shared,
             AuthorizationSetup authorization,
             AuditSubsystem audit,
-            GroupCoordinator groups) {
+            GroupCoordinator groups,
+            MetadataMemory memory) {
         var handlers = new ArrayList<RequestHandler<?, ?>>();
         var envelopeServices = new ArrayList<EnvelopeHandler.Service<?>>();
         for (var subsystem : subsystems) {
@@ -37,7 +39,7 @@ final class RequestHandlers {
 
         var admission =
                 new RequestAdmission(
-                        shared.store(), groups::usage, shared.settings(), shared.clock());
+                        shared.store(), groups::usage, shared.settings(), memory, shared.clock());
         Supplier<List<RequestHandler<?, ?>>> wrapped =
                 () -> authorization.wrap(audit.wrap(admission.wrap(handlers), envelopeServices));
         // A streams group creates its internal topics with the client's permissions and limits.

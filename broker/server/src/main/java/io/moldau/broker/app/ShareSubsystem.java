@@ -20,6 +20,7 @@ import io.moldau.broker.share.SharePartitionManager;
 import io.moldau.broker.share.SharePeers;
 import io.moldau.broker.share.ShareSessions;
 import io.moldau.broker.share.core.SharePartitionSettings;
+import io.moldau.env.MemoryUse;
 import io.moldau.metadata.share.ShareGroupImage;
 import io.moldau.proto.share.SharePartitionStatus;
 import java.util.List;
@@ -75,6 +76,7 @@ record ShareSubsystem(
                         config.getInt(ShareSettings.MAX_SHARE_SESSIONS),
                         config.getInt(LimitSettings.FETCH_SESSION_PARTITIONS),
                         config.getInt(LimitSettings.MAX_REQUEST_ENTRIES),
+                        node.memory().account(MemoryUse.SESSIONS),
                         manager::release);
         return new ShareSubsystem(
                 node,

@@ -13,6 +13,7 @@ import io.moldau.broker.config.definition.ReplicaSettings;
 import io.moldau.broker.disk.DataDir;
 import io.moldau.broker.disk.DiskMonitor;
 import io.moldau.broker.fetch.FetchSessionCache;
+import io.moldau.broker.limits.ProducerAdmission;
 import io.moldau.broker.metrics.DiskMetrics;
 import io.moldau.broker.metrics.DiskStats;
 import io.moldau.broker.metrics.LogMetrics;
@@ -36,6 +37,7 @@ import io.moldau.broker.storage.MaintenanceScheduler;
 import io.moldau.broker.storage.ScrubScheduler;
 import io.moldau.env.Clock;
 import io.moldau.env.MemoryUse;
+import io.moldau.log.ProducerMemory;
 import io.moldau.metadata.CordonedLogDirs;
 import io.moldau.metadata.decision.PartitionRules;
 import java.util.List;
@@ -82,6 +84,7 @@ final class StorageSubsystem implements Subsystem {
                 new FetchSessionCache(
                         node.config().getInt(NetworkSettings.FETCH_SESSION_SLOTS),
                         node.config().getInt(LimitSettings.FETCH_SESSION_PARTITIONS),
+                        node.memory().account(MemoryUse.SESSIONS),
                         node.clock());
         this.watchdog =
                 DiskWatchdog.start(
@@ -117,6 +120,16 @@ final class StorageSubsystem implements Subsystem {
     private static ReplicaManager openReplicaManager(
             NodeContext node, DataDirectories directories, Shards shards) {
         var settings = node.settings();
+        var producerMemory =
+                new ProducerMemory(
+                        node.memory().account(MemoryUse.PRODUCER_STATE),
+                        new ProducerAdmission(
+                                node.metadataMemory().cluster(), node.quorum()::image));
+        for (var directory : directories.all()) {
+            if (directory.logs() != null) {
+                directory.logs().setProducerMemory(producerMemory);
+            }
+        }
         var logManager = node.components().add(directories.openLogManager());
         var replicaManager =
                 new ReplicaManager(
@@ -219,20 +232,22 @@ final class StorageSubsystem implements Subsystem {
                             replicaManager.logManager(),
                             shards,
                             node.clock(),
-                            () -> cleanerLimits(node.settings().current()));
+                            () -> cleanerLimits(node));
             cleaner.yieldTo(background);
             node.components().add(cleaner).start();
         }
     }
 
-    private static CleanerLimits cleanerLimits(BrokerConfig config) {
+    private static CleanerLimits cleanerLimits(NodeContext node) {
+        var config = node.settings().current();
         return new CleanerLimits(
                 config.getInt(CleanerSettings.THREADS),
                 config.getLong(CleanerSettings.BACKOFF_MS),
                 config.getLong(CleanerSettings.DEDUPE_BUFFER_SIZE),
                 config.getInt(CleanerSettings.IO_BUFFER_SIZE),
                 config.getDouble(CleanerSettings.IO_BUFFER_LOAD_FACTOR),
-                config.getDouble(CleanerSettings.IO_MAX_BYTES_PER_SECOND));
+                config.getDouble(CleanerSettings.IO_MAX_BYTES_PER_SECOND),
+                node.memory().account(MemoryUse.COMPACTION));
     }
 
     private long appendedBytes() {

@@ -12,6 +12,19 @@ import org.junit.jupiter.api.io.TempDir;
 
 class NetConfigFactoryTest {
     @Test
+    void theHeapLimitsTheConnectionsByDefault(@TempDir Path directory) {
+        var config = DataFixture.config(Map.of(), directory);
+        var memory = MemoryBudget.of(3 << 20, 3 << 20, 12 << 20);
+
+        try (var security =
+                ClientSecurity.open(config, ClusterImage::empty, false, Clock.system())) {
+            var net = NetConfigFactory.netConfig(config, security.listeners(), memory);
+
+            assertThat(net.connectionsMax()).isEqualTo(64);
+        }
+    }
+
+    @Test
     void networkThreadsAboveTheDefaultAreHonored(@TempDir Path directory) {
         var config =
                 DataFixture.config(

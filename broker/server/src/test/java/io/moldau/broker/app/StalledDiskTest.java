@@ -287,7 +287,7 @@ class StalledDiskTest {
             node.storage().mover().move(moved, target.root()).get();
             await().atMost(TIMEOUT)
                     .until(() -> target.equals(replicas.logManager().directoryOf(moved)));
-            var broker = new LocalBroker(node::image, replicas, null);
+            var broker = new LocalBroker(node::image, replicas, null, null);
 
             // when
             try (var _ = new HungDisk(node, source)) {

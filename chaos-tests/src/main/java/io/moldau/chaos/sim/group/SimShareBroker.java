@@ -20,6 +20,7 @@ import io.moldau.chaos.sim.cluster.SimConnection;
 import io.moldau.chaos.sim.cluster.SimMetadataStore;
 import io.moldau.chaos.sim.cluster.SimNode;
 import io.moldau.chaos.sim.group.ShareDeliveryChecker.Position;
+import io.moldau.env.MemoryAccount;
 import io.moldau.metadata.PartitionId;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -73,7 +74,8 @@ final class SimShareBroker {
                 new ShareRequests(
                         partitions,
                         manager,
-                        new ShareSessions(LIMIT, LIMIT, LIMIT, manager::release),
+                        new ShareSessions(
+                                LIMIT, LIMIT, LIMIT, MemoryAccount.unlimited(), manager::release),
                         NodeAddresses.advertised(node.id()),
                         ReadableTopics.ALL);
         fetchHandler = new ShareFetchHandler(requests, LIMIT);

@@ -34,7 +34,7 @@ public final class CleanerSettings {
                             "log.cleaner.dedupe.buffer.size",
                             134_217_728,
                             "The memory for the key maps of all cleaner threads together,"
-                                    + " at 24 bytes per key. The node uses at most a quarter of"
+                                    + " at 24 bytes per key. The node uses at most a 24th of"
                                     + " the heap, and only as much as the keys need. A log with"
                                     + " more keys than fit is compacted in several passes.")
                     .clusterWide();

@@ -79,9 +79,29 @@ public final class LimitSettings {
                             "The maximum total size of the metadata and assignments of the"
                                     + " group members that one node coordinates and, separately,"
                                     + " of the topologies of all streams groups; -1 means a"
-                                    + " quarter of the heap.")
+                                    + " sixteenth of the heap for the members, with 1 KB added to each, and leaves"
+                                    + " the topologies to max.metadata.bytes.per.node.")
                     .withValidator(Range.atLeast(-1))
                     .clusterWide();
+    public static final Setting MAX_METADATA_BYTES_PER_NODE =
+            ofLong(
+                            "max.metadata.bytes.per.node",
+                            -1,
+                            "The heap that a node has for the cluster's topics, groups, offsets and other"
+                                    + " metadata, and for its replicas; -1 means a quarter of the heap. New state is"
+                                    + " rejected if any node would exceed its limit.")
+                    .withValidator(Range.atLeast(-1))
+                    .clusterWide();
+
+    public static final Setting MAX_PRODUCER_STATE_BYTES_PER_NODE =
+            ofLong(
+                            "max.producer.state.bytes.per.node",
+                            -1,
+                            "The heap that a node has for the producer state of its replicas; -1"
+                                    + " means an eighth of the heap. Beyond it, their leaders reject new producer ids.")
+                    .withValidator(Range.atLeast(-1))
+                    .clusterWide();
+
     public static final Setting MAX_COMMITTED_OFFSETS =
             stateLimit(
                     "max.committed.offsets",
@@ -147,6 +167,8 @@ public final class LimitSettings {
                     MAX_GROUPS,
                     MAX_GROUP_MEMBERS_PER_NODE,
                     MAX_GROUP_MEMBER_BYTES_PER_NODE,
+                    MAX_METADATA_BYTES_PER_NODE,
+                    MAX_PRODUCER_STATE_BYTES_PER_NODE,
                     MAX_COMMITTED_OFFSETS,
                     MAX_TRANSACTIONAL_IDS,
                     ofInt(

@@ -111,7 +111,7 @@ public final class NetworkSettings {
                             Integer.MAX_VALUE,
                             "The maximum number of concurrent client connections to this"
                                     + " node. The limit on open files of the process can lower"
-                                    + " it.")
+                                    + " it. If it is not set, the node accepts about 21 connections per MB of heap.")
                     .withValidator(Range.atLeast(0));
     public static final Setting MAX_CONNECTIONS_PER_IP =
             ofInt(

@@ -12,6 +12,7 @@ import io.moldau.broker.group.common.Group;
 import io.moldau.broker.group.common.GroupContext;
 import io.moldau.broker.group.common.HeartbeatGroupEntry;
 import io.moldau.metadata.GroupImage;
+import io.moldau.metadata.HeapSize;
 import io.moldau.metadata.MetadataCommand;
 import io.moldau.metadata.Outcome;
 import java.util.Collection;
@@ -202,6 +203,14 @@ final class ConsumerGroupEntry extends HeartbeatGroupEntry implements ClassicReq
 
     @Override
     public long memberBytes() {
-        return 0;
+        var saved = context.store().image().consumerGroup(id());
+        return saved == null
+                ? 0
+                : saved.members().values().stream()
+                        .mapToLong(member ->
+                                HeapSize.of(member.topics())
+                                        + HeapSize.of(member.topicRegex())
+                                        + HeapSize.of(member.classic()))
+                        .sum();
     }
 }

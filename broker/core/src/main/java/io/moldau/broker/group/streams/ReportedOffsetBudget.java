@@ -1,26 +1,30 @@
 package io.moldau.broker.group.streams;
 
-import java.util.concurrent.atomic.AtomicLong;
+import io.moldau.env.MemoryAccount;
 
 /// Counts the task offsets that the members of all streams groups on a node have reported, against
-/// a sixteenth of the heap. Thread-safe.
+/// their account. Thread-safe.
 ///
 /// No request is rejected at the limit. Groups then retain only the offsets of the tasks that a
 /// member holds, which warm-ups need.
-final class ReportedOffsetBudget {
+public final class ReportedOffsetBudget {
     /// The estimated memory of one offset with its task id.
     private static final int OFFSET_BYTES = 150;
 
-    private final AtomicLong spare =
-            new AtomicLong(Runtime.getRuntime().maxMemory() / 16 / OFFSET_BYTES);
+    private volatile MemoryAccount account = MemoryAccount.unlimited();
+
+    /// Must be called before any offset is added.
+    public void countIn(MemoryAccount newAccount) {
+        account = newAccount;
+    }
 
     /// Returns the number of further offsets that fit. It is negative above the limit.
     long spare() {
-        return spare.get();
+        return (account.limitBytes() - account.usedBytes()) / OFFSET_BYTES;
     }
 
     /// @param count negative for offsets that are released
     void add(long count) {
-        spare.addAndGet(-count);
+        account.reserve(count * OFFSET_BYTES);
     }
 }

@@ -96,7 +96,7 @@ public final class StreamsGroupType implements GroupType {
         };
     }
 
-    ReportedOffsetBudget offsetBudget() {
+    public ReportedOffsetBudget offsetBudget() {
         return offsetBudget;
     }
 

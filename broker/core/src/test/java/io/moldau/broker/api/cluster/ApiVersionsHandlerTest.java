@@ -8,6 +8,7 @@ import io.moldau.broker.api.RequestContext;
 import io.moldau.broker.api.RequestHandler;
 import io.moldau.broker.telemetry.ClientTelemetry;
 import io.moldau.env.Clock;
+import io.moldau.env.MemoryAccount;
 import io.moldau.metadata.MetadataCommand.AlterConfigs;
 import io.moldau.metadata.MetadataCommand.ConfigChange;
 import java.util.List;
@@ -109,7 +110,7 @@ final class ApiVersionsHandlerTest {
     @Test
     void advertisesTelemetryOnlyWhileThereIsASubscription() {
         // given
-        var telemetry = new ClientTelemetry(Clock.system(), 1);
+        var telemetry = new ClientTelemetry(Clock.system(), 1, MemoryAccount.unlimited());
         var withTelemetry =
                 new ApiVersionsHandler(
                         List.of(new GetTelemetrySubscriptionsHandler(telemetry)),

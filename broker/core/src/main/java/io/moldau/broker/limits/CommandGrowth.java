@@ -1,0 +1,90 @@
+package io.moldau.broker.limits;
+
+import io.moldau.metadata.ClusterImage;
+import io.moldau.metadata.HeapSize;
+import io.moldau.metadata.MetadataCommand;
+import io.moldau.metadata.MetadataCommand.AddPartitionsToTxn;
+import io.moldau.metadata.MetadataCommand.AlterConfigs;
+import io.moldau.metadata.MetadataCommand.ChangeLink;
+import io.moldau.metadata.MetadataCommand.ConfigOp;
+import io.moldau.metadata.MetadataCommand.CreatePartitions;
+import io.moldau.metadata.MetadataCommand.CreateTopic;
+import io.moldau.metadata.MetadataCommand.TxnOffsetCommit;
+import java.util.List;
+
+/// Estimates the heap that a command adds, until the next measurement of the image includes it.
+final class CommandGrowth {
+    private static final int PARTITION_BYTES = 160;
+    private static final int INDEX_BYTES = 2 * HeapSize.ENTRY_BYTES;
+
+    /// A change of a few settings is never rejected, because it may be the remedy.
+    private static final int CONFIG_BYTES_IGNORED = 1024;
+
+    /// Assumed for linked and restored topics, whose commands may not state it.
+    private static final int REPLICATION_FACTOR = 3;
+
+    private CommandGrowth() {}
+
+    /// @param partitions the number of partitions that the command creates
+    static Footprint ofNewState(MetadataCommand command, int partitions, ClusterImage image) {
+        long bytes = INDEX_BYTES + (long) partitions * PARTITION_BYTES;
+        return switch (command) {
+            case CreateTopic create ->
+                    placed(
+                            bytes + HeapSize.of(create.name()) + HeapSize.of(create.configs()),
+                            partitions,
+                            create.replicationFactor(),
+                            create.assignment(),
+                            image);
+            case CreatePartitions grow ->
+                    placed(
+                            bytes,
+                            partitions,
+                            image.topic(grow.topic()).partitions().getFirst().replicas().size(),
+                            grow.assignment(),
+                            image);
+            case ChangeLink _, MetadataCommand.RestoreTopic _, MetadataCommand.ChangeBackups _ ->
+                    placed(bytes, partitions, REPLICATION_FACTOR, List.of(), image);
+            default -> Footprint.shared(bytes + HeapSize.of(command));
+        };
+    }
+
+    private static Footprint placed(
+            long bytes,
+            int partitions,
+            int factor,
+            List<List<Integer>> assignment,
+            ClusterImage image) {
+        long replicas = (long) partitions * Math.max(1, Math.min(factor, image.brokers().size()));
+        return assignment.isEmpty()
+                ? Footprint.spread(bytes, replicas, image)
+                : Footprint.of(bytes, assignment);
+    }
+
+    /// Returns the bytes by which the command enlarges existing state.
+    static long ofExistingState(MetadataCommand command, ClusterImage image) {
+        return switch (command) {
+            case AddPartitionsToTxn add ->
+                    (long) PARTITION_BYTES * add.partitions().size()
+                            + (long) INDEX_BYTES * add.groups().size()
+                            + HeapSize.of(add.groups());
+            // Each partition is also in a set, which is about twice as large as its offset.
+            case TxnOffsetCommit commit -> INDEX_BYTES + 3L * commit.offsets().bytes().length;
+            case AlterConfigs alter -> ofConfigs(alter, image);
+            default -> 0;
+        };
+    }
+
+    private static long ofConfigs(AlterConfigs alter, ClusterImage image) {
+        var before = image.configs(alter.resource());
+        long bytes = 0;
+        for (var change : alter.changes()) {
+            if (change.op() == ConfigOp.SET) {
+                bytes += HeapSize.of(change.value()) - HeapSize.of(before.get(change.name()));
+            } else if (change.op() == ConfigOp.APPEND) {
+                bytes += HeapSize.of(change.value());
+            }
+        }
+        return bytes > CONFIG_BYTES_IGNORED ? bytes : 0;
+    }
+}
