@@ -51,9 +51,36 @@ class LogLookupPropertyTest {
         return records.stream().filter(record -> record.timestampMs() >= timestampMs).findFirst();
     }
 
+    private static Optional<TimestampOffset> result(TimestampSearch search, LogFixture fixture) {
+        search.run();
+        return search.complete(fixture.log);
+    }
+
+    @Property(tries = 20)
+    void aSearchReturnsNoRecordThatWasRemovedWhileItRan(@ForAll long seed) {
+        // given
+        var random = new Random(seed);
+        var fixture = new LogFixture(Path.of("/sim/log"), new SimDisk(seed), config(random));
+        int records = fill(fixture, random, 60).size();
+        var first = TimestampSearch.atOrAfter(fixture.log, 0);
+        var largest = TimestampSearch.largest(fixture.log);
+        first.run();
+        largest.run();
+
+        // when
+        fixture.log.advanceLogStart(1);
+        fixture.log.truncateTo(fixture.log.truncationPoint(records / 2));
+
+        // then
+        assertThat(first.complete(fixture.log).map(TimestampOffset::offset)).contains(1L);
+        assertThat(largest.complete(fixture.log)).isEqualTo(fixture.log.maxTimestamp());
+    }
+
     private static void assertFinds(LogFixture fixture, List<TimedRecord> records, long start) {
         var retained = records.subList((int) start, records.size());
         for (long timestamp = -1; timestamp < TIMESTAMPS + 15; timestamp++) {
+            assertThat(result(TimestampSearch.atOrAfter(fixture.log, timestamp), fixture))
+                    .isEqualTo(fixture.log.offsetForTimestamp(timestamp));
             assertThat(
                             fixture.log
                                     .offsetForTimestamp(timestamp)
@@ -109,7 +136,8 @@ class LogLookupPropertyTest {
                                         .thenComparing(
                                                 TimedRecord::offset, Comparator.reverseOrder()))
                         .orElseThrow();
-        assertThat(fixture.log.maxTimestamp())
+        assertThat(result(TimestampSearch.largest(fixture.log), fixture))
+                .isEqualTo(fixture.log.maxTimestamp())
                 .as("from %s", start)
                 .contains(
                         new TimestampOffset(

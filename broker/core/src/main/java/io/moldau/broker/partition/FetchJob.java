@@ -138,6 +138,12 @@ public final class FetchJob implements FetchWaiter {
         int count = 0;
         for (; count < group.size() && (hasTime || count < FILES_MAX); count++) {
             var item = group.get(count);
+            if (item.partition().mustWaitForLog()) {
+                pendingReads.incrementAndGet();
+                item.partition()
+                        .whenReady(() -> readOnShard(shard, List.of(item), copier, mayWait));
+                continue;
+            }
             item.setCopier(copier);
             boolean isRead = readOrPrefetch(item, copier != null && copier.isFull(), mayWait);
             hasTime = shard.spend(isRead && item.sizeBytes() > 0 ? READ_RECORDS_NANOS : READ_NANOS);

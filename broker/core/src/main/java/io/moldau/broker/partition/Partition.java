@@ -178,8 +178,8 @@ public final class Partition implements MovableLog {
     }
 
     /// Returns true if a request must wait for the log; see [ReplicaLogHandle#isReady()]. A replica
-    /// that is offline until its recovery rejects requests instead.
-    private boolean mustWaitForLog() {
+    /// that is offline until its recovery rejects requests instead. Must run on the shard thread.
+    public boolean mustWaitForLog() {
         var logHandle = replica.logHandle();
         boolean isOffline = !logHandle.isOpen() && awaitsRecovery() && !replica.isLeader();
         return !isOffline && !logHandle.isReady();
@@ -337,9 +337,6 @@ public final class Partition implements MovableLog {
     /// Estimates the bytes that the item has to read from the disk; 0 if they are cached. Must run
     /// on the shard thread.
     int uncachedBytes(FetchItem item) {
-        if (mustWaitForLog()) {
-            return 1; // The fetch waits for the log as it does for uncached records.
-        }
         long offset = item.fetchOffset();
         return canServe(item)
                 ? query(

@@ -430,19 +430,11 @@ public final class ReplicaLogHandle {
     }
 
     /// Starts to load the data for a read at `offset`, if it may not be in the page cache. Returns
-    /// true in that case or if the log is busy, and later calls `onLoaded` on the shard.
+    /// true in that case, and later calls `onLoaded` on the shard. The log must be open.
     ///
     /// @param reads how many consecutive reads of `readBytes` to load
     public boolean prefetch(long offset, int readBytes, int reads, Runnable onLoaded) {
-        if (isBusy()) {
-            waiting.add(() -> {
-                if (!prefetch(offset, readBytes, reads, onLoaded)) {
-                    onLoaded.run();
-                }
-            });
-            return true;
-        }
-        var task = log == null ? null : log.prefetcher().taskFor(offset, readBytes, reads);
+        var task = log.prefetcher().taskFor(offset, readBytes, reads);
         if (task == null) {
             return false;
         }
@@ -453,7 +445,7 @@ public final class ReplicaLogHandle {
                     } finally {
                         shard.offer(() -> {
                             task.complete();
-                            onLoaded.run();
+                            whenReturned(onLoaded);
                         });
                     }
                 };

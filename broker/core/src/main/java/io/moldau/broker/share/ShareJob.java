@@ -149,6 +149,13 @@ public final class ShareJob {
         int count = Math.min(group.size(), PARTITIONS_PER_TURN);
         for (int i = 0; i < count; i++) {
             var item = group.get(i);
+            var partition = Objects.requireNonNull(item.partition());
+            if (partition.mustWaitForLog()) {
+                var rest = group.subList(i, group.size());
+                partition.whenReady(() -> visitOnShard(shard, rest, following));
+                WorkTime.end(workTime, startNanos);
+                return;
+            }
             if (item.hasAcknowledgements() || (item.mayAcquire() && wantsRecords())) {
                 runSafely(item, () -> visit(item, shard));
             }
