@@ -134,7 +134,7 @@ groups:
           summary: "{{ $labels.instance }} is overloaded: {{ $value }} connections wait for memory; see moldau top"
 
       - alert: MoldauStateMemoryLow
-        expr: moldau_memory_used_bytes{use=~"producer_state|metadata"} / moldau_memory_limit_bytes > 0.9
+        expr: moldau_memory_used_bytes{use=~"producer_state|metadata|group_members"} / moldau_memory_limit_bytes > 0.9
         for: 5m
         labels: {severity: warning}
         annotations:
