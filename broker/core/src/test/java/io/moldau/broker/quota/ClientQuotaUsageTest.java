@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.broker.group.InMemoryMetadataStore;
 import io.moldau.broker.shard.WorkTime;
+import io.moldau.env.MemoryAccount;
 import io.moldau.metadata.FeatureLevel;
 import io.moldau.metadata.MetadataCommand.AlterQuotas;
 import io.moldau.metadata.MetadataCommand.QuotaChange;
@@ -28,8 +29,11 @@ class ClientQuotaUsageTest {
     private final InMemoryMetadataStore metadata = new InMemoryMetadataStore();
     private final ManualClock clock = new ManualClock();
 
+    private final MemoryAccount account = MemoryAccount.unlimited();
+
     /// Two windows allow a burst of one window.
-    private final ClientQuotas quotas = new ClientQuotas(clock, new QuotaWindows(2, 1, 1, 1));
+    private final ClientQuotas quotas =
+            new ClientQuotas(clock, new QuotaWindows(2, 1, 1, 1), account);
 
     @BeforeEach
     void startQuotas() {
@@ -56,6 +60,18 @@ class ClientQuotaUsageTest {
         var request = new ProduceRequestData();
         usage.begin(user, clientId, request, (short) 12);
         return usage.end(request, bytes);
+    }
+
+    @Test
+    void clientsBeyondTheMemoryAreStillThrottled() {
+        account.setLimitBytes(100_000);
+        producerRate(QuotaEntity.ofClient(QuotaEntity.Name.DEFAULT), 10 * KILO);
+
+        for (int i = 0; i < 100; i++) {
+            assertThat(throttleSeconds("edu", i + "c".repeat(30_000))).isPositive();
+        }
+
+        assertThat(quotas.tracked()).hasSize(3);
     }
 
     @Test
