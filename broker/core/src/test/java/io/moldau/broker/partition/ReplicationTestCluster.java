@@ -290,7 +290,10 @@ final class ReplicationTestCluster implements AutoCloseable {
 
         <T> T onShard(Function<Partition, T> query) {
             var partition = partition();
-            return CompletableFuture.supplyAsync(() -> query.apply(partition), partition.shard())
+            var logHandle = partition.replica().logHandle();
+            return CompletableFuture.supplyAsync(
+                            () -> query.apply(partition),
+                            task -> partition.shard().execute(() -> logHandle.whenIdle(task)))
                     .orTimeout(TIMEOUT_SECONDS, TimeUnit.SECONDS)
                     .join();
         }
@@ -367,12 +370,8 @@ final class ReplicationTestCluster implements AutoCloseable {
         CompletableFuture<RecordDeletionResult> deleteRecords(long offset, int timeoutMs) {
             var partition = partition();
             var response = new CompletableFuture<RecordDeletionResult>();
-            partition
-                    .shard()
-                    .execute(() ->
-                            partition
-                                    .recordDeleter()
-                                    .delete(offset, timeoutMs, response::complete));
+            partition.execute(
+                    () -> partition.recordDeleter().delete(offset, timeoutMs, response::complete));
             return response;
         }
 
