@@ -391,6 +391,7 @@
                   <moldau.disk.histories>100000</moldau.disk.histories>
                   <moldau.seed>${night.seed}</moldau.seed>
                   <fuzz.seed>${night.seed}</fuzz.seed>
+                  <moldau.shards.seed>${night.seed}</moldau.shards.seed>
                   <moldau.quorum.durability.seed>${night.seed}</moldau.quorum.durability.seed>
                   <moldau.quorum.random.seed>${night.seed}</moldau.quorum.random.seed>
                   <moldau.operator.seed>${night.seed}</moldau.operator.seed>
@@ -413,6 +414,7 @@
                   <moldau.differential.operations>20000</moldau.differential.operations>
                   <moldau.fuzz.minutes>10</moldau.fuzz.minutes>
                   <fuzz.seed>${night.seed}</fuzz.seed>
+                  <moldau.shards.seed>${night.seed}</moldau.shards.seed>
                   <moldau.kill.seed>${night.seed}</moldau.kill.seed>
                   <moldau.clean.seed>${night.seed}</moldau.clean.seed>
                   <moldau.bad.seed>${night.seed}</moldau.bad.seed>

@@ -474,6 +474,11 @@ public final class BrokerNode implements AutoCloseable {
     }
 
     /// Package-private for tests.
+    long overdueRequests() {
+        return socketServer.overdueRequests();
+    }
+
+    /// Package-private for tests.
     StorageSubsystem storage() {
         return storage;
     }

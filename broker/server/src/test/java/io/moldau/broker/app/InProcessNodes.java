@@ -35,8 +35,11 @@ public final class InProcessNodes implements AutoCloseable {
     private final List<UserImage> users;
     private final Map<Integer, Integer> interNodePorts = new ConcurrentHashMap<>();
     private final Map<Integer, BrokerNode> nodes = new ConcurrentHashMap<>();
+    private final Set<BrokerNode> started = ConcurrentHashMap.newKeySet();
     private final Set<Integer> running = ConcurrentHashMap.newKeySet();
     private final OffsetClock clock = new OffsetClock(new AtomicLong());
+
+    private volatile boolean mayDelayResponses;
 
     private record OffsetClock(AtomicLong offsetMs) implements Clock {
         @Override
@@ -119,7 +122,9 @@ public final class InProcessNodes implements AutoCloseable {
 
     /// Starts or restarts a node and waits until it serves requests.
     public void start(int number, Map<String, String> settings) {
-        nodes.put(number, startNode(withShards(settings, number), users, clock, OPTIONS));
+        var node = startNode(withShards(settings, number), users, clock, OPTIONS);
+        nodes.put(number, node);
+        started.add(node);
         running.add(number);
     }
 
@@ -181,8 +186,24 @@ public final class InProcessNodes implements AutoCloseable {
         }
     }
 
+    /// Declares that a fault, such as a hung disk, may delay the responses of the nodes.
+    public void allowOverdueRequests() {
+        mayDelayResponses = true;
+    }
+
+    /// @throws AssertionError if a request had no response long after its deadline
     @Override
     public void close() {
         List.copyOf(running).parallelStream().forEach(this::kill);
+        for (var node : started) {
+            if (!mayDelayResponses && node.overdueRequests() > 0) {
+                throw new AssertionError(
+                        "node %s with %s shards had %s overdue requests"
+                                .formatted(
+                                        node.nodeId(),
+                                        node.config().shardCount(),
+                                        node.overdueRequests()));
+            }
+        }
     }
 }

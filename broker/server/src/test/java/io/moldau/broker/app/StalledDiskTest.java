@@ -175,6 +175,7 @@ class StalledDiskTest {
         // given
         var settings = Map.of("broker.stall.timeout.ms", "1600");
         try (var nodes = new ThreeNodes(root, settings, id -> logDirs(id, 1))) {
+            nodes.allowOverdueRequests();
             var node = nodes.get(1);
             await().atMost(TIMEOUT).until(() -> node.image().supports(FeatureLevel.IMPAIRMENTS));
             createTopic(node, new NewTopic(TOPIC, Map.of(0, List.of(1))));
@@ -250,6 +251,7 @@ class StalledDiskTest {
         var settings = Map.of("broker.stall.timeout.ms", "1000", "broker.recovery.time.ms", "1000");
         try (var nodes = new ThreeNodes(root, settings, id -> logDirs(id, directories));
                 var producer = patientProducer(nodes.get(2))) {
+            nodes.allowOverdueRequests();
             await().atMost(TIMEOUT)
                     .until(() -> nodes.get(2).image().supports(FeatureLevel.IMPAIRMENTS));
             var replicas = List.of(1, 2, 3);

@@ -35,6 +35,10 @@ final class ThreeNodes implements AutoCloseable {
         return nodes.node(id);
     }
 
+    void allowOverdueRequests() {
+        nodes.allowOverdueRequests();
+    }
+
     void stop(int id) {
         nodes.stop(id);
     }
