@@ -1,10 +1,10 @@
 /// The client listeners: reads request frames and writes responses in request order.
 ///
 /// This package implements connection limits, framing, decoding and encoding with Kafka's message
-/// classes, back pressure, and the memory limit for in-flight requests. The handlers in
+/// classes, back pressure, and the memory limits of requests and responses. The handlers in
 /// `broker.api` process the requests. The code runs on Netty event loops and must not block.
 ///
-/// Each connection's state is confined to one event loop. Only [MemoryBudget] and the connection
+/// Each connection's state is confined to one event loop. Only [SharedResources] and the connection
 /// counters are shared between event loops.
 @NullMarked
 package io.moldau.broker.net;
