@@ -20,6 +20,11 @@ final class CommandGrowth {
     /// A change of a few settings is never rejected, because it may be the remedy.
     private static final int CONFIG_BYTES_IGNORED = 1024;
 
+    /// Neither is a small transaction, whose state ends with it.
+    private static final int TRANSACTION_ENTRIES_IGNORED = 32;
+
+    private static final int COMMIT_BYTES_IGNORED = 1024;
+
     /// Assumed for linked and restored topics, whose commands may not state it.
     private static final int REPLICATION_FACTOR = 3;
 
@@ -64,6 +69,8 @@ final class CommandGrowth {
     /// Returns the bytes by which the command enlarges existing state.
     static long ofExistingState(MetadataCommand command, ClusterImage image) {
         return switch (command) {
+            case AddPartitionsToTxn add when isSmall(add, image) -> 0;
+            case TxnOffsetCommit commit when isSmall(commit, image) -> 0;
             case AddPartitionsToTxn add ->
                     (long) PARTITION_BYTES * add.partitions().size()
                             + (long) INDEX_BYTES * add.groups().size()
@@ -73,6 +80,32 @@ final class CommandGrowth {
             case AlterConfigs alter -> ofConfigs(alter, image);
             default -> 0;
         };
+    }
+
+    private static boolean isSmall(AddPartitionsToTxn add, ClusterImage image) {
+        return entriesOf(add.transactionalId(), image)
+                        + add.partitions().size()
+                        + add.groups().size()
+                <= TRANSACTION_ENTRIES_IGNORED;
+    }
+
+    private static boolean isSmall(TxnOffsetCommit commit, ClusterImage image) {
+        return commit.offsets().bytes().length <= COMMIT_BYTES_IGNORED
+                && entriesOf(commit.transactionalId(), image) < TRANSACTION_ENTRIES_IGNORED;
+    }
+
+    /// Counts the partitions, groups and commits of the open transaction.
+    private static int entriesOf(String transactionalId, ClusterImage image) {
+        var transaction = image.transactions().get(transactionalId);
+        var open = transaction == null ? null : transaction.open();
+        if (open == null) {
+            return 0;
+        }
+        int entries = open.partitions().size();
+        for (var commits : open.offsets().values()) {
+            entries += 1 + commits.size();
+        }
+        return entries;
     }
 
     private static long ofConfigs(AlterConfigs alter, ClusterImage image) {

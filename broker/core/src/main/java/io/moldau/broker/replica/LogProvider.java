@@ -50,9 +50,12 @@ public interface LogProvider {
     /// Returns the executor for searches of the log's files. It leaves threads for reading ahead.
     Executor searcher(TopicPartition name);
 
-    /// Returns the executor that truncates and removes the log. It leaves threads for flushes, and
-    /// discards its tasks when the node stops.
-    Executor fileChanger(TopicPartition name, Uuid topicId);
+    /// Returns the executor that removes the log. It leaves threads for flushes, and discards its
+    /// tasks when the node stops.
+    Executor remover(TopicPartition name, Uuid topicId);
+
+    /// Like [#remover], for truncations. The directory counts as stalled while one hangs.
+    Executor truncator(TopicPartition name, Uuid topicId);
 
     /// Checkpoints the log start offset. One write serves all logs that request it concurrently.
     ///

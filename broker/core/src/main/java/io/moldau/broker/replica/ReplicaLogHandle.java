@@ -506,7 +506,7 @@ public final class ReplicaLogHandle {
                                 isFull
                                         ? () -> lent.truncateFullyAndStartAt(offset)
                                         : () -> lent.truncateTo(offset),
-                                logProvider.fileChanger(name, topicId))
+                                logProvider.truncator(name, topicId))
                         .whenComplete((_, error) -> {
                             Runnable first =
                                     error == null
@@ -574,7 +574,7 @@ public final class ReplicaLogHandle {
                     log = null;
                     deleted = true;
                     return CompletableFuture.runAsync(
-                            () -> remove(removal, open), logProvider.fileChanger(name, topicId));
+                            () -> remove(removal, open), logProvider.remover(name, topicId));
                 });
         whenIdle(() -> idle.complete(null));
         return removed;

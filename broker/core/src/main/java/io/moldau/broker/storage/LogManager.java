@@ -215,7 +215,7 @@ public final class LogManager implements LogProvider, AutoCloseable {
             (isAwaited ? managed.prefetcher : queue)
                     .execute(() -> {
                         if (!unresolvedMoves.contains(name)) {
-                            preload(managed, name, topicId, config, isAssigned);
+                            preload(managed, name, topicId, config, isAwaited, isAssigned);
                         }
                         done.run();
                     });
@@ -271,9 +271,16 @@ public final class LogManager implements LogProvider, AutoCloseable {
             TopicPartition name,
             Uuid topicId,
             LogConfig config,
+            boolean isAwaited,
             BooleanSupplier isAssigned) {
         try {
-            managed.logs().preloadLog(name, topicId, config, isAssigned);
+            var logs = managed.logs();
+            Runnable load = () -> logs.preloadLog(name, topicId, config, isAssigned);
+            if (isAwaited) {
+                managed.runAwaitedOpen(name, load);
+            } else {
+                load.run();
+            }
             if (isAssigned.getAsBoolean()) {
                 assigned.add(new AssignedReplicas.Id(topicId, name.partition()));
             }
@@ -420,7 +427,13 @@ public final class LogManager implements LogProvider, AutoCloseable {
     }
 
     @Override
-    public Executor fileChanger(TopicPartition name, Uuid topicId) {
+    public Executor truncator(TopicPartition name, Uuid topicId) {
+        var managed = find(name, topicId);
+        return managed == null ? Runnable::run : managed.truncateExecutor;
+    }
+
+    @Override
+    public Executor remover(TopicPartition name, Uuid topicId) {
         var managed = find(name, topicId);
         return managed == null ? Runnable::run : managed.openExecutor;
     }

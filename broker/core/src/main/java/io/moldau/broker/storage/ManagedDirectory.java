@@ -7,7 +7,9 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import org.apache.kafka.common.TopicPartition;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
@@ -23,11 +25,22 @@ final class ManagedDirectory {
     /// Leaves the other threads available for reading ahead.
     private static final int CONCURRENT_SEARCHES_MAX = 4;
 
+    private static final int CONCURRENT_TRUNCATIONS_MAX = 2;
+
+    /// How long an operation on a log's files may take before it counts as a wait for the disk.
+    private static final long GRACE_MS = 1_000;
+
+    /// 10 MB/s, the slowest recovery that does not count as such a wait.
+    private static final long RECOVERED_BYTES_PER_MS = 10_000;
+
     final DataDir dir;
     final DiskExecutor flusher;
     final DiskExecutor prefetcher;
     final Executor openExecutor;
     final Executor searchExecutor;
+
+    /// A partition waits for its truncation, so that does not queue behind opens and deletions.
+    final Executor truncateExecutor;
 
     /// Creating a log waits for no disk, so more threads would only take processors from requests.
     final Executor createExecutor;
@@ -43,6 +56,8 @@ final class ManagedDirectory {
         this.flusher = flusher;
         this.openExecutor = new ConcurrencyLimitedExecutor(flusher, CONCURRENT_OPENS_MAX);
         this.searchExecutor = new ConcurrencyLimitedExecutor(prefetcher, CONCURRENT_SEARCHES_MAX);
+        var truncations = new ConcurrencyLimitedExecutor(flusher, CONCURRENT_TRUNCATIONS_MAX);
+        this.truncateExecutor = task -> truncations.execute(() -> runAwaited(0, task));
         this.createExecutor = new ConcurrencyLimitedExecutor(flusher, 1);
         this.logStartCheckpoint =
                 new CoalescedWrite(
@@ -52,6 +67,23 @@ final class ManagedDirectory {
         if (logs != null) {
             logs.setBackgroundExecutor(flusher);
         }
+    }
+
+    /// Runs an operation that a partition waits for, so that the directory stalls if it hangs.
+    private void runAwaited(long bytesToRecover, Runnable task) {
+        var operation = dir.progress().begin(GRACE_MS + bytesToRecover / RECOVERED_BYTES_PER_MS);
+        try {
+            task.run();
+        } finally {
+            operation.end();
+        }
+    }
+
+    /// Like [#runAwaited], for the opening of a log, which may have to be recovered.
+    void runAwaitedOpen(TopicPartition name, Runnable open) {
+        var bytes = new AtomicLong();
+        runAwaited(0, () -> bytes.set(logs().bytesToRecover(name)));
+        runAwaited(bytes.get(), open);
     }
 
     /// Runs a flush or a checkpoint. The shards outlive [#flusher] during a shutdown, and a

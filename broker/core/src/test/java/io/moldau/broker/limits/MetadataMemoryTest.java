@@ -16,6 +16,8 @@ import io.moldau.metadata.MetadataCommand.PartitionCommit;
 import io.moldau.metadata.MetadataCommand.TopicCommits;
 import io.moldau.metadata.NodeMemory;
 import io.moldau.metadata.Outcome;
+import io.moldau.metadata.PartitionId;
+import io.moldau.metadata.ProducerEpoch;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -247,5 +249,20 @@ class MetadataMemoryTest {
 
         store.fence(2);
         assertThat(producers.rejectNewProducer(replicated, 1_000)).isNull();
+    }
+
+    @Test
+    void smallTransactionsNeedNoRoom() {
+        var partition = new PartitionId(Uuid.randomUuid(), 0);
+        var producer = new ProducerEpoch(1, (short) 0);
+        var small =
+                new MetadataCommand.AddPartitionsToTxn(
+                        "t", producer, List.of(partition), List.of(), 0);
+        var large =
+                new MetadataCommand.AddPartitionsToTxn(
+                        "t", producer, Collections.nCopies(100, partition), List.of(), 0);
+
+        assertThat(CommandGrowth.ofExistingState(small, store.image())).isZero();
+        assertThat(CommandGrowth.ofExistingState(large, store.image())).isPositive();
     }
 }

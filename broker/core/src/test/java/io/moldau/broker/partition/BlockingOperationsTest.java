@@ -115,6 +115,27 @@ class BlockingOperationsTest {
     }
 
     @Test
+    void anOpenThatHangsStallsItsDirectory() {
+        try (var fixture = start("a")) {
+            block(disk, _ -> true);
+            fixture.createTopic(TOPIC, 1);
+            var _ = append(fixture.partition(TOPIC, 0));
+            var progress =
+                    fixture.replicaManager().logManager().directories().getFirst().progress();
+
+            try {
+                await().atMost(TIMEOUT)
+                        .until(() -> {
+                            progress.advance(10_000, 0);
+                            return progress.stalledMs() > 0;
+                        });
+            } finally {
+                released.complete(null);
+            }
+        }
+    }
+
+    @Test
     void aTimestampLookupDelaysNotEvenItsOwnPartition() {
         try (var fixture = start("a")) {
             fixture.createTopic(TOPIC, 1);

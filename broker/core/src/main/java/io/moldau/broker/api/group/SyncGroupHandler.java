@@ -72,6 +72,10 @@ public record SyncGroupHandler(GroupCoordinator groups)
     @Override
     public SyncGroupResponseData errorResponse(
             SyncGroupRequestData request, Errors error, String message) {
-        return new SyncGroupResponseData().setErrorCode(error.code());
+        // The Java client retries a JoinGroup after the first error, but fails if SyncGroup gets
+        // it.
+        boolean isLoading = error == Errors.COORDINATOR_LOAD_IN_PROGRESS;
+        return new SyncGroupResponseData()
+                .setErrorCode((isLoading ? Errors.COORDINATOR_NOT_AVAILABLE : error).code());
     }
 }

@@ -767,4 +767,17 @@ class GroupHandlersTest {
         response.write(new ByteBufferAccessor(bytes), cache, (short) version);
         assertThat(bytes.hasRemaining()).isFalse();
     }
+
+    /// The Java client throws an exception from `poll` for COORDINATOR_LOAD_IN_PROGRESS.
+    @Test
+    void syncGroupIsRejectedWithAnErrorThatClientsRetry() {
+        var response =
+                new SyncGroupHandler(groups)
+                        .errorResponse(
+                                new SyncGroupRequestData(),
+                                Errors.COORDINATOR_LOAD_IN_PROGRESS,
+                                "");
+
+        assertThat(response.errorCode()).isEqualTo(Errors.COORDINATOR_NOT_AVAILABLE.code());
+    }
 }
