@@ -69,6 +69,12 @@ public interface ClientConnection {
         return ResponseMemory.UNLIMITED;
     }
 
+    /// Continues the current request after a wait: on the workers if it is large or a listing, and
+    /// otherwise on the event loop.
+    default Executor requestExecutor() {
+        return eventLoop();
+    }
+
     /// Runs the parts of a request that are too long for the event loop.
     default Executor workers() {
         return Runnable::run;

@@ -25,7 +25,7 @@ final class LimitedHandler<Q extends ApiMessage, S extends ApiMessage>
                 ? handle(context, request, checked.join())
                 : checked.thenComposeAsync(
                         rejection -> handle(context, request, rejection),
-                        context.connection().eventLoop());
+                        context.connection().requestExecutor());
     }
 
     private CompletableFuture<S> handle(

@@ -17,6 +17,9 @@ final class ConnectionMonitor {
     /// How long a connection may hold scarce memory without progress.
     private static final long STALLED_MS_MAX = 10_000;
 
+    /// Closing a connection that holds less would not help.
+    private static final long HELD_BYTES_MIN = 8 * 1024;
+
     /// How long after its own deadline a request counts as overdue.
     private static final long LATE_MS_MAX = 10_000;
 
@@ -50,6 +53,7 @@ final class ConnectionMonitor {
                 connections.stream()
                         .filter(each -> each.responseMemory().isStalledSince(sinceNanos))
                         .map(each -> new Holder(each, each.responseMemory().heldBytes()))
+                        .filter(holder -> holder.bytes() >= HELD_BYTES_MIN)
                         .sorted(Comparator.comparingLong(Holder::bytes).reversed())
                         .iterator();
         for (long excess = resources.responses().excessBytes(); excess > 0 && holders.hasNext(); ) {

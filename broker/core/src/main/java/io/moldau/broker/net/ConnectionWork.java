@@ -18,6 +18,7 @@ final class ConnectionWork {
     private final Executor workers;
     private int depth;
     private long startNanos;
+    private volatile boolean isOffloaded;
 
     ConnectionWork(EventLoop loop, Executor workers) {
         this.loop = loop;
@@ -30,6 +31,18 @@ final class ConnectionWork {
 
     Executor workers() {
         return workers;
+    }
+
+    /// Records whether the request that starts now is handled on the workers.
+    void setOffloaded(boolean offloaded) {
+        if (isOffloaded != offloaded) {
+            isOffloaded = offloaded;
+        }
+    }
+
+    /// Returns the threads of the current request.
+    Executor requestExecutor() {
+        return isOffloaded ? workers : loop;
     }
 
     /// Returns an executor whose tasks count as work of this connection.

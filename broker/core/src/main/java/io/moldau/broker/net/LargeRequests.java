@@ -6,7 +6,9 @@ import io.netty.buffer.ByteBuf;
 import java.util.EnumSet;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
@@ -20,13 +22,16 @@ final class LargeRequests {
     /// The most partitions of a Fetch response that the event loop encodes.
     private static final int INLINE_PARTITIONS_MAX = 512;
 
+    /// The longest wait of a large fetch while other fetches need its memory: the clients' default.
+    private static final int CROWDED_WAIT_MS_MAX = 500;
+
     private final RequestDecoder decoder;
     private final Listings listings;
     private final ConnectionWork work;
     private final ResponseBudget.Share memory;
     private final Set<ApiKeys> apisWithLargeResponses = EnumSet.noneOf(ApiKeys.class);
 
-    /// @param reservedBytes the caller must release these bytes of the connection's share
+    /// @param reservedBytes the caller must pass these to [LargeRequests#release]
     record Admitted(RequestDecoder.Decoded decoded, long reservedBytes, boolean isOffloaded) {}
 
     LargeRequests(
@@ -43,10 +48,10 @@ final class LargeRequests {
     /// Decodes a request once its memory is reserved. The caller must retain the frame until then.
     CompletableFuture<Admitted> decode(
             RequestDecoder.Decoded.Large large, ByteBuf frame, ClientConnection connection) {
-        if (large.isMeasured() && memory.tryAdmit(large.heapBytes())) {
+        if (large.isMeasured() && memory.tryAdmit(RequestDecoder.keyOf(frame), large.heapBytes())) {
+            var decoded = decodeAdmitted(frame, connection, 0);
             return CompletableFuture.completedFuture(
-                    new Admitted(
-                            decoder.decodeMeasured(frame, connection), large.heapBytes(), false));
+                    new Admitted(decoded, large.heapBytes(), false));
         }
         return CompletableFuture.supplyAsync(() -> decoder.measure(frame), work.workers())
                 .thenCompose(measured ->
@@ -58,16 +63,39 @@ final class LargeRequests {
 
     private CompletableFuture<Admitted> decodeOnWorker(
             long bytes, ByteBuf frame, ClientConnection connection) {
-        return memory.admit(bytes)
+        long startNanos = System.nanoTime();
+        return memory.admit(RequestDecoder.keyOf(frame), bytes)
                 .thenApplyAsync(
-                        _ -> new Admitted(decoder.decodeMeasured(frame, connection), bytes, true),
+                        _ -> {
+                            long waitedNanos = System.nanoTime() - startNanos;
+                            return new Admitted(
+                                    decodeAdmitted(frame, connection, waitedNanos), bytes, true);
+                        },
                         work.workers());
+    }
+
+    /// A fetch's wait for memory counts toward its wait for records.
+    private RequestDecoder.Decoded decodeAdmitted(
+            ByteBuf frame, ClientConnection connection, long waitedNanos) {
+        var decoded = decoder.decodeMeasured(frame, connection);
+        if (decoded instanceof RequestDecoder.Decoded.Request request
+                && request.request() instanceof FetchRequestData fetch) {
+            long leftMs =
+                    Math.max(0, fetch.maxWaitMs() - TimeUnit.NANOSECONDS.toMillis(waitedNanos));
+            fetch.setMaxWaitMs(
+                    (int)
+                            Math.min(
+                                    leftMs,
+                                    memory.areFetchesCrowded() ? CROWDED_WAIT_MS_MAX : leftMs));
+        }
+        return decoded;
     }
 
     /// Calls `handler` on a worker if the request is large or a listing, and otherwise at once.
     /// Pipelined requests stay on the event loop, which keeps their order.
     CompletableFuture<ApiMessage> handle(
             InFlightRequest inFlight, Supplier<CompletableFuture<ApiMessage>> handler) {
+        work.setOffloaded(false);
         if (inFlight.handler.pipelines()) {
             return handler.get();
         }
@@ -76,6 +104,7 @@ final class LargeRequests {
             return handler.get();
         }
         inFlight.isOffloaded = true;
+        work.setOffloaded(true);
         return reserveResponse(inFlight).thenComposeAsync(_ -> handler.get(), work.workers());
     }
 
@@ -90,10 +119,10 @@ final class LargeRequests {
         inFlight.reservedBytes += bytes;
         if (holdsMemory || bytes == 0) {
             // Requests that waited while they hold memory could deadlock.
-            memory.reserve(bytes);
+            memory.admitAtOnce(inFlight.context.apiKey(), bytes);
             return CompletableFuture.completedFuture(null);
         }
-        return memory.admit(bytes);
+        return memory.admit(inFlight.context.apiKey(), bytes);
     }
 
     /// Returns true if a worker should encode the response.
@@ -131,14 +160,11 @@ final class LargeRequests {
     }
 
     void release(InFlightRequest inFlight) {
-        if (inFlight.reservedBytes > 0) {
-            memory.onProgress();
-            memory.release(inFlight.reservedBytes);
-            inFlight.reservedBytes = 0;
-        }
+        release(inFlight.context.apiKey(), inFlight.reservedBytes);
+        inFlight.reservedBytes = 0;
     }
 
-    void release(long reservedBytes) {
-        memory.release(reservedBytes);
+    void release(ApiKeys api, long reservedBytes) {
+        memory.releaseAdmitted(api, reservedBytes);
     }
 }

@@ -153,6 +153,11 @@ final class NettyClientConnection implements ClientConnection {
     }
 
     @Override
+    public Executor requestExecutor() {
+        return work.requestExecutor();
+    }
+
+    @Override
     public Executor workers() {
         return work.workers();
     }

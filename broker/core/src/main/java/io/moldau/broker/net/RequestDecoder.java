@@ -27,6 +27,9 @@ final class RequestDecoder {
     /// A request that needs more heap is [Decoded.Large].
     private static final int SMALL_HEAP_BYTES_MAX = 64 * 1024;
 
+    /// Lower, because every connection can have a fetch that waits for records.
+    private static final int SMALL_FETCH_BYTES_MAX = 16 * 1024;
+
     /// The largest request that an event loop decodes, in a fraction of a millisecond.
     private static final int INLINE_ENTRIES_MAX = 1024;
 
@@ -116,7 +119,9 @@ final class RequestDecoder {
             var bytes = frame.nioBuffer();
             long heapBytes =
                     supported ? RequestScanner.check(bytes, key, version, inlineLimits) : 0;
-            return heapBytes > SMALL_HEAP_BYTES_MAX
+            long smallBytesMax =
+                    key == ApiKeys.FETCH ? SMALL_FETCH_BYTES_MAX : SMALL_HEAP_BYTES_MAX;
+            return heapBytes > smallBytesMax
                     ? new Decoded.Large(heapBytes)
                     : decode(bytes, handler, key, version, supported, connection);
         } catch (RequestScanner.LimitExceededException _) {
@@ -158,7 +163,7 @@ final class RequestDecoder {
                 keyOf(frame) + " version " + versionOf(frame) + " request is malformed: " + cause);
     }
 
-    private static ApiKeys keyOf(ByteBuf frame) {
+    static ApiKeys keyOf(ByteBuf frame) {
         return ApiKeys.forId(frame.getShort(frame.readerIndex()));
     }
 

@@ -171,8 +171,10 @@ final class RequestPipeline {
                 rejectApiVersions(unsupported);
             }
             case RequestDecoder.Decoded.Rejected(var reason) -> {
+                if (reservedBytes > 0) {
+                    large.release(RequestDecoder.keyOf(frame), reservedBytes);
+                }
                 release(frame); // A rejected request closes the connection.
-                large.release(reservedBytes);
                 discardPending();
                 shutdown.reject(reason);
             }
@@ -213,7 +215,7 @@ final class RequestPipeline {
             long reservedBytes,
             boolean offloaded) {
         if (!throttle.tryStart(decoded.context(), decoded.request(), frame.readableBytes())) {
-            large.release(reservedBytes);
+            large.release(decoded.context().apiKey(), reservedBytes);
             pendingFrames.addFirst(frame);
             return;
         }

@@ -10,9 +10,9 @@ import org.apache.kafka.common.protocol.Writable;
 import org.apache.kafka.common.record.internal.BaseRecords;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 
-/// The [Writable] to which a response is serialized. The first small record sets are copied into
-/// the buffer with the other fields. The buffer is split at the positions of the others, and of
-/// large byte buffers, which [ResponseQueue] reads as the client receives them.
+/// The [Writable] to which a response is serialized. In a small response, small record sets are
+/// copied into the buffer with the other fields. The buffer is split at the positions of other
+/// records and of large byte buffers, which [ResponseQueue] reads as the client receives them.
 ///
 /// ```
 /// buffer    |length|header|topic…partition…|topic…partition…|…|
@@ -24,9 +24,6 @@ final class ResponseBuffer implements Writable {
     /// the preceding bytes, which is more than a copy of this size costs.
     static final int OUT_OF_LINE_BYTES_MIN = 32 * 1024;
 
-    /// The most bytes of records that are copied.
-    static final int COPIED_BYTES_MAX = 96 * 1024;
-
     /// The heap of the objects that represent a split until it is sent.
     private static final int SPLIT_BYTES = 256;
 
@@ -35,12 +32,13 @@ final class ResponseBuffer implements Writable {
     private final List<RecordPayload> copied = new ArrayList<>(0);
     private int bytesOutOfLine;
 
-    private int copiedBytes;
+    private final boolean copiesRecords;
     private long referencedBytes;
 
     private record Split(int position, ResponsePart part) {}
 
-    ResponseBuffer(ByteBuf out) {
+    ResponseBuffer(ByteBuf out, boolean copiesRecords) {
+        this.copiesRecords = copiesRecords;
         this.out = out;
     }
 
@@ -88,7 +86,6 @@ final class ResponseBuffer implements Writable {
             case RecordPayload payload when isCopied(payload) -> {
                 copy(payload, out);
                 copied.add(payload);
-                copiedBytes += payload.sizeInBytes();
             }
             case RecordPayload payload -> split(new ResponsePart.Records(payload));
             case MemoryRecords memory -> writeByteBuffer(memory.buffer());
@@ -101,9 +98,7 @@ final class ResponseBuffer implements Writable {
     private boolean isCopied(RecordPayload payload) {
         int size = payload.sizeInBytes();
         return size == 0
-                || (size < OUT_OF_LINE_BYTES_MIN
-                        && copiedBytes + size <= COPIED_BYTES_MAX
-                        && payload.reader() == null);
+                || (size < OUT_OF_LINE_BYTES_MIN && copiesRecords && payload.reader() == null);
     }
 
     /// Appends all of `payload` to `into`.

@@ -11,6 +11,10 @@ import org.apache.kafka.common.protocol.ObjectSerializationCache;
 
 /// Encodes a response as a frame: length, header and body.
 final class ResponseEncoder {
+    /// A response with more bytes of records copies none of them, so that it holds little memory
+    /// until the client reads it.
+    private static final int COPIED_BYTES_MAX = 96 * 1024;
+
     private ResponseEncoder() {}
 
     /// @param version the version of the body: that of the request, except for an unsupported
@@ -24,7 +28,8 @@ final class ResponseEncoder {
             ApiMessage response) {
         if (version == SaslAuthenticateHandler.RAW_TOKEN_VERSION) {
             return new ResponseBuffer(
-                            encodeRawToken(allocator, (SaslAuthenticateResponseData) response))
+                            encodeRawToken(allocator, (SaslAuthenticateResponseData) response),
+                            false)
                     .finish();
         }
         var sizes = new MessageSizeAccumulator();
@@ -34,16 +39,15 @@ final class ResponseEncoder {
         int frameBytes = Integer.BYTES + (taggedHeader ? 1 : 0) + sizes.totalSize();
         int recordBytes = sizes.totalSize() - sizes.sizeExcludingZeroCopy();
 
+        boolean copiesRecords = recordBytes <= COPIED_BYTES_MAX;
         var out =
                 allocator.directBuffer(
                         Integer.BYTES
                                 + frameBytes
                                 - recordBytes
-                                + (recordBytes <= ResponseBuffer.COPIED_BYTES_MAX
-                                        ? recordBytes
-                                        : 0));
+                                + (copiesRecords ? recordBytes : 0));
         try {
-            var buffer = new ResponseBuffer(out);
+            var buffer = new ResponseBuffer(out, copiesRecords);
             buffer.writeInt(frameBytes);
             buffer.writeInt(context.correlationId());
             if (taggedHeader) {

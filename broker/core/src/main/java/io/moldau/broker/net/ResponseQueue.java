@@ -161,7 +161,9 @@ final class ResponseQueue {
         if (!queue.isEmpty()
                 && queue.getFirst().part() instanceof ResponsePart.Records records
                 && usesSendfile(records)) {
-            written = ctx.write(records.takeRegion(records.nextBytes(REGION_BYTES)));
+            // A slow reader must complete writes, so that it does not seem stalled.
+            int bytesMax = memory.isScarce() ? CHUNK_BYTES : REGION_BYTES;
+            written = ctx.write(records.takeRegion(records.nextBytes(bytesMax)));
             consumeIfEmpty();
         }
         ctx.flush();
@@ -264,7 +266,9 @@ final class ResponseQueue {
             return;
         }
         memory.reserve(bytes);
+        memory.setBlocked(true);
         written.addListener(done -> {
+            memory.setBlocked(false);
             memory.release(bytes);
             work.run(() -> onWritten(done.isSuccess()));
         });
@@ -281,7 +285,7 @@ final class ResponseQueue {
             memory.release(entry.memoryBytes());
         }
         consumed.clear();
-        memory.onProgress();
+
         isBusy = !queue.isEmpty();
         if (isBusy && !work.offerTurn(this::writeNext)) {
             onWritten(false);

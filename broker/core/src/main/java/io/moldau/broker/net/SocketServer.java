@@ -334,6 +334,13 @@ public final class SocketServer implements AutoCloseable {
         return CompletableFuture.runAsync(() -> monitor.check(nowNanos), acceptor);
     }
 
+    /// Counts the connections whose sockets accept no more bytes. Package-private for tests.
+    long blockedConnections() {
+        return connections.values().stream()
+                .filter(each -> each.responseMemory().isStalledSince(System.nanoTime()))
+                .count();
+    }
+
     /// Returns the number of connections by listener name.
     public Map<String, Integer> connectionsByListener() {
         return connectionQuotas.connectionsByListener();

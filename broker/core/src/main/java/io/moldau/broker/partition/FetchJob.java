@@ -7,6 +7,7 @@ import io.moldau.env.Tasks;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
@@ -116,11 +117,12 @@ public final class FetchJob implements FetchWaiter {
                 byShard.add(item.partition().shard(), item);
             }
         }
+        var hasCopied = new AtomicBoolean();
         pendingReads.set(byShard.all().size() + 1);
         for (var group : byShard.all()) {
             var shard = group.shard();
             boolean copies = items.size() > FILES_MAX || shard.fileReader() != null;
-            var copier = copies ? new SliceCopier(memory, responseBytesMax) : null;
+            var copier = copies ? new SliceCopier(memory, responseBytesMax, hasCopied) : null;
             Runnable task = () -> readOnShard(shard, group.items(), copier, mayWait);
             if (delay.hasWaited()) {
                 shard.executeOrYield(WAKE_NANOS, task); // One append can wake thousands.

@@ -2,18 +2,22 @@ package io.moldau.broker.partition;
 
 import io.moldau.broker.shard.ResponseMemory;
 import io.moldau.log.segment.FileSlice;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /// Copies the small slices that one fetch reads on one shard, as long as the response and the
-/// node's memory have room for them. The first is always copied, so that the client makes progress.
-/// Confined to that shard's thread.
+/// node's memory have room for them. The fetch's first is always copied, so that the client makes
+/// progress. Confined to that shard's thread.
 final class SliceCopier {
     private final ResponseMemory memory;
     private final int responseBytesMax;
+    private final AtomicBoolean hasCopied;
     private long copiedBytes;
     private boolean lacksMemory;
 
-    SliceCopier(ResponseMemory memory, int responseBytesMax) {
+    /// @param hasCopied shared by the copiers of all shards
+    SliceCopier(ResponseMemory memory, int responseBytesMax, AtomicBoolean hasCopied) {
+        this.hasCopied = hasCopied;
         this.memory = memory;
         this.responseBytesMax = responseBytesMax;
     }
@@ -24,7 +28,7 @@ final class SliceCopier {
         if (bytes > CopiedSlice.BYTES_MAX) {
             return slice;
         }
-        if (copiedBytes == 0) {
+        if (copiedBytes == 0 && !hasCopied.getAndSet(true)) {
             memory.reserve(bytes);
         } else if (!memory.tryReserve(bytes)) {
             lacksMemory = true;

@@ -179,7 +179,7 @@ final class SocketServerFetchResponseTest {
         try (var broker = SocketServerFixture.start(fetchHandler(payloads))) {
             var client = broker.client();
             client.send(fetch(1));
-            await().until(() -> payloads.get(1).releases.get() == 1); // The response is encoded.
+            assertThat(client.receivesNothingFor(10_000)).isFalse();
 
             // when
             client.close();

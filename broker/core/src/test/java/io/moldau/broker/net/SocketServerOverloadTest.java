@@ -16,6 +16,7 @@ import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -195,7 +196,7 @@ final class SocketServerOverloadTest {
             await().until(() -> broker.responseBytes() >= 12_000_000);
             var smaller = broker.client().send(fetch());
             await().until(() -> broker.responseBytes() >= 19_000_000);
-            assertIsServed(broker.client());
+            await().until(() -> broker.server.blockedConnections() == 2);
 
             broker.server.checkConnections(System.nanoTime() + LATER_NANOS).join();
 
@@ -221,6 +222,34 @@ final class SocketServerOverloadTest {
             broker.server.checkConnections(System.nanoTime()).join();
 
             assertThat(listing.receiveCorrelationId()).isEqualTo(3);
+        }
+    }
+
+    @Test
+    void waitingFetchesNeitherDelayListingsNorAreClosed() {
+        var records = new CompletableFuture<FetchResponseData>();
+        var topic =
+                new FetchRequestData.FetchTopic()
+                        .setTopic("t")
+                        .setPartitions(
+                                Collections.nCopies(2_000, new FetchRequestData.FetchPartition()));
+        var fetch =
+                Frames.frame(
+                        ApiKeys.FETCH, 12, 1, new FetchRequestData().setTopics(List.of(topic)));
+        try (var broker =
+                SocketServerFixture.start(
+                        new StubRequestHandler<>(ApiKeys.FETCH, (_, _) -> records),
+                        StubRequestHandler.immediate(ApiKeys.METADATA))) {
+            var consumers =
+                    IntStream.range(0, 40).mapToObj(_ -> broker.client().send(fetch)).toList();
+            await().until(() -> broker.server.connectionsWaitingForMemory() == 30);
+
+            assertThat(broker.client().send(Frames.metadata(3)).receiveCorrelationId())
+                    .isEqualTo(3);
+            broker.server.checkConnections(System.nanoTime() + LATER_NANOS).join();
+            records.complete(new FetchResponseData());
+
+            assertThat(consumers).allMatch(consumer -> consumer.receiveCorrelationId() == 1);
         }
     }
 

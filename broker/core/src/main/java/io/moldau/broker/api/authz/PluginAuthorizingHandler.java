@@ -65,7 +65,7 @@ final class PluginAuthorizingHandler<Q extends ApiMessage, S extends ApiMessage>
         return CompletableFuture.completedFuture(request)
                 .thenComposeAsync(
                         allowed -> handler.handle(context, allowed),
-                        context.connection().eventLoop())
+                        context.connection().requestExecutor())
                 .whenCompleteAsync((_, _) -> {}, PluginRequestAuthorizer.CHECK_EXECUTOR);
     }
 

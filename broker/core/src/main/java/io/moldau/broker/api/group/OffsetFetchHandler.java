@@ -110,7 +110,7 @@ public record OffsetFetchHandler(GroupCoordinator groups, MetadataStore store)
                         failure == null
                                 ? readOffsets(context, request)
                                 : errorResponse(request, Errors.NOT_COORDINATOR, ""),
-                context.connection().eventLoop());
+                context.connection().requestExecutor());
     }
 
     private OffsetFetchResponseData readOffsets(

@@ -88,7 +88,7 @@ public record ShareRequests(
         var done =
                 authorization.isDone()
                         ? authorization.thenCompose(submit)
-                        : authorization.thenComposeAsync(submit, connection.eventLoop());
+                        : authorization.thenComposeAsync(submit, connection.requestExecutor());
         return isClosing ? done.whenComplete((_, _) -> manager.release(session)) : done;
     }
 

@@ -59,7 +59,7 @@ public record DeleteTopicsHandler(
         return metadata.barrier()
                 .thenComposeAsync(
                         _ -> delete(requested, context.connection().mutationQuota()),
-                        context.connection().eventLoop());
+                        context.connection().requestExecutor());
     }
 
     private CompletableFuture<DeleteTopicsResponseData> delete(

@@ -199,11 +199,11 @@ public final class MetadataHandler
                 Futures.offloadIfMany(
                         missing.size(), () -> createAll(context, missing, quota, creationErrors));
         var _ = created.whenComplete((_, _) -> creationsInFlight.addAndGet(-missing.size()));
-        // Build the response on the event loop, not on the thread that applies metadata.
+        // The thread that applies metadata must not build the response.
         long waitMs = names.size() > WAITING_REQUEST_TOPICS_MAX ? 0 : CREATION_WAIT_MS;
         return created.copy()
                 .completeOnTimeout(null, waitMs, TimeUnit.MILLISECONDS)
-                .thenApplyAsync(_ -> creationErrors, context.connection().eventLoop());
+                .thenApplyAsync(_ -> creationErrors, context.connection().requestExecutor());
     }
 
     /// Returns the missing topics that `auto.create.topics.max.in.flight` allows to be created now.

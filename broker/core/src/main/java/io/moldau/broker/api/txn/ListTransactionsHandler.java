@@ -53,7 +53,7 @@ public record ListTransactionsHandler(
                         _ -> list(request, predicate),
                         hasPattern(request)
                                 ? Futures.BACKGROUND_EXECUTOR
-                                : context.connection().eventLoop());
+                                : context.connection().requestExecutor());
     }
 
     private ListTransactionsResponseData list(

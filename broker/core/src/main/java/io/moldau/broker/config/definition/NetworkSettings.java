@@ -103,8 +103,8 @@ public final class NetworkSettings {
                     "queued.max.request.bytes",
                     -1,
                     "The total size of in-flight requests at which connections with requests of"
- + " 32 KiB or more wait. Reserves, mainly for smaller requests, can add half as much."
- + " -1 means a third of the JVM's direct memory limit, at least 16 MiB.");
+                            + " 32 KiB or more wait. Reserves, mainly for smaller requests, can add half as much."
+                            + " -1 means a third of the JVM's direct memory limit, at least 16 MiB.");
     public static final Setting MAX_CONNECTIONS =
             ofInt(
                             "max.connections",
