@@ -149,7 +149,7 @@ final class ListedBackups {
         for (var backup : cluster.latestImage().backups().published()) {
             require(
                     listed.contains(backup.getNumber()),
-                    "backup %s is complete, but the store does not list it",
+                    "backup %s is complete, but its manifest is missing from the store",
                     backup.getNumber());
         }
     }
