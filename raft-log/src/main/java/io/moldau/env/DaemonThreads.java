@@ -5,6 +5,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
@@ -12,6 +13,9 @@ import org.slf4j.Logger;
 /// Platform threads for background work, which do not keep the process alive.
 public final class DaemonThreads {
     private static final long ON_DEMAND_IDLE_SECONDS = 2;
+
+    /// Such a thread gets a sixth as much of a contended core as another.
+    private static final int COMPUTE_NICE = 8;
 
     private DaemonThreads() {}
 
@@ -22,8 +26,25 @@ public final class DaemonThreads {
     /// Returns an executor with an unbounded queue, whose threads exit when they are idle. With one
     /// thread, the tasks run in order.
     public static ExecutorService pool(String name, int size, long idleSeconds) {
+        return pool(named(name).factory(), size, idleSeconds);
+    }
+
+    /// Returns a pool with one thread per core for long computations. Where the system allows, its
+    /// threads leave the cores to the node's other threads first.
+    public static ExecutorService computePool(String name, long idleSeconds) {
+        var threads = named(name).factory();
+        return pool(
+                task ->
+                        threads.newThread(() -> {
+                            LinuxCalls.lowerThreadPriority(COMPUTE_NICE);
+                            task.run();
+                        }),
+                Runtime.getRuntime().availableProcessors(),
+                idleSeconds);
+    }
+
+    private static ExecutorService pool(ThreadFactory factory, int size, long idleSeconds) {
         var queue = new LinkedBlockingQueue<Runnable>();
-        var factory = named(name).factory();
         // A new core thread would run its first task ahead of the queued ones.
         int core = size == 1 ? 0 : size;
         var pool =

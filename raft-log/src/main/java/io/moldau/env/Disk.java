@@ -24,6 +24,11 @@ public interface Disk {
     /// Loads a range of an open file into the page cache, if the disk has one, and waits for it.
     default void prefetch(FileChannel file, long position, long bytes) {}
 
+    /// Writes most of a growing file's changes to the disk in small steps, so that the sync that
+    /// follows does not fill the disk's queue. Reports no error: `file` must stay open until that
+    /// sync, which then reports them.
+    default void writeBack(Path path, FileChannel file) {}
+
     /// Returns the names in a directory in no particular order, or an empty list if the directory
     /// does not exist.
     List<String> list(Path directory);

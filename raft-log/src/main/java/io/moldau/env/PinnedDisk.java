@@ -6,6 +6,7 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.locks.Lock;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -89,6 +90,11 @@ public final class PinnedDisk implements Disk {
     @Override
     public void prefetch(FileChannel file, long position, long bytes) {
         disk.prefetch(file, position, bytes);
+    }
+
+    @Override
+    public void writeBack(Path path, FileChannel file) {
+        disk.writeBack(path, file);
     }
 
     @Override

@@ -16,10 +16,16 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.FileTime;
 import java.util.List;
+import java.util.concurrent.locks.Lock;
 import org.jspecify.annotations.Nullable;
 
 enum SystemDisk implements Disk {
     INSTANCE;
+
+    private static final long WRITE_BACK_BYTES = 1L << 20;
+
+    /// How far [#writeBack] follows the appends that arrive meanwhile.
+    private static final long FOLLOWED_BYTES_MAX = 128L << 20;
 
     @Override
     public FileChannel create(Path file) {
@@ -44,6 +50,17 @@ enum SystemDisk implements Disk {
         } catch (IOException e) {
             throw new UncheckedIOException("cannot prefetch from a file", e);
         }
+    }
+
+    /// To allocate blocks, ext4 may read a bitmap while it holds a lock that appends to the file
+    /// need. Behind the writes of a large sync, that read blocks a shard for 100 ms and more.
+    @Override
+    public void writeBack(Path path, FileChannel file) {
+        long endMax = unchecked(file::size) + FOLLOWED_BYTES_MAX;
+        LinuxCalls.writeBack(
+                path,
+                WRITE_BACK_BYTES,
+                at -> at < endMax && at + WRITE_BACK_BYTES <= unchecked(file::size));
     }
 
     @Override

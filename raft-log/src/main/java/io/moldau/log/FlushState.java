@@ -19,6 +19,8 @@ final class FlushState {
     /// The approximate maximum number of bytes per log that recovery reads after a process kill.
     static final long UNFLUSHED_BYTES_MAX = 64L << 20;
 
+    private static final long LARGE_FLUSH_BYTES = 4L << 20;
+
     private final LogContext context;
     private final Path directory;
     private final DeferredFileOps deferredOps;
@@ -146,7 +148,14 @@ final class FlushState {
         inFlightBytes = unflushedBytes;
         unflushedBytes = 0;
         var ticket =
-                new Ticket(this, files, endOffset, truncations, needsDirectorySync, epochsFile);
+                new Ticket(
+                        this,
+                        files,
+                        endOffset,
+                        truncations,
+                        needsDirectorySync,
+                        epochsFile,
+                        inFlightBytes >= LARGE_FLUSH_BYTES);
         needsDirectorySync = false;
         return ticket;
     }
@@ -179,15 +188,25 @@ final class FlushState {
             long endOffset,
             int truncations,
             boolean needsDirectorySync,
-            @Nullable Path epochsFile)
+            @Nullable Path epochsFile,
+            boolean isLarge)
             implements FlushTicket {
         @Override
         public void sync() {
+            sync(false);
+        }
+
+        @Override
+        public void syncInBackground() {
+            sync(isLarge);
+        }
+
+        private void sync(boolean isGradual) {
             // Deleted segments are no longer flushed, so rename them first. Otherwise a crash could
             // restore them without their records, as a gap before the flushed segments.
             state.deferredOps.runPending();
             try {
-                files.forEach(this::syncFile);
+                files.forEach(file -> syncFile(file, isGradual));
                 if (!state.topicIdSynced) {
                     // Otherwise a crash could leave records without a topic id.
                     AtomicFile.force(
@@ -213,9 +232,9 @@ final class FlushState {
             }
         }
 
-        private void syncFile(PooledFile file) {
+        private void syncFile(PooledFile file, boolean isGradual) {
             try {
-                file.force();
+                file.force(isGradual);
             } catch (UncheckedIOException e) {
                 // Meanwhile, retention may have deleted the segment, or a read that found
                 // corruption its indexes.

@@ -12,4 +12,7 @@ public interface FlushTicket {
     /// @throws java.io.UncheckedIOException if an fsync fails; none of the records may be
     ///   considered durable
     void sync();
+
+    /// Like [#sync()], if nothing waits for it. It takes longer, and delays appends less.
+    void syncInBackground();
 }

@@ -67,7 +67,8 @@ enum PlantedLogBug {
                     old.endOffset(),
                     old.state().truncations(),
                     old.needsDirectorySync(),
-                    old.epochsFile());
+                    old.epochsFile(),
+                    false);
         }
     };
 

@@ -213,8 +213,16 @@ public final class PooledFile implements ByteSource {
 
     /// Syncs the file's content to disk.
     public void force() {
+        force(false);
+    }
+
+    /// @param isGradual whether to take longer, and delay other I/O less; see [Disk#writeBack]
+    public void force(boolean isGradual) {
         var file = acquire();
         try {
+            if (isGradual) {
+                disk.writeBack(path(), file.channel());
+            }
             progress = SYNCING; // This sync may not cover writes made from now on.
             file.channel().force(false);
             PROGRESS.compareAndSet(this, SYNCING, SYNCED);

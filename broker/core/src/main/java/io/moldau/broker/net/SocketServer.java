@@ -125,9 +125,7 @@ public final class SocketServer implements AutoCloseable {
                         PooledByteBufAllocator.defaultSmallCacheSize(),
                         PooledByteBufAllocator.defaultNormalCacheSize(),
                         false);
-        this.handshakeExecutor =
-                DaemonThreads.pool(
-                        "tls", Runtime.getRuntime().availableProcessors(), HANDSHAKE_IDLE_SECONDS);
+        this.handshakeExecutor = DaemonThreads.computePool("tls", HANDSHAKE_IDLE_SECONDS);
     }
 
     /// Binds all listeners and starts accepting connections.

@@ -148,7 +148,7 @@ final class ReplicaLogFlusher {
         logProvider
                 .flusher(name)
                 .execute(() -> {
-                    var error = sync(ticket);
+                    var error = sync(isAwaited ? ticket::sync : ticket::syncInBackground);
                     if (awaited != null) {
                         awaited.end();
                     }
@@ -158,9 +158,9 @@ final class ReplicaLogFlusher {
 
     /// Returns the failure, or null if the fsync succeeded.
     @SuppressWarnings("CatchingUnchecked") // Every failure must reach the delayed requests.
-    private static @Nullable RuntimeException sync(FlushTicket ticket) {
+    private static @Nullable RuntimeException sync(Runnable sync) {
         try {
-            ticket.sync();
+            sync.run();
             return null;
         } catch (RuntimeException | Error e) {
             return Tasks.asException(e);

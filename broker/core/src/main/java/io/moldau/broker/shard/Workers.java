@@ -10,8 +10,7 @@ import java.util.concurrent.atomic.AtomicLong;
 final class Workers implements Executor {
     private static final long IDLE_SECONDS = 10;
 
-    private final Executor pool =
-            DaemonThreads.pool("worker", Runtime.getRuntime().availableProcessors(), IDLE_SECONDS);
+    private final Executor pool = DaemonThreads.computePool("worker", IDLE_SECONDS);
     private final Clock clock;
     private final AtomicLong uncountedNanos = new AtomicLong();
     private double countedNanos;
