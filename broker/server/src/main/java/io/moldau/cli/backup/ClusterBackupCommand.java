@@ -34,7 +34,7 @@ public abstract class ClusterBackupCommand extends FormattedCommand {
     }
 
     /// Sends a request for which the node may have to read many objects.
-    final BackupReply sendAndWait(BackupCall.Builder call) throws InterruptedException {
+    protected final BackupReply sendAndWait(BackupCall.Builder call) throws InterruptedException {
         try (var client = new BackupClient(connection, SLOW_REQUEST_TIMEOUT_MS)) {
             return client.send(call);
         }

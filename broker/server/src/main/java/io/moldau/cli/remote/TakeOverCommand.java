@@ -6,6 +6,7 @@ import io.moldau.cli.common.Confirmation;
 import io.moldau.cli.common.ProgressLine;
 import io.moldau.cli.text.Words;
 import io.moldau.log.explain.UnitFormat;
+import io.moldau.proto.backup.BackupCall;
 import io.moldau.proto.tiering.StoreCall;
 import io.moldau.proto.tiering.StoreStatus;
 import io.moldau.proto.tiering.StoreSurvey;
@@ -59,7 +60,10 @@ final class TakeOverCommand extends ClusterStoreCommand {
             printStatus(
                     "Checking for %s that no other cluster uses the store."
                             .formatted(UnitFormat.duration(4 * reply.getStatus().getPeriodMs())));
-            survey = send(client, call(false)).getSurvey();
+            survey =
+                    sendAndWait(BackupCall.newBuilder().setStore(call(false)))
+                            .getStore()
+                            .getSurvey();
             var _ =
                     await(
                             "The cluster has written its claim. 'moldau remote status' shows whether another cluster objects.",
