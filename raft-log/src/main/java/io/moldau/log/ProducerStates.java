@@ -1,5 +1,6 @@
 package io.moldau.log;
 
+import io.moldau.env.MappedList;
 import io.moldau.log.AppendResult.Duplicate;
 import io.moldau.log.AppendResult.Rejected;
 import io.moldau.log.batch.TxnEndMarker;
@@ -14,6 +15,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// See KIP-98, and KIP-360 (an unknown producer may start at any sequence number).
 final class ProducerStates {
+    private static final int SORTED_VIEWS_MAX = 2_000;
+
     private ProducerTable entries = new ProducerTable();
     private final OpenTransactions transactions = new OpenTransactions();
 
@@ -264,8 +267,12 @@ final class ProducerStates {
         return entries.capture();
     }
 
-    /// Returns the producers in ascending order of ID.
+    /// Returns the current producers, in ascending order of ID unless they are very many. Any
+    /// thread may read the result.
     List<ProducerView> views() {
+        if (size() > SORTED_VIEWS_MAX) {
+            return new MappedList<>(entries(), ProducerEntry::view);
+        }
         return entries().stream()
                 .map(ProducerEntry::view)
                 .sorted(Comparator.comparingLong(ProducerView::producerId))

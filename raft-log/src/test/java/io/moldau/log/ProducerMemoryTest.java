@@ -5,6 +5,7 @@ import static io.moldau.log.LogFixture.ORDERS;
 import static io.moldau.log.LogFixture.ORDERS_ID;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.moldau.env.MappedList;
 import io.moldau.env.MemoryAccount;
 import io.moldau.log.AppendResult.Appended;
 import io.moldau.log.AppendResult.Duplicate;
@@ -76,6 +77,17 @@ class ProducerMemoryTest {
         // then
         assertThat(countedBytes / producers).isLessThan(40);
         assertThat(freedBytes).isBetween(countedBytes / 2, countedBytes * 3 / 2);
+    }
+
+    @Test
+    void manyProducersAreListedAsOfTheCall() {
+        sendFrom(5_000, 0);
+
+        var listed = log.activeProducers();
+        send(1_000_000, 0);
+
+        assertThat(listed).isInstanceOf(MappedList.class).hasSize(5_000);
+        assertThat(listed.stream().map(ProducerView::producerId).distinct()).hasSize(5_000);
     }
 
     @Test

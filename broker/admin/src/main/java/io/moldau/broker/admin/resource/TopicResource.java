@@ -51,11 +51,15 @@ import org.apache.kafka.common.message.DeleteTopicsRequestData.DeleteTopicState;
 import org.apache.kafka.common.message.DeleteTopicsResponseData;
 import org.apache.kafka.common.message.DescribeProducersRequestData;
 import org.apache.kafka.common.message.DescribeProducersResponseData;
+import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.resource.ResourceType;
 import org.jspecify.annotations.Nullable;
 
 /// Topics, and their partitions, producers and segments.
 record TopicResource(ReportCache<TopicsReport> reports, Supplier<BrokerConfig> settings) {
+    /// All producers of a topic are sorted in memory for each page.
+    private static final int LISTED_PRODUCERS_MAX = 100_000;
+
     private static final int TIMEOUT_MS = 20_000;
 
     void register(ApiHandlers handlers) {
@@ -198,6 +202,14 @@ record TopicResource(ReportCache<TopicsReport> reports, Supplier<BrokerConfig> s
                 responses.concat(DescribeProducersResponseData::topics).stream()
                         .flatMap(each -> each.partitions().stream())
                         .toList();
+        long count = partitions.stream().mapToLong(each -> each.activeProducers().size()).sum();
+        if (count > LISTED_PRODUCERS_MAX) {
+            throw ApiException.of(
+                    Errors.POLICY_VIOLATION,
+                    ("The topic's partitions know %s producers, and at most %s can be listed. A client may be creating a producer"
+                                    + " for each record. 'kafka-transactions describe-producers' lists those of one partition.")
+                            .formatted(count, LISTED_PRODUCERS_MAX));
+        }
         var transactions =
                 partitions.stream()
                         .flatMap(partition -> partition.activeProducers().stream())

@@ -7,6 +7,7 @@ import io.moldau.broker.api.TopicNameRules;
 import io.moldau.broker.partition.Partition;
 import io.moldau.broker.partition.PartitionLookup;
 import io.moldau.broker.partition.ReplicaManager;
+import io.moldau.env.MappedList;
 import io.moldau.log.ProducerView;
 import java.util.ArrayList;
 import java.util.concurrent.CompletableFuture;
@@ -73,9 +74,9 @@ public record DescribeProducersHandler(ReplicaManager replicaManager)
                         new PartitionResponse()
                                 .setPartitionIndex(index)
                                 .setActiveProducers(
-                                        log.activeProducers().stream()
-                                                .map(DescribeProducersHandler::state)
-                                                .toList()),
+                                        new MappedList<>(
+                                                log.activeProducers(),
+                                                DescribeProducersHandler::state)),
                 partitionError(
                         index,
                         Errors.KAFKA_STORAGE_ERROR,
