@@ -6,7 +6,6 @@ import io.moldau.broker.replica.PartitionView;
 import io.moldau.broker.replica.Replica;
 import io.moldau.broker.replica.ReplicaContext;
 import io.moldau.broker.replica.ReplicaListener;
-import io.moldau.broker.replica.ReplicaLogHandle;
 import io.moldau.broker.shard.Shard;
 import io.moldau.broker.storage.LogManager;
 import io.moldau.broker.storage.MovableLog;
