@@ -281,7 +281,7 @@ class ReplicaLogHandleTest implements ReplicaLogHandle.Listener {
 
         // when
         onShard(() -> {
-            slow.delete(new LogRemoval.Delete());
+            var _ = slow.delete(new LogRemoval.Delete());
             return true;
         });
         while (!pendingTasks.isEmpty()) {
