@@ -14,8 +14,8 @@ import org.slf4j.Logger;
 public final class DaemonThreads {
     private static final long ON_DEMAND_IDLE_SECONDS = 2;
 
-    /// Such a thread gets a sixth as much of a contended core as another.
-    private static final int COMPUTE_NICE = 8;
+    /// Such a thread gets a third as much of a contended core as another.
+    private static final int COMPUTE_NICE = 5;
 
     private DaemonThreads() {}
 

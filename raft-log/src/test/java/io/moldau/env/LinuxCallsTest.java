@@ -41,7 +41,7 @@ class LinuxCallsTest {
 
         try (var pool = DaemonThreads.computePool("test", 1)) {
             assertThat(pool.submit(LinuxCallsTest::niceOfThisThread).get())
-                    .isEqualTo(Math.min(19, before + 8));
+                    .isEqualTo(Math.min(19, before + 5));
         }
 
         assertThat(niceOfThisThread()).isEqualTo(before);

@@ -52,6 +52,13 @@ public final class EndpointLocator {
                 + (address.host().isEmpty() ? new HostPort("localhost", address.port()) : address);
     }
 
+    /// Returns advice to append to a message that `url` is unreachable, or an empty string.
+    static String hintFor(String url) {
+        return url.endsWith(":" + DEFAULT_PORT)
+                ? " This default port is assumed for a user without DESCRIBE_CONFIGS on the cluster; --admin names another."
+                : "";
+    }
+
     /// Returns the URLs that the user gave.
     List<String> given() {
         return given;

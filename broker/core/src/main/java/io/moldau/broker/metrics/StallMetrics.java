@@ -73,7 +73,7 @@ public final class StallMetrics extends MetricSource {
         var found = overload.get().orElse(null);
         sink.gauges(
                 "moldau_node_overloaded",
-                "1 if a shard thread is late for this cause, which is not a disk",
+                "1 if the node delays requests for this cause, which is not a disk",
                 MetricRows.of(
                         List.of(OverloadCause.values()),
                         cause -> List.of("cause", cause.name().toLowerCase(Locale.ROOT))),

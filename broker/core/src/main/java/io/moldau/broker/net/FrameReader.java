@@ -6,6 +6,7 @@ import io.moldau.peer.FrameAllocator;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.Unpooled;
+import io.netty.buffer.UnpooledByteBufAllocator;
 import io.netty.channel.ChannelHandlerContext;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -42,6 +43,11 @@ final class FrameReader {
 
     /// The most that a slow frame reserves before it has delivered half as much.
     private static final int SLOW_FRAME_BYTES = 2 * 1024 * 1024;
+
+    private static final int MODERATE_FRAME_BYTES = 256 * 1024;
+
+    /// The pool's chunks of 4 MiB waste up to half of their memory on larger frames.
+    private static final int WELL_POOLED_BYTES_MAX = 1024 * 1024;
 
     private static final int READ_BYTES_MAX = 64 * 1024;
     private static final int LENGTH_UNKNOWN = -1;
@@ -235,7 +241,7 @@ final class FrameReader {
             int wanted = Math.min(frameBytes, trustedBytes);
             int bytes = budget.isScarce(wanted) ? INITIAL_BUFFER_BYTES_MAX : wanted;
             return reserve(
-                    ctx, Math.min(frameBytes, Math.max(bytes, arrivedBytes)), Priority.PROMPT);
+                    ctx, Math.min(frameBytes, Math.max(bytes, arrivedBytes)), promptPriority());
         }
         if (arrivedBytes >= frameBytes && heldBytes.getPlain() == 0) {
             reservation.takeSmall(frameBytes);
@@ -279,7 +285,13 @@ final class FrameReader {
             bytes = Math.max(bytes, SLOW_FRAME_BYTES);
         }
         return reserve(
-                ctx, (int) Math.min(frameBytes, bytes), isSlow ? Priority.SLOW : Priority.PROMPT);
+                ctx, (int) Math.min(frameBytes, bytes), isSlow ? Priority.SLOW : promptPriority());
+    }
+
+    private Priority promptPriority() {
+        return frameBytes <= MODERATE_FRAME_BYTES && heldBytes.getPlain() == reservedBytes
+                ? Priority.MODERATE
+                : Priority.PROMPT;
     }
 
     private void readLength(ByteBuf bytes) {
@@ -355,7 +367,10 @@ final class FrameReader {
             return;
         }
         try {
-            partial = alloc.directBuffer(reservedBytes, frameBytes);
+            boolean isExact = frameBytes > WELL_POOLED_BYTES_MAX && budget.isScarce(0);
+            partial =
+                    (isExact ? UnpooledByteBufAllocator.DEFAULT : alloc)
+                            .directBuffer(reservedBytes, frameBytes);
         } catch (OutOfMemoryError e) {
             rejectOutOfMemory();
             return;

@@ -27,6 +27,9 @@ final class RequestMemory {
     enum Priority {
         /// Heartbeats and most other requests. They may exceed the limit by half.
         SMALL,
+        /// A prompt frame of moderate size, which is the only frame of its connection. These may
+        /// exceed the limit by three eighths.
+        MODERATE,
         /// A large frame whose bytes arrive quickly, so that it will soon release its memory.
         PROMPT,
         /// A large frame from a slow link. These leave a quarter of the limit to prompt frames.
@@ -142,9 +145,11 @@ final class RequestMemory {
         long quarter = limit / 4;
         return switch (frame.priority) {
             case SMALL -> account.usedBytes() == 0 ? Long.MAX_VALUE : smallBytesMax();
-            case PROMPT, SLOW -> {
+            case MODERATE, PROMPT, SLOW -> {
                 if (activeLargeBytes == 0) {
                     yield Long.MAX_VALUE;
+                } else if (frame.priority == Priority.MODERATE) {
+                    yield limit + quarter + quarter / 2;
                 } else if (frame.priority == Priority.PROMPT) {
                     yield limit + Math.min(activeSlowBytes, quarter);
                 }

@@ -39,6 +39,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /// Runs all client listeners of a node. Their connections run on event loops that the caller owns,
 /// which are the node's shards.
@@ -53,6 +54,9 @@ public final class SocketServer implements AutoCloseable {
 
     private static final long MONITOR_INTERVAL_MS = 1_000;
     private static final long HANDSHAKE_IDLE_SECONDS = 60;
+
+    /// A pool's caches are trimmed while it has more than this fraction of the direct memory.
+    private static final int TRIMMED_POOL_DIVISOR = 16;
 
     /// How long [#close()] waits for in-flight requests.
     private static final long CLOSE_MS_MAX = 3_000;
@@ -151,7 +155,10 @@ public final class SocketServer implements AutoCloseable {
             throw e;
         }
         server.acceptor.scheduleWithFixedDelay(
-                () -> server.monitor.check(System.nanoTime()),
+                () -> {
+                    server.monitor.check(System.nanoTime());
+                    server.trimBufferCaches();
+                },
                 MONITOR_INTERVAL_MS,
                 MONITOR_INTERVAL_MS,
                 TimeUnit.MILLISECONDS);
@@ -265,6 +272,21 @@ public final class SocketServer implements AutoCloseable {
                         .ifPresent(tls -> TlsSetup.begin(channel, tls, handler, handshakeExecutor));
             }
         };
+    }
+
+    /// The buffers that a thread has cached during a burst keep their whole chunks of the pool
+    /// allocated, and a thread drops them only after thousands of further allocations.
+    private void trimBufferCaches() {
+        var groups =
+                Stream.concat(Stream.of(loops), listenerShards.stream().map(Shards::eventLoops))
+                        .toList();
+        for (var pool : List.of(allocator, PooledByteBufAllocator.DEFAULT)) {
+            if (pool.metric().usedDirectMemory()
+                    > NetConfig.directBytesMax() / TRIMMED_POOL_DIVISOR) {
+                groups.forEach(
+                        group -> group.forEach(loop -> loop.execute(pool::trimCurrentThreadCache)));
+            }
+        }
     }
 
     private void onFinished(Channel channel, ConnectionHandler handler) {

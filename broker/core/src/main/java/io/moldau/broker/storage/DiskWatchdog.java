@@ -31,6 +31,7 @@ import org.slf4j.LoggerFactory;
 public final class DiskWatchdog implements AutoCloseable {
     private static final Logger LOGGER = LoggerFactory.getLogger(DiskWatchdog.class);
     private static final long INTERVAL_MS = DiskProbe.INTERVAL_MS;
+    private static final long CLIENT_WAIT_MS_MAX = 2_000;
     private static final long INTERVALS_PER_WRITE = 3;
     private static final long INTERVALS_PER_SYNC = 25;
     private static final int SYNC_GRACE_STALL_TIMEOUTS = 6;
@@ -45,6 +46,8 @@ public final class DiskWatchdog implements AutoCloseable {
     private final ExecutorService writers =
             Executors.newCachedThreadPool(DaemonThreads.named("disk-probe").factory());
     private long intervals;
+    private long clientWaitMs;
+    private volatile BooleanSupplier clientsWaitForMemory = () -> false;
     private volatile @Nullable OverloadCause overload;
 
     private DiskWatchdog(
@@ -92,12 +95,18 @@ public final class DiskWatchdog implements AutoCloseable {
         listeners.add(listener);
     }
 
-    /// Returns why a shard is overloaded, if one is. Thread-safe.
+    /// Also reports overload when `areWaiting` has held for a while.
+    public void watchClientMemory(BooleanSupplier areWaiting) {
+        clientsWaitForMemory = areWaiting;
+    }
+
+    /// Returns why the node is overloaded, if it is. Thread-safe.
     public Optional<OverloadCause> overload() {
         return Optional.ofNullable(overload);
     }
 
     private void measure() {
+        clientWaitMs = clientsWaitForMemory.getAsBoolean() ? clientWaitMs + INTERVAL_MS : 0;
         long collectingMs = ShardSampler.collectingMs();
         samplers.values().forEach(sampler -> sampler.sample(collectingMs));
         overload =
@@ -105,7 +114,10 @@ public final class DiskWatchdog implements AutoCloseable {
                         .map(sampler -> sampler.waits().overload())
                         .filter(Objects::nonNull)
                         .findFirst()
-                        .orElse(null);
+                        .orElse(
+                                clientWaitMs >= CLIENT_WAIT_MS_MAX
+                                        ? OverloadCause.CLIENT_MEMORY
+                                        : null);
         if (intervals % INTERVALS_PER_SYNC == 0 && writesProbes.getAsBoolean()) {
             syncProbes.forEach(DiskProbe::send);
         }

@@ -77,7 +77,7 @@ final class ConnectionHandlerTest {
         // given
         var holder = holdAllMemory();
         connect();
-        channel.writeInbound(Unpooled.wrappedBuffer(Frames.produce(1, 1, new byte[50_000])));
+        channel.writeInbound(Unpooled.wrappedBuffer(Frames.produce(1, 1, new byte[300_000])));
 
         // when
         handler.closeIfStalled(0);

@@ -149,4 +149,13 @@ final class RequestMemoryTest {
 
         assertThat(budget.new Reservation(() -> {}).growTo(5 * UNIT, SLOW)).isTrue();
     }
+
+    @Test
+    void moderateFramesDoNotWaitForStalledOnes() {
+        for (int i = 0; i < 30; i++) {
+            frame("stalled", 5);
+        }
+
+        assertThat(budget.new Reservation(() -> {}).growTo(2 * UNIT, Priority.MODERATE)).isTrue();
+    }
 }

@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -83,6 +84,20 @@ class DiskWatchdogTest {
                             .until(() -> watchdog.overload().isPresent());
                     assertThat(watchdog.overload()).contains(OverloadCause.OTHER_THREAD);
                     assertThat(waiting.stalledMs()).isZero();
+                });
+    }
+
+    @Test
+    void clientsThatWaitForMemoryAreOverload() {
+        whileBlocked(
+                () -> {},
+                new CompletableFuture<>(),
+                watchdog -> {
+                    watchdog.watchClientMemory(() -> true);
+                    await().atMost(1, TimeUnit.MINUTES)
+                            .until(() ->
+                                    watchdog.overload()
+                                            .equals(Optional.of(OverloadCause.CLIENT_MEMORY)));
                 });
     }
 

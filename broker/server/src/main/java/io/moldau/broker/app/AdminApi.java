@@ -241,7 +241,9 @@ final class AdminApi implements RouteSecurity {
                                 security.certificates(),
                                 health.stall(),
                                 health.overload(),
-                                (double) FileDescriptors.used() / FileDescriptors.limit(),
+                                Math.max(
+                                        (double) FileDescriptors.used() / FileDescriptors.limit(),
+                                        health.stateMemoryUsage()),
                                 security.auditor().isFailing(),
                                 tiering.store(),
                                 backups == null ? null : backups.problem()));

@@ -275,6 +275,8 @@ public final class BrokerNode implements AutoCloseable {
         socketServer = network.server();
         var stalledDisks = new StalledDiskHandler(replicas, socketServer, config.stallTimeoutMs());
         storage.watchdog().onMeasured(stalledDisks::check);
+        storage.watchdog()
+                .watchClientMemory(() -> network.server().connectionsWaitingForMemory() > 0);
         return network;
     }
 

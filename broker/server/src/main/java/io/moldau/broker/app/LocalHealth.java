@@ -3,18 +3,30 @@ package io.moldau.broker.app;
 import io.moldau.broker.disk.DataDir;
 import io.moldau.broker.storage.DiskWatchdog;
 import io.moldau.broker.storage.OverloadCause;
+import io.moldau.env.MemoryUse;
 import io.moldau.log.explain.UnitFormat;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /// Describes what keeps this running node from serving clients. It reads only memory, so it also
 /// works while a disk hangs.
 ///
 /// @param directories the log directories and the metadata directory
 record LocalHealth(NodeContext node, List<DataDir> directories, DiskWatchdog watchdog) {
-    /// Describes why a shard is overloaded. The node is still ready.
+    /// Describes why the node is overloaded. It is still ready.
     Optional<String> overload() {
         return watchdog.overload().map(OverloadCause::description);
+    }
+
+    /// Returns the fullest share of the memory budget that rejects new state when it is full.
+    double stateMemoryUsage() {
+        return Stream.of(MemoryUse.METADATA, MemoryUse.PRODUCER_STATE, MemoryUse.GROUP_MEMBERS)
+                .map(node.memory()::account)
+                .mapToDouble(
+                        account -> (double) account.usedBytes() / Math.max(1, account.limitBytes()))
+                .max()
+                .orElseThrow();
     }
 
     /// Returns why the node is not ready, or an empty string.

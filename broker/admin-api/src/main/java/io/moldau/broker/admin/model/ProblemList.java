@@ -149,7 +149,8 @@ public final class ProblemList {
             add(
                     NODE_NEAR_LIMIT,
                     node,
-                    name + " is close to its limit of open files or connections.");
+                    name
+                            + " is close to its limit of open files, connections or memory for state.");
         }
     }
 

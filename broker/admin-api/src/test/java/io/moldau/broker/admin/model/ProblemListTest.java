@@ -55,7 +55,7 @@ class ProblemListTest {
                         "Node 1 has 2 KB left on /data.",
                         "A certificate of node 1 expires in 1 day.",
                         "Node 1 is busy: the shard threads have little idle time.",
-                        "Node 1 is close to its limit of open files or connections.",
+                        "Node 1 is close to its limit of open files, connections or memory for state.",
                         "Group billing is 20 min behind.");
     }
 

@@ -61,9 +61,10 @@ public final class NodeQueries {
 
     /// @param certificateDaysLeft that of the certificate that expires first
     /// @param stall describes the disk that the node is waiting for; null if there is none
-    /// @param overload why a shard thread is late; null if none is
+    /// @param overload why the node delays requests; null if it does not
     /// @param busy the fraction of time in which the shard threads were not idle
-    /// @param limitUsage the used fraction of the open files or connections, whichever is higher
+    /// @param limitUsage the used fraction of the open files, connections or memory for state,
+    ///   whichever is highest
     /// @param backupProblem describes the node's work for backups that keeps failing
     public record NodeReport(
             int connections,
