@@ -1,5 +1,6 @@
 package io.moldau.broker.txn;
 
+import io.moldau.broker.partition.DelayedRequest;
 import io.moldau.metadata.Outcome;
 import io.moldau.metadata.PartitionId;
 import io.moldau.metadata.ProducerEpoch;
@@ -15,6 +16,8 @@ import org.apache.kafka.common.protocol.Errors;
 /// one producer proceed in arrival order. The first request for a partition waits for the metadata
 /// quorum; later ones only check the local image.
 public final class TxnPartitionVerifier {
+    private static final Result UNKNOWN = Result.of(Errors.NOT_ENOUGH_REPLICAS);
+
     private final TransactionCoordinator transactions;
 
     /// The most recent waiting request, by producer id.
@@ -43,31 +46,44 @@ public final class TxnPartitionVerifier {
     ///
     /// @param addsPartitions whether the partitions are added to the transaction implicitly;
     ///   otherwise the leader rejects each partition that has not been added
+    /// @param timeoutMs if positive, the request is rejected with a retriable error after this wait
     public <T> CompletableFuture<T> verify(
             String transactionalId,
             ProducerEpoch producer,
             List<PartitionId> partitions,
             boolean addsPartitions,
+            int timeoutMs,
+            DelayedRequest.Scheduler scheduler,
             Function<Result, CompletableFuture<T>> action) {
         var previous = lastWaiting.get(producer.producerId());
         if (previous == null && isVerified(transactionalId, producer, partitions)) {
             return action.apply(Result.VERIFIED);
         }
-        var verified =
+        var result = new CompletableFuture<Result>();
+        var verified = result.thenApply(known -> new Verified<>(action.apply(known)));
+        // A request that times out must not let its successor overtake its predecessor.
+        var passed = previous == null ? verified : CompletableFuture.allOf(previous, verified);
+        lastWaiting.put(producer.producerId(), passed);
+        var _ = passed.whenComplete((_, _) -> lastWaiting.remove(producer.producerId(), passed));
+        Runnable cancelTimer =
+                timeoutMs > 0
+                        ? scheduler.schedule(timeoutMs, () -> result.complete(UNKNOWN))
+                        : () -> {};
+        var _ =
                 (previous == null ? CompletableFuture.completedFuture(null) : previous)
                         .handle((_, _) -> null)
                         .thenCompose(_ ->
-                                addOrVerify(transactionalId, producer, partitions, addsPartitions))
-                        .handle((result, failure) ->
-                                new Verified<>(
-                                        action.apply(
-                                                failure == null
-                                                        ? result
-                                                        : Result.of(Errors.NOT_ENOUGH_REPLICAS))));
-        lastWaiting.put(producer.producerId(), verified);
-        var _ =
-                verified.whenComplete(
-                        (_, _) -> lastWaiting.remove(producer.producerId(), verified));
+                                result.isDone()
+                                        ? result
+                                        : addOrVerify(
+                                                transactionalId,
+                                                producer,
+                                                partitions,
+                                                addsPartitions))
+                        .whenComplete((known, failure) -> {
+                            cancelTimer.run();
+                            result.complete(failure == null ? known : UNKNOWN);
+                        });
         return verified.thenCompose(Verified::response);
     }
 

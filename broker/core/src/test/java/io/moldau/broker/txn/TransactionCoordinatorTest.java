@@ -81,6 +81,8 @@ class TransactionCoordinatorTest {
                                     producer,
                                     partitions,
                                     true,
+                                    0,
+                                    (_, _) -> () -> {},
                                     _ ->
                                             CompletableFuture.completedFuture(
                                                     fixture.store
@@ -118,6 +120,8 @@ class TransactionCoordinatorTest {
                                     theirs,
                                     partitions,
                                     addsPartitions,
+                                    0,
+                                    (_, _) -> () -> {},
                                     result -> CompletableFuture.completedFuture(result.error()));
 
             // then

@@ -43,6 +43,7 @@ public final class SimTransactionApis {
     private final TxnPartitionVerifier verifier;
     private final LongSupplier appliedIndex;
     private final RequestDeadlines deadlines;
+    private final Shard shard;
     private final Runnable drive;
 
     /// @param appliedIndex supplies the node's applied index in the metadata log
@@ -57,6 +58,7 @@ public final class SimTransactionApis {
             RequestDeadlines deadlines,
             Runnable drive) {
         this.deadlines = deadlines;
+        this.shard = shard;
         this.appliedIndex = appliedIndex;
         this.replicaManager = replicaManager;
         this.metadata = metadata;
@@ -166,6 +168,8 @@ public final class SimTransactionApis {
                                 producer,
                                 List.of(id),
                                 true,
+                                options.timeoutMs(),
+                                (delayMs, task) -> shard.schedule(delayMs, task)::cancel,
                                 result -> {
                                     var error =
                                             result.ledElsewhere().isEmpty()

@@ -112,6 +112,8 @@ public record ProduceHandler(
                 producer,
                 existing,
                 context.apiVersion() >= IMPLICIT_ADD_VERSION,
+                request.timeoutMs(),
+                context.connection()::schedule,
                 result ->
                         append(
                                 context,
