@@ -16,7 +16,8 @@ import org.apache.kafka.common.protocol.ApiKeys;
 /// | Used | Reaction |
 /// |---|---|
 /// | Any | A fetch copies no more records than it leaves room for below three quarters |
-/// | Half | Responses are written in small chunks, and [ConnectionMonitor] closes stalled readers |
+/// | Half | Responses are written in small chunks |
+/// | Two thirds | [ConnectionMonitor] closes stalled readers |
 /// | All | Large requests wait, in arrival order |
 ///
 /// A fetch holds its memory while it waits for records. Large fetches therefore have a queue of
