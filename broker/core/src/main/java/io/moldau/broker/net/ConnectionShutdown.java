@@ -143,11 +143,14 @@ final class ConnectionShutdown {
         ctx.close();
     }
 
-    /// Closes the connection if it holds memory for a partial frame and has stopped sending.
+    /// Closes the connection if it holds memory for a partial frame and has stopped sending. The
+    /// time in which the node did not read it, such as a wait for memory, does not count.
     ///
     /// @param idleMsMax how long the connection may be idle
     void closeIfStalled(IdleTracker idleTracker, long idleMsMax) {
-        if (frames.hasPartialFrame() && gate.isOpen() && idleTracker.idleMs() >= idleMsMax) {
+        if (frames.hasPartialFrame()
+                && gate.isOpenFor(idleMsMax)
+                && idleTracker.idleMs() >= idleMsMax) {
             REJECTIONS
                     .event()
                     .addKeyValue("client", ctx.channel().remoteAddress())

@@ -1,6 +1,7 @@
 package io.moldau.broker.net;
 
 import io.netty.channel.ChannelConfig;
+import java.util.concurrent.TimeUnit;
 
 /// Controls whether a connection's socket is read, like muting a channel in Kafka. Each reason to
 /// pause is a bit, and the socket is read while no bit is set.
@@ -27,6 +28,7 @@ final class ReadGate {
     private int reasons;
     private boolean stopped;
     private boolean ended;
+    private long resumedNanos = System.nanoTime();
 
     ReadGate(ChannelConfig config) {
         this.config = config;
@@ -34,6 +36,11 @@ final class ReadGate {
 
     boolean isOpen() {
         return reasons == 0;
+    }
+
+    /// Returns true if the socket has been read without a pause for `ms`.
+    boolean isOpenFor(long ms) {
+        return isOpen() && System.nanoTime() - resumedNanos >= TimeUnit.MILLISECONDS.toNanos(ms);
     }
 
     void close(int reason) {
@@ -68,6 +75,7 @@ final class ReadGate {
     void resume() {
         if (stopped && reasons == 0 && !ended) {
             stopped = false;
+            resumedNanos = System.nanoTime();
             config.setAutoRead(true);
         }
     }
