@@ -17,6 +17,7 @@ final class LogMaintenance {
 
     private LogConfig config;
     private boolean epochPruningPending;
+    private boolean isCheckPending; // An expired segment waits for the check of its time index.
     private long lastDeletableEnd;
     private long expiredEnd;
     private long dueMs; // The next time that work is due; 0 if it must be recomputed.
@@ -74,7 +75,12 @@ final class LogMaintenance {
                 bounds.startAt(Math.max(bounds.startOffset(), segments.first().baseOffset()));
                 dropped = true;
             }
-            nextMs = Math.min(nextMs, Math.min(rollDueMs(nowMs), expiryMs(nowMs)));
+            // New index entries would hide the lost ones after the next start.
+            startTimeIndexCheck(segments.last());
+            nextMs =
+                    isCheckPending
+                            ? 0
+                            : Math.min(nextMs, Math.min(rollDueMs(nowMs), expiryMs(nowMs)));
         }
         dueMs = nextMs;
         return dropped;
@@ -129,7 +135,23 @@ final class LogMaintenance {
         while (expired > 0 && segments.endOffset(expired - 1, bounds.endOffset()) > highWatermark) {
             expired--;
         }
-        return expired;
+        int certain = expired;
+        for (int i = expired - 1; i >= 0; i--) {
+            if (startTimeIndexCheck(segments.get(i))) {
+                certain = i;
+            }
+        }
+        isCheckPending = certain < expired;
+        return certain;
+    }
+
+    /// Returns true if the segment's largest timestamp is not certain yet.
+    private boolean startTimeIndexCheck(Segment segment) {
+        var check = segment.pendingTimeIndexCheck();
+        if (check != null) {
+            segments.deferredOps().addRead(check);
+        }
+        return check != null;
     }
 
     /// Returns the end of the segments that had expired in the last run, whether or not they could

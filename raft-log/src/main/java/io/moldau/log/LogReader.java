@@ -281,7 +281,7 @@ record LogReader(LogSegments segments, RecentPositions positions) {
     Optional<TimestampOffset> offsetForTimestamp(long timestampMs, long fromOffset) {
         for (int i = Math.max(0, segments.floor(fromOffset)); i < segments.count(); i++) {
             var segment = segments.get(i);
-            if (segment.maxTimestamp() >= timestampMs) {
+            if (segment.checkedMaxTimestamp() >= timestampMs) {
                 var found = segment.search().firstAtOrAfter(timestampMs, fromOffset);
                 if (found.isPresent()) {
                     return found.map(LogReader::toTimestampOffset);
@@ -301,7 +301,7 @@ record LogReader(LogSegments segments, RecentPositions positions) {
                 found.map(TimestampAndOffset::timestampMs).orElse(BatchLayout.NO_TIMESTAMP);
         Segment later = null;
         for (int i = first + 1; i < segments.count(); i++) {
-            if (segments.get(i).maxTimestamp() > largestTimestamp) {
+            if (segments.get(i).checkedMaxTimestamp() > largestTimestamp) {
                 later = segments.get(i);
                 largestTimestamp = later.maxTimestamp();
             }

@@ -336,6 +336,53 @@ class CorruptIndexTest {
                 () -> assertThat(lookups()).isEqualTo(expected));
     }
 
+    /// Closes a segment whose largest timestamp is followed by older records, and removes the last
+    /// entry of its time index.
+    private void shortenTimeIndex(int olderBatches) throws IOException {
+        appendTimestamps();
+        for (int i = 0; i < olderBatches; i++) {
+            fixture.append(
+                    TestBatches.batch().timestamps(fixture.clock.wallMs()).records(1).build());
+        }
+        fixture.append(TestBatches.batch().timestamps(fixture.clock.wallMs()).records(1).build());
+        roll();
+        fixture.close();
+        var index = file(0, SegmentNames.TIME_INDEX);
+        try (var file = disk.open(index)) {
+            file.truncate(disk.size(index) - 12);
+        }
+        fixture.open();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 2_000})
+    void aLookupFindsTheRecordOfALostTimeIndexEntry(int olderBatches) throws IOException {
+        shortenTimeIndex(olderBatches);
+        fixture.log.summary(fixture.clock.wallMs(), 0);
+
+        var search = TimestampSearch.atOrAfter(fixture.log, fixture.clock.wallMs() + 100);
+        search.run();
+
+        assertThat(search.complete(fixture.log).map(TimestampOffset::offset)).contains(9L);
+        assertThat(fixture.log.maxTimestamp().map(TimestampOffset::offset)).contains(9L);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 2_000})
+    void retentionWaitsForTheRecordOfALostTimeIndexEntry(int olderBatches) throws IOException {
+        shortenTimeIndex(olderBatches);
+        long end = fixture.log.logEndOffset();
+
+        fixture.clock.advance(1_499);
+        fixture.log.maintain(fixture.clock.wallMs(), end);
+        fixture.log.maintain(fixture.clock.wallMs(), end);
+        assertThat(fixture.log.logStartOffset()).isZero();
+
+        fixture.clock.advance(2);
+        fixture.log.maintain(fixture.clock.wallMs(), end);
+        assertThat(fixture.log.logStartOffset()).isEqualTo(end);
+    }
+
     /// First found by disk history 2083.
     @Test
     void recoverySyncsARebuiltIndexThatTheNextRecoveryWillTrust() {

@@ -6,6 +6,7 @@ import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.function.LongToIntFunction;
+import org.jspecify.annotations.Nullable;
 
 /// A log segment: a file of record batches, named after its base offset, with its offset and time
 /// indexes.
@@ -17,6 +18,9 @@ public final class Segment {
     public static final int APPEND_BATCHES_MAX = 64;
 
     private static final long UNKNOWN = Long.MIN_VALUE;
+
+    /// A [TimeIndexCheck] of more bytes than this is left to another thread.
+    private static final int CHECK_BYTES_MAX = 64 * 1024;
 
     private final long baseOffset;
     private final long createdMs;
@@ -30,6 +34,7 @@ public final class Segment {
     private int bytesSinceEntry;
     private long maxTimestamp = UNKNOWN;
     private long maxTimestampOffset;
+    private @Nullable TimeIndexCheck timeIndexCheck; // Null if `maxTimestamp` is certain.
     private long firstTimestamp = UNKNOWN;
     private boolean tornTail;
     private volatile int truncations;
@@ -61,6 +66,7 @@ public final class Segment {
         this.sizeBytes = original.sizeBytes;
         this.maxTimestamp = original.maxTimestamp;
         this.maxTimestampOffset = original.maxTimestampOffset;
+        this.timeIndexCheck = original.timeIndexCheck;
         this.truncations = original.truncations;
     }
 
@@ -75,12 +81,16 @@ public final class Segment {
         if (maxTimestamp == UNKNOWN && sizeBytes == copy.sizeBytes) {
             maxTimestamp = copy.maxTimestamp;
             maxTimestampOffset = copy.maxTimestampOffset;
+            timeIndexCheck = copy.timeIndexCheck;
         }
     }
 
     /// Returns false if all records are known to be older than `timestampMs`. Does no I/O.
     public boolean mayReach(long timestampMs) {
-        return maxTimestamp == UNKNOWN || maxTimestamp >= timestampMs;
+        return maxTimestamp == UNKNOWN
+                || maxTimestamp >= timestampMs
+                || (timeIndexCheck != null
+                        && timeIndexCheck.result() != TimeIndexCheck.Result.COMPLETE);
     }
 
     /// Opens an existing segment. Reads only the size of its file.
@@ -319,6 +329,22 @@ public final class Segment {
         return maxTimestamp;
     }
 
+    /// Like [#maxTimestamp], but first completes the check of the time index, which can take long.
+    public long checkedMaxTimestamp() {
+        var check = pendingTimeIndexCheck();
+        if (check != null) {
+            check.run();
+        }
+        return maxTimestamp();
+    }
+
+    /// Returns the work, for any thread, that finds out whether [#maxTimestamp] is too low because
+    /// the time index is damaged. Returns null if the timestamp is certain.
+    public @Nullable Runnable pendingTimeIndexCheck() {
+        loadMaxTimestamp();
+        return timeIndexCheck;
+    }
+
     /// Returns the last offset of the batch with the largest timestamp.
     long maxTimestampOffset() {
         loadMaxTimestamp();
@@ -347,9 +373,19 @@ public final class Segment {
     }
 
     void loadMaxTimestamp() {
-        if (maxTimestamp != UNKNOWN) {
-            return;
+        if (maxTimestamp == UNKNOWN) {
+            readMaxTimestamp();
         }
+        var result =
+                timeIndexCheck == null ? TimeIndexCheck.Result.PENDING : timeIndexCheck.result();
+        if (result == TimeIndexCheck.Result.SHORTENED) {
+            rebuildIndexes();
+        } else if (result == TimeIndexCheck.Result.COMPLETE) {
+            timeIndexCheck = null;
+        }
+    }
+
+    private void readMaxTimestamp() {
         if (sizeBytes > 0 && !(timeIndex.file().isWellFormed() && search.isLastTimeEntryValid())) {
             rebuildIndexes();
             return;
@@ -372,6 +408,13 @@ public final class Segment {
         if (start < 0 || start >= sizeBytes) {
             rebuildIndexes();
             return;
+        }
+        int lastEntryPosition = offsetIndex.positionBefore(maxTimestampOffset);
+        if (lastEntryPosition < start) {
+            timeIndexCheck = new TimeIndexCheck(log, lastEntryPosition, start, maxTimestamp);
+            if (start - lastEntryPosition <= CHECK_BYTES_MAX) {
+                timeIndexCheck.run();
+            }
         }
         var scanner = batchesFrom(start);
         boolean isIndexedBatch = last >= 0; // The time index must already cover the indexed batch.
@@ -576,6 +619,7 @@ public final class Segment {
         offsetIndex.file().file().remove();
         timeIndex.file().file().remove();
         maxTimestamp = UNKNOWN;
+        timeIndexCheck = null;
     }
 
     void rebuildIndexes() {
@@ -619,6 +663,7 @@ public final class Segment {
         sizeBytes = newSizeBytes;
         maxTimestamp = newMaxTimestamp;
         maxTimestampOffset = newMaxTimestampOffset;
+        timeIndexCheck = null;
         firstTimestamp = UNKNOWN;
         bytesSinceEntry = 0;
     }

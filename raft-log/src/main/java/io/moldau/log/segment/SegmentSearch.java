@@ -12,9 +12,10 @@ public final class SegmentSearch {
     private final Segment segment;
     private int foundAt = -1;
     private int foundBytes;
-    private int
-            skippedAt; // The batch before the offset of the last lookup, if that was in a gap; or
-    // -1.
+
+    /// The batch before the offset of the last lookup if that was in a gap, or else -1.
+    private int skippedAt;
+
     private boolean lastHitWasIndexed; // True if the last batch found has its own index entry.
 
     SegmentSearch(Segment segment) {
@@ -267,7 +268,7 @@ public final class SegmentSearch {
 
     /// Returns the first record with the largest timestamp among those at or after `fromOffset`.
     public Optional<TimestampAndOffset> maxTimestampRecord(long fromOffset) {
-        long segmentMax = segment.maxTimestamp();
+        long segmentMax = segment.checkedMaxTimestamp();
         if (fromOffset <= segment.baseOffset()) {
             return firstWithTimestamp(segmentMax, fromOffset);
         }
