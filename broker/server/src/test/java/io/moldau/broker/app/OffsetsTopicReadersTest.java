@@ -3,15 +3,22 @@ package io.moldau.broker.app;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.broker.admin.resource.ApiNodes;
+import io.moldau.testing.Tier;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.consumer.KafkaShareConsumer;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.internals.Topic;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -27,7 +34,17 @@ class OffsetsTopicReadersTest {
 
     @BeforeEach
     void start(@TempDir Path directory) throws Exception {
-        nodes = new ApiNodes(directory, 1, Map.of("offsets.topic.num.partitions", "1"));
+        nodes =
+                new ApiNodes(
+                        directory,
+                        1,
+                        Map.of(
+                                "offsets.topic.num.partitions",
+                                "1",
+                                "group.share.heartbeat.interval.ms",
+                                "50",
+                                "group.share.min.heartbeat.interval.ms",
+                                "50"));
         nodes.client(1).withToken().createTopic(ORDERS.topic(), 1, 1, Map.of());
         nodes.commit("a", ORDERS, 1);
         reader = new KafkaConsumer<>(nodes.kafka(Map.of("fetch.max.wait.ms", "0")));
@@ -56,5 +73,30 @@ class OffsetsTopicReadersTest {
         reader.seek(COPY, 0);
 
         assertThat(reader.poll(Duration.ofMinutes(1))).hasSize(4);
+    }
+
+    @Test
+    @Tag(Tier.FULL)
+    void aShareConsumerStartsTheCopy() throws Exception {
+        var earliest =
+                new AlterConfigOp(
+                        new ConfigEntry("share.auto.offset.reset", "earliest"),
+                        AlterConfigOp.OpType.SET);
+        try (var admin = Admin.create(nodes.kafka(Map.of()))) {
+            admin.incrementalAlterConfigs(
+                            Map.of(
+                                    new ConfigResource(ConfigResource.Type.GROUP, "audit"),
+                                    List.of(earliest)))
+                    .all()
+                    .get();
+        }
+        var _ = reader.partitionsFor(COPY.topic());
+
+        try (var member =
+                new KafkaShareConsumer<String, String>(nodes.kafka(Map.of("group.id", "audit")))) {
+            member.subscribe(List.of(COPY.topic()));
+
+            assertThat(member.poll(Duration.ofSeconds(30))).isNotEmpty();
+        }
     }
 }

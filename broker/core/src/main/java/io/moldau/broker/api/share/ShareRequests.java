@@ -27,6 +27,7 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
@@ -134,8 +135,14 @@ public record ShareRequests(
         var item =
                 switch (replicaManager.findLeader(id.topicId(), id.partition(), -1)) {
                     case PartitionLookup.Found(Partition partition)
-                            when partition.topicId().equals(id.topicId()) ->
-                            ShareItem.of(id, partition, isFetched);
+                            when partition.topicId().equals(id.topicId()) -> {
+                        if (isFetched && topic.equals(Topic.GROUP_METADATA_TOPIC_NAME)) {
+                            // A share consumer has no end offset to reach, so it need not wait for
+                            // the update.
+                            var _ = replicaManager.offsetsTopic().onFetch(partition);
+                        }
+                        yield ShareItem.of(id, partition, isFetched);
+                    }
                     case PartitionLookup.Found _ ->
                             ShareItem.unavailable(id, Errors.UNKNOWN_TOPIC_ID, isFetched);
                     case PartitionLookup.Unavailable(var error, _, _) ->
