@@ -203,6 +203,14 @@ final class VerifyLinkCommand extends AdminCommand {
                                     .formatted(range.getToOffset(), range.getDifference());
                     findings.differs("different", partition.topic(), partition + " " + result);
                     differentPartitions++;
+                } else if (from != null && range.getCompactedRecords() > 0) {
+                    result = "unchecked";
+                    findings.unchecked(
+                            partition.topic(),
+                            "%s: only one cluster has %s; without a link, a removal by compaction looks like a write to the other cluster"
+                                    .formatted(
+                                            partition,
+                                            count(range.getCompactedRecords(), "record")));
                 }
                 table.row(
                         partition.topic(),

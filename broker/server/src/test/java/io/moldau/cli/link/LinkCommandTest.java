@@ -407,6 +407,18 @@ class LinkCommandTest {
 
     @Test
     @Tag(Tier.FULL)
+    void verifyWithoutALinkDoesNotCallALateWriteEqual() throws Exception {
+        writeLateToACompactedSource();
+        target.run("link delete old");
+
+        var output = target.failure("link verify --from " + source.address());
+
+        assertThat(output)
+                .contains("table-0: only one cluster has", "could not be checked: records");
+    }
+
+    @Test
+    @Tag(Tier.FULL)
     void reverseStopsAtALateWriteAtAnOffsetThatCompactionHasRemovedHere() throws Exception {
         writeLateToACompactedSource();
 
