@@ -1,16 +1,16 @@
 package io.moldau.metadata;
 
 import io.moldau.metadata.backup.Backups;
+import io.moldau.metadata.collection.HashTrie;
 import io.moldau.metadata.link.Links;
 import io.moldau.metadata.share.ShareGroupsImage;
 import io.moldau.metadata.streams.StreamsGroupImage;
 import io.moldau.metadata.tier.TieredLogs;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
+import java.util.NavigableSet;
 import java.util.Set;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigResource;
@@ -29,7 +29,7 @@ public final class ClusterImage {
 
     static final ClusterImage EMPTY =
             new ClusterImage(
-                    Parts.EMPTY, TopicEditHistory.EMPTY, DeletedTopics.EMPTY, 0, NO_CONTROLLER);
+                    Parts.EMPTY, ImageIndexes.EMPTY, DeletedTopics.EMPTY, 0, NO_CONTROLLER);
 
     /// The replicated part of the image. It is equal on any two nodes at the same applied index.
     ///
@@ -41,12 +41,12 @@ public final class ClusterImage {
             long lastNodeEpoch,
             long nextProducerId,
             PMap<Integer, NodeImage> nodes,
-            PMap<String, TopicImage> topics,
-            PMap<Uuid, TopicImage> topicsById,
+            HashTrie<String, TopicImage> topics,
+            HashTrie<Uuid, TopicImage> topicsById,
             PMap<String, String> namesByCollisionKey,
             TopicTrash trash,
             DeletedTopics deletedTopics,
-            PMap<ConfigResource, PMap<String, String>> configs,
+            HashTrie<ConfigResource, PMap<String, String>> configs,
             PMap<String, GroupImage> groups,
             PMap<String, ConsumerGroupImage> consumerGroups,
             PMap<String, StreamsGroupImage> streamsGroups,
@@ -68,12 +68,12 @@ public final class ClusterImage {
                         0,
                         0,
                         HashTreePMap.empty(),
-                        HashTreePMap.empty(),
-                        HashTreePMap.empty(),
+                        HashTrie.empty(),
+                        HashTrie.empty(),
                         HashTreePMap.empty(),
                         TopicTrash.EMPTY,
                         DeletedTopics.EMPTY,
-                        HashTreePMap.empty(),
+                        HashTrie.empty(),
                         HashTreePMap.empty(),
                         HashTreePMap.empty(),
                         HashTreePMap.empty(),
@@ -91,7 +91,7 @@ public final class ClusterImage {
     }
 
     private final Parts parts;
-    private final TopicEditHistory topicEdits;
+    private final ImageIndexes indexes;
 
     /// The deletions that this node has applied from the log since it loaded a snapshot, while the
     /// feature level did not allow them in [Parts]. They must not affect the result of a command.
@@ -102,12 +102,12 @@ public final class ClusterImage {
 
     ClusterImage(
             Parts parts,
-            TopicEditHistory topicEdits,
+            ImageIndexes indexes,
             DeletedTopics localDeletions,
             long appliedIndex,
             int controllerId) {
         this.parts = parts;
-        this.topicEdits = topicEdits;
+        this.indexes = indexes;
         this.localDeletions = localDeletions;
         this.appliedIndex = appliedIndex;
         this.controllerId = controllerId;
@@ -122,7 +122,7 @@ public final class ClusterImage {
     public ClusterImage at(long index) {
         return index == appliedIndex
                 ? this
-                : new ClusterImage(parts, topicEdits, localDeletions, index, controllerId);
+                : new ClusterImage(parts, indexes, localDeletions, index, controllerId);
     }
 
     /// Returns the same metadata with `id` as the controller. The controller ID is not replicated:
@@ -130,7 +130,7 @@ public final class ClusterImage {
     public ClusterImage withController(int id) {
         return id == controllerId
                 ? this
-                : new ClusterImage(parts, topicEdits, localDeletions, appliedIndex, id);
+                : new ClusterImage(parts, indexes, localDeletions, appliedIndex, id);
     }
 
     /// Returns false if at most the applied index differs. Compares by identity, because unchanged
@@ -141,37 +141,17 @@ public final class ClusterImage {
     }
 
     /// Returns the topics that were created, changed or deleted since `earlier`. The time is linear
-    /// in the number of edits if `earlier` is a recent ancestor, otherwise in all topics.
-    @SuppressWarnings("ReferenceEquality") // Unchanged structures are shared, not copied.
+    /// in their number, unless one of the images descends from a snapshot and the other does not.
     public List<TopicChange> topicChangesSince(ClusterImage earlier) {
-        if (parts.topics == earlier.parts.topics) {
-            return List.of();
-        }
-        var edited = topicEdits.topicsSince(earlier.topicEdits);
         var changes = new ArrayList<TopicChange>();
-        for (var topic : topicsNamed(edited)) {
-            var before = earlier.topic(topic.name());
-            if (before != topic) {
-                changes.add(new TopicChange(before, topic));
-            }
-        }
-        for (var before : earlier.topicsNamed(edited)) {
-            if (topic(before.name()) == null) {
-                changes.add(new TopicChange(before, null));
-            }
-        }
+        parts.topics.forEachDifference(
+                earlier.parts.topics,
+                (_, before, after) -> changes.add(new TopicChange(before, after)));
         return changes;
     }
 
-    /// @param names null for all topics
-    private Iterable<TopicImage> topicsNamed(@Nullable Set<String> names) {
-        return names == null
-                ? topics()
-                : names.stream().map(parts.topics::get).filter(Objects::nonNull).toList();
-    }
-
-    TopicEditHistory topicEdits() {
-        return topicEdits;
+    ImageIndexes indexes() {
+        return indexes;
     }
 
     DeletedTopics localDeletions() {
@@ -179,24 +159,11 @@ public final class ClusterImage {
     }
 
     /// Returns the resources whose overrides changed since `earlier`, including those whose last
-    /// override was deleted. Takes constant time if there are none, and is otherwise linear in the
-    /// number of resources with overrides.
-    @SuppressWarnings("ReferenceEquality") // Unchanged structures are shared, not copied.
-    public Set<ConfigResource> configChangesSince(ClusterImage earlier) {
-        if (parts.configs == earlier.parts.configs) {
-            return Set.of();
-        }
-        var changed = new HashSet<ConfigResource>();
-        parts.configs.forEach((resource, overrides) -> {
-            if (earlier.parts.configs.get(resource) != overrides) {
-                changed.add(resource);
-            }
-        });
-        for (var resource : earlier.parts.configs.keySet()) {
-            if (!parts.configs.containsKey(resource)) {
-                changed.add(resource);
-            }
-        }
+    /// override was deleted. The time is as for [#topicChangesSince].
+    public List<ConfigResource> configChangesSince(ClusterImage earlier) {
+        var changed = new ArrayList<ConfigResource>();
+        parts.configs.forEachDifference(
+                earlier.parts.configs, (resource, _, _) -> changed.add(resource));
         return changed;
     }
 
@@ -283,6 +250,15 @@ public final class ClusterImage {
         return parts.topics.values();
     }
 
+    /// Returns the names of the topics in ascending order.
+    public NavigableSet<String> topicNames() {
+        return indexes.topicNames();
+    }
+
+    public PartitionCounts partitionCounts() {
+        return indexes.partitionCounts();
+    }
+
     /// Returns the deleted topics that can be restored.
     public TopicTrash trash() {
         return parts.trash;
@@ -319,6 +295,11 @@ public final class ClusterImage {
     /// Returns all resources that have an override.
     public Set<ConfigResource> configResources() {
         return parts.configs.keySet();
+    }
+
+    /// Returns the number of resources of a type that have an override.
+    public int configCount(ConfigResource.Type type) {
+        return indexes.configCounts().getOrDefault(type, 0);
     }
 
     public @Nullable GroupImage group(String id) {

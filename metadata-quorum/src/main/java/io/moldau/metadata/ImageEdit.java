@@ -3,6 +3,7 @@ package io.moldau.metadata;
 import static io.moldau.env.Invariant.check;
 
 import io.moldau.metadata.backup.Backups;
+import io.moldau.metadata.collection.HashTrie;
 import io.moldau.metadata.link.Links;
 import io.moldau.metadata.share.ShareGroupsImage;
 import io.moldau.metadata.streams.StreamsGroupImage;
@@ -24,14 +25,14 @@ public final class ImageEdit {
     private long lastNodeEpoch;
     private long nextProducerId;
     private PMap<Integer, NodeImage> nodes;
-    private PMap<String, TopicImage> topics;
-    private TopicEditHistory topicEdits;
-    private PMap<Uuid, TopicImage> topicsById;
+    private HashTrie<String, TopicImage> topics;
+    private ImageIndexes indexes;
+    private HashTrie<Uuid, TopicImage> topicsById;
     private PMap<String, String> namesByCollisionKey;
     private TopicTrash trash;
     private DeletedTopics deletedTopics;
     private DeletedTopics localDeletions;
-    private PMap<ConfigResource, PMap<String, String>> configs;
+    private HashTrie<ConfigResource, PMap<String, String>> configs;
     private PMap<String, GroupImage> groups;
     private PMap<String, ConsumerGroupImage> consumerGroups;
     private PMap<String, StreamsGroupImage> streamsGroups;
@@ -56,7 +57,7 @@ public final class ImageEdit {
         nextProducerId = parts.nextProducerId();
         nodes = parts.nodes();
         topics = parts.topics();
-        topicEdits = base.topicEdits();
+        indexes = base.indexes();
         topicsById = parts.topicsById();
         namesByCollisionKey = parts.namesByCollisionKey();
         trash = parts.trash();
@@ -142,7 +143,7 @@ public final class ImageEdit {
             TransitionChecks.checkTopic(before, topic);
         }
         topics = topics.plus(topic.name(), topic);
-        topicEdits = topicEdits.plus(topic.name());
+        indexes = indexes.withTopic(topic.name(), before, topic);
         topicsById = topicsById.plus(topic.id(), topic);
         var key = collisionKey(topic.name());
         if (key != null && !Objects.equals(namesByCollisionKey.get(key), topic.name())) {
@@ -152,14 +153,14 @@ public final class ImageEdit {
     }
 
     public ImageEdit remove(TopicImage topic) {
+        indexes = indexes.withTopic(topic.name(), topics.get(topic.name()), null);
         topics = topics.minus(topic.name());
-        topicEdits = topicEdits.plus(topic.name());
         topicsById = topicsById.minus(topic.id());
         var key = collisionKey(topic.name());
         if (key != null) {
             namesByCollisionKey = namesByCollisionKey.minus(key);
         }
-        configs = configs.minus(new ConfigResource(ConfigResource.Type.TOPIC, topic.name()));
+        configs(new ConfigResource(ConfigResource.Type.TOPIC, topic.name()), Map.of());
         shareGroups = shareGroups.withoutTopic(topic.id());
         transactions = transactions.withoutTopic(topic.id());
         links = links.withoutTopic(topic.name());
@@ -197,10 +198,12 @@ public final class ImageEdit {
     }
 
     public ImageEdit configs(ConfigResource resource, Map<String, String> overrides) {
+        int countBefore = configs.size();
         configs =
                 overrides.isEmpty()
                         ? configs.minus(resource)
                         : configs.plus(resource, HashTreePMap.from(overrides));
+        indexes = indexes.plusConfigs(resource.type(), configs.size() - countBefore);
         return this;
     }
 
@@ -359,6 +362,6 @@ public final class ImageEdit {
                         quotas,
                         kafkaImport);
         return new ClusterImage(
-                parts, topicEdits, localDeletions, base.appliedIndex(), base.controllerId());
+                parts, indexes, localDeletions, base.appliedIndex(), base.controllerId());
     }
 }

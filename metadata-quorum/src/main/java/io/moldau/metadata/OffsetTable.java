@@ -40,10 +40,13 @@ public final class OffsetTable implements CommittedOffsets {
     /// apply thread uses the map, and its lists are immutable.
     private final Map<Uuid, List<OffsetBlock>> trash = new HashMap<>();
 
+    private final OffsetsByTopic byTopic = new OffsetsByTopic();
     private final OffsetHistory history = new OffsetHistory();
     private final List<OffsetCapture> captures = new CopyOnWriteArrayList<>();
 
-    /// The heap of `groups` and `trash`.
+    private final AtomicLong count = new AtomicLong();
+
+    /// The heap of `groups`, `byTopic` and `trash`.
     private final AtomicLong heapBytes = new AtomicLong();
 
     /// Captures the current content without copying the offsets. Must be called by the thread that
@@ -109,13 +112,7 @@ public final class OffsetTable implements CommittedOffsets {
 
     @Override
     public long count() {
-        long count = 0;
-        for (var topics : groups.values()) {
-            for (var offsets : topics.values()) {
-                count += offsets.size();
-            }
-        }
-        return count;
+        return count.get();
     }
 
     @Override
@@ -260,16 +257,13 @@ public final class OffsetTable implements CommittedOffsets {
 
     private void moveToTrash(Uuid topicId, ClusterImage before) {
         if (before.trash().all().size() >= TopicTrash.TOPICS_MAX) {
-            removeFromTrash(before.trash().oldestFirst().getFirst().id());
+            removeFromTrash(before.trash().oldest().id());
         }
         var name = before.topicName(topicId);
         var blocks = new ArrayList<OffsetBlock>();
-        groups.forEach((group, topics) -> {
-            var offsets = topics.get(name);
-            if (offsets != null) {
-                blocks.add(StoredOffsetsEncoder.snapshotBlock(group, offsets));
-            }
-        });
+        for (var offsets : name == null ? List.<PartitionOffsets>of() : byTopic.of(name)) {
+            blocks.add(StoredOffsetsEncoder.snapshotBlock(offsets.group(), offsets));
+        }
         blocks.sort(Comparator.comparing(OffsetBlock::group));
         addToTrash(topicId, blocks);
         removeTopic(name);
@@ -309,9 +303,13 @@ public final class OffsetTable implements CommittedOffsets {
 
     private void put(PartitionOffsets offsets, CommittedOffsetRows rows, int partitionCount) {
         long before = offsets.heapBytes();
+        int sizeBefore = offsets.size();
         offsets.put(rows, partitionCount);
         if (offsets.heapBytes() != before) {
             heapBytes.addAndGet(offsets.heapBytes() - before);
+        }
+        if (offsets.size() != sizeBefore) {
+            count.addAndGet(offsets.size() - sizeBefore);
         }
     }
 
@@ -319,8 +317,15 @@ public final class OffsetTable implements CommittedOffsets {
         var topics = groups.remove(group);
         if (topics != null) {
             heapBytes.addAndGet(-GROUP_BYTES - HeapSize.ofString(group));
-            topics.values().forEach(offsets -> heapBytes.addAndGet(-offsets.heapBytes()));
+            topics.forEach(this::onRemoved);
         }
+    }
+
+    private void onRemoved(String topic, PartitionOffsets offsets) {
+        long indexBytes = byTopic.heapBytes();
+        byTopic.remove(topic, offsets);
+        heapBytes.addAndGet(byTopic.heapBytes() - indexBytes - offsets.heapBytes());
+        count.addAndGet(-offsets.size());
     }
 
     private PartitionOffsets getOrCreateOffsets(String group, String topic, Uuid topicId) {
@@ -332,9 +337,13 @@ public final class OffsetTable implements CommittedOffsets {
         }
         var offsets = topics.get(topic);
         if (offsets == null) {
-            offsets = new PartitionOffsets(topicId);
+            // All offsets of a group share one instance of its ID.
+            var id = topics.isEmpty() ? group : topics.values().iterator().next().group();
+            offsets = new PartitionOffsets(id, topicId);
             topics.put(topic, offsets);
-            heapBytes.addAndGet(offsets.heapBytes());
+            long indexBytes = byTopic.heapBytes();
+            byTopic.add(topic, offsets);
+            heapBytes.addAndGet(byTopic.heapBytes() - indexBytes + offsets.heapBytes());
         }
         return offsets;
     }
@@ -350,12 +359,14 @@ public final class OffsetTable implements CommittedOffsets {
             if (offsets == null) {
                 continue;
             }
-            heapBytes.addAndGet(-offsets.heapBytes());
+            long bytesBefore = offsets.heapBytes();
+            int sizeBefore = offsets.size();
             deleted.partitions().forEach(offsets::remove);
+            heapBytes.addAndGet(offsets.heapBytes() - bytesBefore);
+            count.addAndGet(offsets.size() - sizeBefore);
             if (offsets.isEmpty()) {
                 topics.remove(deleted.topic());
-            } else {
-                heapBytes.addAndGet(offsets.heapBytes());
+                onRemoved(deleted.topic(), offsets);
             }
         }
         if (topics.isEmpty()) {
@@ -367,15 +378,15 @@ public final class OffsetTable implements CommittedOffsets {
         if (topic == null) {
             return;
         }
-        groups.forEach((group, topics) -> {
-            if (topics.containsKey(topic)) {
-                beforeChange(group);
-                heapBytes.addAndGet(-topics.remove(topic).heapBytes());
-            }
+        for (var offsets : byTopic.of(topic)) {
+            beforeChange(offsets.group());
+            var topics = groups.get(offsets.group());
+            topics.remove(topic);
+            onRemoved(topic, offsets);
             if (topics.isEmpty()) {
-                removeGroup(group);
+                removeGroup(offsets.group());
             }
-        });
+        }
     }
 
     /// Restores offsets from a snapshot.

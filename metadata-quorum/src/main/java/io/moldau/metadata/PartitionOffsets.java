@@ -12,8 +12,9 @@ import org.jspecify.annotations.Nullable;
 /// page at a time.
 final class PartitionOffsets {
     /// This object, the header of its array and its entry in the map of its group.
-    private static final int OVERHEAD_BYTES = 96;
+    private static final int OVERHEAD_BYTES = 104;
 
+    private final String group;
     private final Uuid topicId;
     private @Nullable OffsetPage[] pages = new OffsetPage[1];
 
@@ -22,13 +23,22 @@ final class PartitionOffsets {
 
     private long pageBytes;
 
-    PartitionOffsets(Uuid topicId) {
+    // The links of OffsetsByTopic.
+    @Nullable PartitionOffsets previousOfTopic;
+    @Nullable PartitionOffsets nextOfTopic;
+
+    PartitionOffsets(String group, Uuid topicId) {
+        this.group = group;
         this.topicId = topicId;
     }
 
     /// Only the writer may call this.
     long heapBytes() {
         return OVERHEAD_BYTES + (long) Integer.BYTES * pages.length + pageBytes;
+    }
+
+    String group() {
+        return group;
     }
 
     Uuid topicId() {

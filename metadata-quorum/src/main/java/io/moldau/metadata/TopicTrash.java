@@ -1,15 +1,15 @@
 package io.moldau.metadata;
 
+import io.moldau.metadata.collection.HashTrie;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
-import org.pcollections.HashTreePMap;
-import org.pcollections.PMap;
 
 /// The deleted topics that can be restored. Several of them may have the same name.
-public record TopicTrash(PMap<Uuid, TrashedTopic> topics) {
+public record TopicTrash(HashTrie<Uuid, TrashedTopic> topics) {
     /// The most topics in the trash. Deleting another one purges the oldest.
     public static final int TOPICS_MAX = 1_000;
 
@@ -17,7 +17,7 @@ public record TopicTrash(PMap<Uuid, TrashedTopic> topics) {
     /// ID, or `true` if only one topic in the trash has the name.
     public static final String UNDELETE_CONFIG = "undelete";
 
-    static final TopicTrash EMPTY = new TopicTrash(HashTreePMap.empty());
+    static final TopicTrash EMPTY = new TopicTrash(HashTrie.empty());
 
     private static final Comparator<TrashedTopic> OLDEST_FIRST =
             Comparator.comparingLong(TrashedTopic::deletedAtMs).thenComparing(TrashedTopic::id);
@@ -33,6 +33,11 @@ public record TopicTrash(PMap<Uuid, TrashedTopic> topics) {
     /// Returns the topics in no particular order.
     public Collection<TrashedTopic> all() {
         return topics.values();
+    }
+
+    /// The trash must not be empty.
+    public TrashedTopic oldest() {
+        return Collections.min(all(), OLDEST_FIRST);
     }
 
     public List<TrashedTopic> oldestFirst() {

@@ -13,7 +13,10 @@ import io.moldau.metadata.MetadataCommand.PartitionCommit;
 import io.moldau.metadata.MetadataCommand.TopicCommits;
 import io.moldau.metadata.MetadataCommand.TopicPartitions;
 import io.moldau.metadata.machine.MetadataState;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Random;
+import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -95,5 +98,47 @@ class OffsetTableTest {
 
         assertThat(state.offsets().all("g")).containsOnlyKeys(new TopicPartition("t", 1));
         assertThat(state.offsets().groups()).containsExactly("g");
+    }
+
+    @Test
+    void deletionsAndTheCountAgreeWithAPlainSet() {
+        record Key(String group, int topic, int partition) {}
+        var random = new Random(1);
+        var expected = new HashSet<Key>();
+        for (int i = 0; i < 2_000; i++) {
+            var key = new Key("g" + random.nextInt(6), 2 + random.nextInt(3), random.nextInt(2));
+            var name = "t" + key.topic();
+            switch (random.nextInt(10)) {
+                case 0 -> {
+                    state.apply(new DeleteTopic(id(key.topic())));
+                    expected.removeIf(each -> each.topic() == key.topic());
+                }
+                case 1 -> {
+                    state.apply(new DeleteGroup(key.group(), -1));
+                    expected.removeIf(each -> each.group().equals(key.group()));
+                }
+                case 2, 3 -> {
+                    var partitions = new TopicPartitions(name, List.of(key.partition()));
+                    state.apply(new DeleteOffsets(key.group(), List.of(partitions), -1));
+                    expected.remove(key);
+                }
+                default -> {
+                    state.apply(topic(name, key.topic(), 2, 1));
+                    commit(key.group(), key.topic(), key.partition(), i);
+                    expected.add(key);
+                }
+            }
+
+            assertThat(state.offsets().count()).isEqualTo(expected.size());
+            assertThat(state.offsets().groups())
+                    .isEqualTo(expected.stream().map(Key::group).collect(Collectors.toSet()));
+            assertThat(expected)
+                    .allMatch(each ->
+                            state.offsets().get(each.group(), "t" + each.topic(), each.partition())
+                                    != null);
+        }
+        state.offsets().groups().forEach(group -> state.apply(new DeleteGroup(group, -1)));
+        assertThat(state.offsets().heapBytes())
+                .isEqualTo(state.offsetTable().history().heapBytes());
     }
 }

@@ -23,7 +23,7 @@ class PartitionOffsetsTest {
 
     private static Filled fill(long seed) {
         var random = new Random(seed);
-        var filled = new Filled(new PartitionOffsets(TOPIC), new TreeMap<>());
+        var filled = new Filled(new PartitionOffsets("group", TOPIC), new TreeMap<>());
         for (int step = random.nextInt(30); step >= 0; step--) {
             for (int i = random.nextInt(100); i > 0; i--) {
                 int partition = random.nextInt(-1, PARTITIONS);
@@ -73,7 +73,7 @@ class PartitionOffsetsTest {
     @Property(tries = 40)
     void aSnapshotBlockRestoresAllColumns(@ForAll long seed) {
         var filled = fill(seed);
-        var restored = new PartitionOffsets(TOPIC);
+        var restored = new PartitionOffsets("group", TOPIC);
 
         StoredOffsetsEncoder.snapshotBlock("g", filled.offsets)
                 .read((_, rows) -> restored.put(rows, PARTITIONS));

@@ -3,6 +3,7 @@ package io.moldau.metadata.decision;
 import static org.apache.kafka.common.config.TopicConfig.REMOTE_LOG_DELETE_ON_DISABLE_CONFIG;
 import static org.apache.kafka.common.config.TopicConfig.REMOTE_LOG_STORAGE_ENABLE_CONFIG;
 
+import io.moldau.env.Invariant;
 import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.FeatureLevel;
 import io.moldau.metadata.ImageEdit;
@@ -10,8 +11,12 @@ import io.moldau.metadata.MetadataCommand;
 import io.moldau.metadata.TopicImage;
 import io.moldau.metadata.tier.TieredTopic;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
@@ -31,7 +36,7 @@ public final class TieredTopicTracker {
             return decision;
         }
         var logs = after.tieredLogs();
-        for (var tiered : noLongerTiered(after)) {
+        for (var tiered : noLongerTiered(before, after)) {
             var topic = after.topic(tiered.id());
             if (topic != null && !isSet(REMOTE_LOG_DELETE_ON_DISABLE_CONFIG, topic, after)) {
                 return Decision.rejected(
@@ -53,8 +58,39 @@ public final class TieredTopicTracker {
                 : new Decision(new ImageEdit(after).tieredLogs(logs).build(), decision.outcome());
     }
 
-    private static List<TieredTopic> noLongerTiered(ClusterImage image) {
-        return image.tieredLogs().topics().values().stream()
+    /// Examines only the topics that the command has changed.
+    private static List<TieredTopic> noLongerTiered(ClusterImage before, ClusterImage after) {
+        var tiered = after.tieredLogs().topics();
+        if (tiered.isEmpty()) {
+            return List.of();
+        }
+        var changed = new HashSet<Uuid>();
+        tiered.forEachDifference(before.tieredLogs().topics(), (id, _, _) -> changed.add(id));
+        after.trash()
+                .topics()
+                .forEachDifference(before.trash().topics(), (id, _, _) -> changed.add(id));
+        after.parts()
+                .topicsById()
+                .forEachDifference(before.parts().topicsById(), (id, _, _) -> changed.add(id));
+        for (var resource : after.configChangesSince(before)) {
+            var topic = after.topic(resource.name());
+            if (resource.type() == ConfigResource.Type.TOPIC && topic != null) {
+                changed.add(topic.id());
+            }
+        }
+        var ended = noLongerTiered(changed, after);
+        if (Invariant.TEST_CHECKS) {
+            Invariant.check(
+                    ended.equals(noLongerTiered(tiered.keySet(), after)),
+                    "an unchanged topic is no longer tiered");
+        }
+        return ended;
+    }
+
+    private static List<TieredTopic> noLongerTiered(Collection<Uuid> topicIds, ClusterImage image) {
+        return topicIds.stream()
+                .map(image.tieredLogs().topics()::get)
+                .filter(Objects::nonNull)
                 .filter(tiered -> {
                     var topic = image.topic(tiered.id());
                     return topic == null

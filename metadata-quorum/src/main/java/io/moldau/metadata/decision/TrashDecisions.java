@@ -70,7 +70,7 @@ public final class TrashDecisions {
         }
         var edit = new ImageEdit(image);
         if (image.trash().all().size() >= TopicTrash.TOPICS_MAX) {
-            edit.purge(image.trash().oldestFirst().getFirst().id());
+            edit.purge(image.trash().oldest().id());
         }
         var trashed =
                 new TrashedTopic(

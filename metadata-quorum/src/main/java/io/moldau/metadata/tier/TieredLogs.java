@@ -1,5 +1,6 @@
 package io.moldau.metadata.tier;
 
+import io.moldau.metadata.collection.HashTrie;
 import io.moldau.proto.tiering.CommitSegment;
 import io.moldau.proto.tiering.TieredLog;
 import io.moldau.proto.tiering.TieringState;
@@ -7,13 +8,11 @@ import java.util.HashSet;
 import java.util.Set;
 import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
-import org.pcollections.HashTreePMap;
-import org.pcollections.PMap;
 
 /// The state of tiered storage. Immutable. `tiering.proto` documents the fields of the values.
-public record TieredLogs(PMap<Uuid, TieredTopic> topics, TieringState state) {
+public record TieredLogs(HashTrie<Uuid, TieredTopic> topics, TieringState state) {
     public static final TieredLogs EMPTY =
-            new TieredLogs(HashTreePMap.empty(), TieringState.getDefaultInstance());
+            new TieredLogs(HashTrie.empty(), TieringState.getDefaultInstance());
 
     /// Returns null unless the topic is tiered.
     public @Nullable TieredLog log(Uuid topicId, int partition) {

@@ -16,7 +16,6 @@ import io.moldau.metadata.MetadataCommand.IssueToken;
 import io.moldau.metadata.MetadataStore;
 import io.moldau.metadata.Outcome;
 import io.moldau.metadata.TopicImage;
-import java.lang.ref.WeakReference;
 import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.Map;
@@ -40,8 +39,6 @@ public final class LimitedStore implements MetadataStore {
         private final ToLongFunction<ClusterImage> counter;
         private long used;
         private int inFlight;
-        private WeakReference<ClusterImage> countedImage = new WeakReference<>(null);
-        private long counted;
 
         Usage(ToLongFunction<ClusterImage> counter) {
             this.counter = counter;
@@ -49,15 +46,9 @@ public final class LimitedStore implements MetadataStore {
 
         /// Recounts from the image only while no command is in flight, because the image may or may
         /// not include such a command.
-        @SuppressWarnings("ReferenceEquality") // Images are immutable.
         long usedIn(ClusterImage image) {
             if (inFlight == 0) {
-                // At a limit, every entry of a request is rejected against the same image.
-                if (countedImage.get() != image) {
-                    counted = counter.applyAsLong(image);
-                    countedImage = new WeakReference<>(image);
-                }
-                used = counted;
+                used = counter.applyAsLong(image);
             }
             return used;
         }
@@ -69,12 +60,7 @@ public final class LimitedStore implements MetadataStore {
         this.memory = memory;
         this.settings = settings;
         usage.put(ResourceLimit.TOPICS, new Usage(image -> image.topics().size()));
-        usage.put(
-                ResourceLimit.PARTITIONS,
-                new Usage(image ->
-                        image.topics().stream()
-                                .mapToLong(topic -> topic.partitions().size())
-                                .sum()));
+        usage.put(ResourceLimit.PARTITIONS, new Usage(image -> image.partitionCounts().total()));
         usage.put(
                 ResourceLimit.TRANSACTIONAL_IDS,
                 new Usage(image -> image.transactions().all().size()));
@@ -85,9 +71,8 @@ public final class LimitedStore implements MetadataStore {
         usage.put(
                 ResourceLimit.CONFIG_RESOURCES,
                 new Usage(image ->
-                        image.configResources().stream()
-                                .filter(LimitedStore::hasArbitraryName)
-                                .count()));
+                        (long) image.configCount(ConfigResource.Type.GROUP)
+                                + image.configCount(ConfigResource.Type.CLIENT_METRICS)));
     }
 
     @Override

@@ -3,14 +3,12 @@ package io.moldau.broker.metrics;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.NodeImage;
-import io.moldau.metadata.PartitionImage;
 import io.moldau.metadata.TopicImage;
 import io.moldau.quorum.QuorumStatus;
 import io.prometheus.metrics.model.snapshots.InfoSnapshot.InfoDataPointSnapshot;
 import io.prometheus.metrics.model.snapshots.Labels;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /// The cluster-wide metrics. Those under Kafka's names are reported by the controller; other nodes
@@ -47,23 +45,12 @@ public final class ClusterMetrics extends MetricSource {
                 meters,
                 "moldau.partitions.leaderless",
                 "Partitions in the cluster without a leader",
-                () -> countPartitions(p -> p.leader() == PartitionImage.NO_LEADER));
+                () -> image.get().partitionCounts().leaderless());
         gauge(
                 meters,
                 "moldau.partitions.under.replicated",
                 "Under-replicated partitions in the cluster",
-                () -> countPartitions(PartitionImage::isUnderReplicated));
-    }
-
-    private long countPartitions(Predicate<PartitionImage> condition) {
-        return countPartitions(image.get(), condition);
-    }
-
-    public static long countPartitions(ClusterImage image, Predicate<PartitionImage> condition) {
-        return image.topics().stream()
-                .flatMap(topic -> topic.partitions().stream())
-                .filter(condition)
-                .count();
+                () -> image.get().partitionCounts().underReplicated());
     }
 
     @Override
@@ -98,13 +85,13 @@ public final class ClusterMetrics extends MetricSource {
             count(
                     "offlinepartitionscount",
                     "Partitions without a leader",
-                    partitions(p -> p.leader() == PartitionImage.NO_LEADER));
+                    image.partitionCounts().leaderless());
             count(
                     "preferredreplicaimbalancecount",
                     "Partitions whose leader is not the preferred replica",
-                    partitions(p -> p.leader() != p.replicas().getFirst()));
+                    image.partitionCounts().withoutPreferredLeader());
             count("globaltopiccount", "Topics", image.topics().size());
-            count("globalpartitioncount", "Partitions", partitions(_ -> true));
+            count("globalpartitioncount", "Partitions", image.partitionCounts().total());
             long fenced = image.brokers().stream().filter(NodeImage::fenced).count();
             count("fencedbrokercount", "Fenced brokers", fenced);
             count("activebrokercount", "Unfenced brokers", image.brokers().size() - fenced);
@@ -115,10 +102,6 @@ public final class ClusterMetrics extends MetricSource {
                     CONTROLLER + name,
                     help + "; 0 on nodes other than the controller",
                     isController ? value : 0);
-        }
-
-        private long partitions(Predicate<PartitionImage> condition) {
-            return isController ? countPartitions(image, condition) : 0;
         }
 
         private void nodes() {

@@ -29,10 +29,12 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.ToIntBiFunction;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
@@ -64,7 +66,7 @@ public final class ReplicaManager {
     private volatile @Nullable Set<PartitionId> remainingLeaderships;
     private volatile OffsetsTopicCopy offsetsTopic = OffsetsTopicCopy.NONE;
     private volatile @Nullable RemoteLogs remoteLogs;
-    private volatile ClusterImage image;
+    private volatile ClusterImage image = ClusterImage.empty();
     private int recoveryThreads;
 
     /// @param configOf returns the log config for a topic name
@@ -191,9 +193,7 @@ public final class ReplicaManager {
                         }
                     });
             updateTiers(before.tieredLogs(), after);
-            if (nodesDiffer || !after.configChangesSince(before).isEmpty()) {
-                updateLeaders(after, nodesDiffer);
-            }
+            updateLeaders(before, after);
         }
         // Publish the image last, so that a request that sees it finds each partition in its new
         // role.
@@ -209,22 +209,11 @@ public final class ReplicaManager {
         return before.nodes() != after.nodes();
     }
 
-    @SuppressWarnings("ReferenceEquality") // Images share their unchanged parts.
     private void updateTiers(TieredLogs before, ClusterImage after) {
-        var topics = after.tieredLogs().topics();
-        if (topics == before.topics()) {
-            return;
-        }
-        topics.forEach((id, topic) -> {
-            if (topic != before.topics().get(id)) {
-                updateTiers(after.topic(id), after);
-            }
-        });
-        for (var id : before.topics().keySet()) {
-            if (!topics.containsKey(id)) {
-                updateTiers(after.topic(id), after);
-            }
-        }
+        after.tieredLogs()
+                .topics()
+                .forEachDifference(
+                        before.topics(), (id, _, _) -> updateTiers(after.topic(id), after));
     }
 
     private void updateTiers(@Nullable TopicImage topic, ClusterImage source) {
@@ -355,14 +344,36 @@ public final class ReplicaManager {
 
     /// Updates the partitions that this node leads when ISR eligibility or `min.insync.replicas`
     /// may have changed.
-    private void updateLeaders(ClusterImage after, boolean nodesDiffer) {
-        for (var partition : partitions.values()) {
-            var state = partition.leadership();
-            if (state.leader() == nodeId && state.replicas().size() > 1) {
-                var view = viewOf(partition.name(), state, after);
-                if (nodesDiffer || view.minIsr() != partition.replica().view().minIsr()) {
-                    partition.applyMetadata(view);
-                }
+    private void updateLeaders(ClusterImage before, ClusterImage after) {
+        boolean nodesDiffer = nodesDiffer(before, after);
+        Consumer<Partition> update = partition -> updateLeader(partition, after, nodesDiffer);
+        var resources = after.configChangesSince(before);
+        if (nodesDiffer || resources.stream().anyMatch(ConfigResource::isDefault)) {
+            partitions.values().forEach(update);
+            return;
+        }
+        for (var resource : resources) {
+            if (resource.type() == ConfigResource.Type.TOPIC) {
+                forEachPartition(after.topic(resource.name()), update);
+            }
+        }
+    }
+
+    private void updateLeader(Partition partition, ClusterImage after, boolean nodesDiffer) {
+        var state = partition.leadership();
+        if (state.leader() == nodeId && state.replicas().size() > 1) {
+            var view = viewOf(partition.name(), state, after);
+            if (nodesDiffer || view.minIsr() != partition.replica().view().minIsr()) {
+                partition.applyMetadata(view);
+            }
+        }
+    }
+
+    private void forEachPartition(@Nullable TopicImage topic, Consumer<Partition> action) {
+        for (int i = 0; topic != null && i < topic.partitions().size(); i++) {
+            var partition = partitions.get(new TopicPartition(topic.name(), i));
+            if (partition != null) {
+                action.accept(partition);
             }
         }
     }
@@ -508,11 +519,7 @@ public final class ReplicaManager {
 
     /// Applies the topic's changed configs to its open logs.
     public void reconfigure(String topic) {
-        for (var partition : partitions.values()) {
-            if (partition.name().topic().equals(topic)) {
-                reconfigure(partition);
-            }
-        }
+        forEachPartition(image.topic(topic), this::reconfigure);
     }
 
     private void reconfigure(Partition partition) {

@@ -1,8 +1,6 @@
 package io.moldau.broker.jmx;
 
-import io.moldau.broker.metrics.ClusterMetrics;
 import io.moldau.metadata.NodeImage;
-import io.moldau.metadata.PartitionImage;
 import io.moldau.quorum.MetadataQuorum;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -28,13 +26,15 @@ final class ControllerBeans {
                 CONTROLLER + "ControlledShutdownBrokerCount",
                 brokers(quorum, broker -> broker.shuttingDown() && !broker.fenced()));
         scope.gauge(CONTROLLER + "GlobalTopicCount", () -> quorum.image().topics().size());
-        scope.gauge(CONTROLLER + "GlobalPartitionCount", partitions(quorum, _ -> true));
+        scope.gauge(
+                CONTROLLER + "GlobalPartitionCount",
+                () -> quorum.image().partitionCounts().total());
         scope.gauge(
                 CONTROLLER + "OfflinePartitionsCount",
-                partitions(quorum, p -> p.leader() == PartitionImage.NO_LEADER));
+                () -> quorum.image().partitionCounts().leaderless());
         scope.gauge(
                 CONTROLLER + "PreferredReplicaImbalanceCount",
-                partitions(quorum, p -> p.leader() != p.replicas().getFirst()));
+                () -> quorum.image().partitionCounts().withoutPreferredLeader());
         scope.gauge(CONTROLLER + "LastAppliedRecordOffset", quorum::appliedIndex);
         scope.gauge(CONTROLLER + "LastCommittedRecordOffset", quorum::committedIndex);
         scope.meter(
@@ -48,10 +48,5 @@ final class ControllerBeans {
     private static Supplier<Integer> brokers(
             MetadataQuorum quorum, Predicate<NodeImage> condition) {
         return () -> (int) quorum.image().brokers().stream().filter(condition).count();
-    }
-
-    private static Supplier<Integer> partitions(
-            MetadataQuorum quorum, Predicate<PartitionImage> condition) {
-        return () -> (int) ClusterMetrics.countPartitions(quorum.image(), condition);
     }
 }

@@ -12,6 +12,7 @@ import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.TopicImage;
 import java.util.Iterator;
 import java.util.List;
+import java.util.NavigableSet;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.internals.Topic;
@@ -37,12 +38,7 @@ public record DescribeTopicPartitionsHandler(
     public CompletableFuture<DescribeTopicPartitionsResponseData> handle(
             RequestContext context, DescribeTopicPartitionsRequestData request) {
         var image = metadata.image();
-        var names = new TreeSet<String>();
-        if (request.topics().isEmpty()) {
-            image.topics().forEach(topic -> names.add(topic.name()));
-        } else {
-            request.topics().forEach(topic -> names.add(topic.name()));
-        }
+        var names = namesOf(request, image);
         var cursor = request.cursor();
         if (cursor == null) {
             return CompletableFuture.completedFuture(
@@ -60,6 +56,16 @@ public record DescribeTopicPartitionsHandler(
                         rest.iterator(),
                         cursor.partitionIndex(),
                         cursor.topicName()));
+    }
+
+    private static NavigableSet<String> namesOf(
+            DescribeTopicPartitionsRequestData request, ClusterImage image) {
+        if (request.topics().isEmpty()) {
+            return image.topicNames();
+        }
+        var names = new TreeSet<String>();
+        request.topics().forEach(topic -> names.add(topic.name()));
+        return names;
     }
 
     /// @param startPartition the first partition to return of the topic `startTopic`; other topics

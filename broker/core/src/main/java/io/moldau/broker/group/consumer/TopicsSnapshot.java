@@ -1,43 +1,39 @@
 package io.moldau.broker.group.consumer;
 
-import com.google.re2j.PatternSyntaxException;
-import io.moldau.broker.text.ClientRegex;
 import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.PartitionId;
 import io.moldau.metadata.TopicChange;
 import io.moldau.metadata.TopicImage;
-import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.stream.Collectors;
 import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
 
 /// The topic metadata that assignments depend on. A new instance is created only when topics are
 /// created or deleted or partition counts change; leader changes do not affect groups.
 public final class TopicsSnapshot {
-    private static final int CACHED_REGEXES_MAX = 100;
-
     private final ClusterImage image;
-    private final Map<String, Set<String>> matchesByRegex = new ConcurrentHashMap<>();
 
-    private TopicsSnapshot(ClusterImage image) {
+    /// Shared with the predecessors.
+    private final RegexMatches matches;
+
+    private TopicsSnapshot(ClusterImage image, RegexMatches matches) {
         this.image = image;
+        this.matches = matches;
     }
 
     public static TopicsSnapshot of(ClusterImage image) {
-        return new TopicsSnapshot(image);
+        return new TopicsSnapshot(image, new RegexMatches());
     }
 
     /// @param before the image that precedes `after`
     /// @return this instance if no change affects assignments
     public TopicsSnapshot after(ClusterImage before, ClusterImage after) {
         return after.topicChangesSince(before).stream().anyMatch(TopicsSnapshot::affectsAssignments)
-                ? new TopicsSnapshot(after)
+                ? new TopicsSnapshot(after, matches)
                 : this;
     }
 
@@ -66,28 +62,7 @@ public final class TopicsSnapshot {
 
     /// The names of the topics that a regular expression matches; none if it is invalid.
     Set<String> matching(String regex) {
-        var matches = matchesByRegex.get(regex);
-        if (matches == null) {
-            matches = match(regex);
-            if (matchesByRegex.size() >= CACHED_REGEXES_MAX) {
-                matchesByRegex.clear();
-            }
-            matchesByRegex.put(regex, matches);
-        }
-        return matches;
-    }
-
-    private Set<String> match(String regex) {
-        try {
-            var pattern = ClientRegex.compile(regex);
-            return Collections.unmodifiableSet(
-                    image.topics().stream()
-                            .map(TopicImage::name)
-                            .filter(pattern::matches)
-                            .collect(Collectors.toSet()));
-        } catch (PatternSyntaxException invalid) {
-            return Set.of(); // The group rejects the heartbeat.
-        }
+        return matches.in(image, regex);
     }
 
     /// Returns the racks of the partition's replicas at the time this snapshot was created.

@@ -17,12 +17,19 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Stream;
+import org.apache.kafka.common.acl.AccessControlEntry;
+import org.apache.kafka.common.acl.AclBinding;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.acl.AclPermissionType;
 import org.apache.kafka.common.message.DescribeTopicPartitionsRequestData;
 import org.apache.kafka.common.message.DescribeTopicPartitionsRequestData.Cursor;
 import org.apache.kafka.common.message.DescribeTopicPartitionsRequestData.TopicRequest;
 import org.apache.kafka.common.message.DescribeTopicPartitionsResponseData;
 import org.apache.kafka.common.message.DescribeTopicPartitionsResponseData.DescribeTopicPartitionsResponseTopic;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.resource.PatternType;
+import org.apache.kafka.common.resource.ResourcePattern;
+import org.apache.kafka.common.resource.ResourceType;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -62,11 +69,11 @@ class DescribeTopicPartitionsHandlerTest {
         assertThat(page.nextCursor().partitionIndex()).isEqualTo(1);
     }
 
-    @Test
-    void aRequestForOnlyDeniedTopicsDoesNotReturnAllTopics() {
+    private RequestHandler<DescribeTopicPartitionsRequestData, DescribeTopicPartitionsResponseData>
+            guardedBy(Acls acls) {
         var guard =
                 new BuiltInRequestAuthorizer(
-                        new BuiltInAuthorizer(() -> Acls.EMPTY, _ -> false, false),
+                        new BuiltInAuthorizer(() -> acls, _ -> false, false),
                         new RecentDenials(Clock.system()),
                         fixture::image,
                         () -> false);
@@ -76,6 +83,44 @@ class DescribeTopicPartitionsHandlerTest {
                                 DescribeTopicPartitionsRequestData,
                                 DescribeTopicPartitionsResponseData>)
                         guard.wrap(List.of(handler)).getFirst();
+        return guarded;
+    }
+
+    @Test
+    void pagesOfAllTopicsHaveEachAuthorizedTopicOnce() {
+        var expected = new ArrayList<String>();
+        for (int i = 0; i < 1_100; i++) {
+            fixture.store.withTopic("denied" + i, 1);
+            fixture.store.withTopic("own" + i, 1);
+            expected.add("own" + i + "-0");
+        }
+        var guarded =
+                guardedBy(
+                        Acls.EMPTY.plus(
+                                new AclBinding(
+                                        new ResourcePattern(
+                                                ResourceType.TOPIC, "own", PatternType.PREFIXED),
+                                        new AccessControlEntry(
+                                                "User:*",
+                                                "*",
+                                                AclOperation.DESCRIBE,
+                                                AclPermissionType.ALLOW))));
+        var request = new DescribeTopicPartitionsRequestData().setResponsePartitionLimit(1_000);
+
+        var first = call(guarded, 0, request);
+        var second = call(guarded, 0, request.setCursor(next(first)));
+        var beyond = call(guarded, 0, request.setCursor(new Cursor().setTopicName("p")));
+
+        assertThat(partitions(first)).hasSize(1_000);
+        assertThat(Stream.concat(partitions(first).stream(), partitions(second).stream()).toList())
+                .isEqualTo(expected.stream().sorted().toList());
+        assertThat(second.nextCursor()).isNull();
+        assertThat(partitions(beyond)).isEmpty();
+    }
+
+    @Test
+    void aRequestForOnlyDeniedTopicsDoesNotReturnAllTopics() {
+        var guarded = guardedBy(Acls.EMPTY);
         var request = new DescribeTopicPartitionsRequestData();
         request.topics().add(new DescribeTopicPartitionsRequestData.TopicRequest().setName("a"));
 
