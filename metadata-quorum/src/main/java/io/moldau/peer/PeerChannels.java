@@ -15,6 +15,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /// Outbound connections to other nodes, one per address. All calls and streams to an address share
 /// its connection, which reconnects automatically.
@@ -53,6 +54,9 @@ public final class PeerChannels implements AutoCloseable {
     private final Set<HostPort> ready = ConcurrentHashMap.newKeySet();
     private final Map<HostPort, Long> disconnectedAtNanos = new ConcurrentHashMap<>();
     private volatile boolean closed;
+
+    /// Guarded by this object's lock.
+    private @Nullable EventLoopGroup observerLoop;
 
     private PeerChannels(PeerProtection protection) {
         this.connector = new PeerConnector(protection);
@@ -104,6 +108,18 @@ public final class PeerChannels implements AutoCloseable {
         quorumConnectors
                 .computeIfAbsent(address, _ -> new FrameConnector(quorumSockets, address))
                 .connect(loop, FramePreamble.QUORUM, listener);
+    }
+
+    /// Returns the event loop of a quorum leader's connections to observers. The first call creates
+    /// it.
+    public synchronized EventLoop observerLoop() {
+        if (closed) {
+            return eventLoop.next(); // No connection will be opened.
+        }
+        if (observerLoop == null) {
+            observerLoop = PeerTransport.eventLoop("peer-observers");
+        }
+        return observerLoop.next();
     }
 
     private ManagedChannel open(HostPort address) {
@@ -204,5 +220,11 @@ public final class PeerChannels implements AutoCloseable {
         closed = true;
         channels.values().forEach(ManagedChannel::shutdownNow);
         PeerTransport.close(eventLoop);
+        synchronized (this) {
+            if (observerLoop != null) {
+                // Without a quiet period, during which the observers would still be served.
+                var _ = observerLoop.shutdownGracefully(0, 0, TimeUnit.MILLISECONDS);
+            }
+        }
     }
 }

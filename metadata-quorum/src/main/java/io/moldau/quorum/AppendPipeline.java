@@ -1,34 +1,45 @@
 package io.moldau.quorum;
 
+import io.moldau.quorum.QuorumStream.EntryState;
 import io.moldau.quorum.QuorumStream.MessageType;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.Deque;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.protocol.Message;
 import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.server.leader.LeaderState;
 import org.apache.ratis.server.leader.LogAppender;
-import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.server.raftlog.RaftLogIOException;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
+import org.jspecify.annotations.Nullable;
 
 /// The leader's end of a [QuorumStream]: streams the log to a follower that has caught up, and
-/// appends the batches that the follower forwards. Entries are sent as they are appended, with
-/// several in flight, and the commit index is sent as soon as it advances.
+/// appends the batches that the follower forwards.
 ///
-/// The work is done on the event loop that all of the leader's streams share, so a forwarded batch
-/// reaches the followers without a thread switch. The pipeline ends when either end closes the
-/// stream, and [PipelinedAppender] then finds the index at which to resume.
-final class AppendPipeline implements QuorumStream.Receiver {
+/// A voter is sent entries as they are appended, with several in flight, and the commit index as
+/// soon as it advances. The voters' streams share an event loop, so a forwarded batch reaches them
+/// without a thread switch.
+///
+/// An observer is sent committed entries when the [ObserverFeed] says so, and when one of its own
+/// batches is committed. The observers' streams share another event loop.
+///
+/// The pipeline ends when either end closes the stream, and [PipelinedAppender] then finds the
+/// index at which to resume.
+final class AppendPipeline implements QuorumStream.Receiver, ObserverFeed.Observer {
     /// The limit on bytes in flight to one follower. A larger entry is sent alone.
     private static final int IN_FLIGHT_BYTES_MAX = 2 << 20;
+
+    /// With more bytes in flight, an observer must write its entries at once.
+    private static final int DEFERRABLE_BYTES_MAX = 512 << 10;
+
+    private static final long NONE_DEFERRED = Long.MAX_VALUE;
 
     private record Sent(long index, int bytes, long nanos) {}
 
@@ -39,7 +50,8 @@ final class AppendPipeline implements QuorumStream.Receiver {
     private final RaftLink link;
     private final RaftLink.Calls calls;
     private final Runnable onChange;
-    private final Executor loop;
+    private final boolean isForObserver;
+    private final ScheduledExecutorService loop;
     private final QuorumStream stream;
     private final AtomicBoolean isStepScheduled = new AtomicBoolean();
     private final Runnable step = this::step;
@@ -56,12 +68,23 @@ final class AppendPipeline implements QuorumStream.Receiver {
 
     private long term;
     private boolean hasStarted;
-    private long sentCommitIndex;
+    private long sentCommitIndex = RaftLog.INVALID_LOG_INDEX;
+
+    /// The last entry that an observer must write without delay.
+    private long writeIndex = RaftLog.INVALID_LOG_INDEX;
+
+    /// The last entry with a batch of the observer.
+    private long ownIndex = RaftLog.INVALID_LOG_INDEX;
+
+    /// The first entry that the observer may not have written yet, or [#NONE_DEFERRED].
+    private long firstDeferredIndex = NONE_DEFERRED;
 
     /// Starts to connect.
     ///
     /// @param onChange runs when [#wasOpened()] or [#hasEnded()] has become true
-    AppendPipeline(LogAppender appender, RaftLink link, Runnable onChange) throws IOException {
+    AppendPipeline(LogAppender appender, RaftLink link, boolean isForObserver, Runnable onChange)
+            throws IOException {
+        this.isForObserver = isForObserver;
         this.onChange = onChange;
         this.appender = appender;
         this.follower = appender.getFollower();
@@ -69,9 +92,13 @@ final class AppendPipeline implements QuorumStream.Receiver {
         this.log = appender.getRaftLog();
         this.link = link;
         this.calls = link.calls();
-        this.loop = calls.streamLoop();
+        this.loop = isForObserver ? calls.observerLoop() : calls.streamLoop();
         this.stream = new QuorumStream(loop, this);
-        calls.connect(follower.getId(), stream);
+        calls.connect(follower.getId(), stream, isForObserver);
+    }
+
+    boolean isForObserver() {
+        return isForObserver;
     }
 
     @Override
@@ -92,18 +119,17 @@ final class AppendPipeline implements QuorumStream.Receiver {
 
     /// Starts to send, after the connection was opened.
     ///
-    /// @param matching the last entry in the follower's log
-    void start(TermIndex matching) {
-        // The follower does not need the other members' commit indexes.
-        var open =
-                leader.newAppendEntriesRequestProto(follower, List.of(), matching, 0).toBuilder()
-                        .clearCommitInfos()
-                        .build();
+    /// @param open an empty append after the last entry in the follower's log
+    void start(AppendEntriesRequestProto open) {
         onLoop(() -> {
             stream.send(MessageType.OPEN, 0, open.toByteString());
-            lastSentIndex = matching.getIndex();
+            lastSentIndex = open.getPreviousLog().getIndex();
             term = open.getLeaderTerm();
             hasStarted = true;
+            if (isForObserver && !hasEnded) {
+                link.observers().add(this, loop);
+                writeIndex = log.getLastCommittedIndex();
+            }
             step();
         });
     }
@@ -126,16 +152,16 @@ final class AppendPipeline implements QuorumStream.Receiver {
     @Override
     public void onClosed(String reason) {
         hasEnded = true;
+        link.observers().remove(this);
         onChange.run();
     }
 
     @Override
     public void onMessage(MessageType type, long number, ByteString body) throws IOException {
         switch (type) {
-            case SYNCED -> onSynced(number);
-            case FORWARD -> reportFailure(number, calls.localLog().append(batch(body)));
-            case FORWARD_URGENT ->
-                    reportFailure(number, calls.localLog().appendUrgent(batch(body)));
+            case SYNCED -> onSynced(number, body);
+            case FORWARD -> onForwarded(number, calls.localLog().append(batch(body)));
+            case FORWARD_URGENT -> onForwarded(number, calls.localLog().appendUrgent(batch(body)));
             case OPEN, ENTRY, COMMIT, FORWARD_FAILED ->
                     throw new IOException("unexpected message " + type);
         }
@@ -148,17 +174,31 @@ final class AppendPipeline implements QuorumStream.Receiver {
         return () -> body;
     }
 
-    private void reportFailure(long number, CompletableFuture<Long> appended) {
+    private void onForwarded(long number, CompletableFuture<Long> appended) {
         var _ =
-                appended.exceptionally(failure -> {
-                    var reason = ByteString.copyFromUtf8(failure.toString());
-                    stream.send(MessageType.FORWARD_FAILED, number, reason);
-                    return null;
+                appended.whenComplete((index, failure) -> {
+                    if (failure != null) {
+                        var reason = ByteString.copyFromUtf8(failure.toString());
+                        stream.send(MessageType.FORWARD_FAILED, number, reason);
+                    } else if (isForObserver) {
+                        onLoop(() -> onOwnBatchCommitted(index));
+                    }
                 });
     }
 
+    private void onOwnBatchCommitted(long index) {
+        ownIndex = Math.max(ownIndex, index);
+        step();
+    }
+
+    @Override
+    public void sendUpTo(long index) {
+        writeIndex = Math.max(writeIndex, index);
+        step();
+    }
+
     /// The follower syncs its log in order, so all earlier entries are durable too.
-    private void onSynced(long index) throws IOException {
+    private void onSynced(long index, ByteString body) throws IOException {
         if (index > lastSentIndex) {
             throw new IOException("entry %s was not sent on this stream".formatted(index));
         }
@@ -170,6 +210,11 @@ final class AppendPipeline implements QuorumStream.Receiver {
         updateInFlightState();
         if (follower.updateMatchIndex(index)) {
             link.onFollowerSynced(leader, follower, log);
+        }
+        if (body.size() == Long.BYTES) {
+            long commitIndex = Math.min(body.asReadOnlyByteBuffer().getLong(), index);
+            sentCommitIndex = Math.max(sentCommitIndex, commitIndex);
+            follower.updateCommitIndex(commitIndex);
         }
         sendCommitIndex();
         if (wasFull) {
@@ -207,14 +252,18 @@ final class AppendPipeline implements QuorumStream.Receiver {
         }
         try {
             sendCommitIndex();
-            long end = log.getNextIndex();
+            long last = isForObserver ? Math.max(writeIndex, ownIndex) : log.getNextIndex() - 1;
             // A removed node learns of its removal only if it lacks the membership without it,
             // which is appended after its appender was stopped.
             if (!appender.isRunning()) {
                 return;
             }
-            while (inFlightBytes < IN_FLIGHT_BYTES_MAX && lastSentIndex + 1 < end) {
+            while (inFlightBytes < IN_FLIGHT_BYTES_MAX && lastSentIndex < last) {
                 sendEntry(lastSentIndex + 1);
+            }
+            if (writeIndex >= firstDeferredIndex) {
+                firstDeferredIndex = NONE_DEFERRED;
+                stream.send(MessageType.COMMIT, sentCommitIndex);
             }
         } catch (RaftLogIOException | RuntimeException failed) {
             LogAppender.LOG.info(
@@ -243,18 +292,37 @@ final class AppendPipeline implements QuorumStream.Receiver {
     }
 
     private void sendEntry(long index) throws RaftLogIOException {
-        var entry = log.get(index);
-        if (entry == null || !isInTerm()) {
+        var bytes = isForObserver ? link.observers().encoded(log, index) : encoded(index);
+        if (bytes == null || !isInTerm()) {
             throw new IllegalStateException(
                     "entry %s was purged, or the term has ended".formatted(index));
         }
-        var bytes = entry.toByteString();
         lastSentIndex = index;
         inFlight.add(new Sent(index, bytes.size(), System.nanoTime()));
         inFlightBytes += bytes.size();
         updateInFlightState();
         follower.increaseNextIndex(index + 1);
         follower.updateLastRpcSendTime(false);
-        stream.send(MessageType.ENTRY, 0, bytes);
+        var state = stateOf(index);
+        firstDeferredIndex =
+                state == EntryState.DEFERRABLE
+                        ? Math.min(firstDeferredIndex, index)
+                        : NONE_DEFERRED;
+        stream.send(MessageType.ENTRY, state.number, bytes);
+    }
+
+    private @Nullable ByteString encoded(long index) throws RaftLogIOException {
+        var entry = log.get(index);
+        return entry == null ? null : entry.toByteString();
+    }
+
+    /// The feed has raised the write index for every earlier entry that is not paced.
+    private EntryState stateOf(long index) {
+        if (!isForObserver) {
+            return EntryState.UNCOMMITTED;
+        }
+        return index > writeIndex && inFlightBytes < DEFERRABLE_BYTES_MAX
+                ? EntryState.DEFERRABLE
+                : EntryState.COMMITTED;
     }
 }

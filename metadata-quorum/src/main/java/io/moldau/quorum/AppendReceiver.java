@@ -1,5 +1,7 @@
 package io.moldau.quorum;
 
+import com.google.common.primitives.Longs;
+import io.moldau.quorum.QuorumStream.EntryState;
 import io.moldau.quorum.QuorumStream.MessageType;
 import io.moldau.quorum.progress.RaftCallGate;
 import java.io.IOException;
@@ -24,6 +26,9 @@ import org.jspecify.annotations.Nullable;
 /// It runs on the event loop. The leader opens a stream only after this node has caught up, so an
 /// append only goes to the log cache and the log writer and does not block. A rejection ends the
 /// stream, and the leader continues with calls that may wait.
+///
+/// An observer writes and commits the entries of a frame with one append. If the leader allows it,
+/// the observer only applies them, and writes them together with later ones.
 final class AppendReceiver implements QuorumStream.Receiver, ForwardingAppender.Connection {
     /// What the leader's first message determines.
     private record Opened(
@@ -38,6 +43,12 @@ final class AppendReceiver implements QuorumStream.Receiver, ForwardingAppender.
     // Confined to the event loop.
     private @Nullable Opened opened;
     private final List<LogEntryProto> received = new ArrayList<>();
+
+    /// The number of received entries that were deferred at the end of earlier frames.
+    private int deferredCount;
+
+    private boolean mayDeferAll = true;
+    private long committedIndex = RaftLog.INVALID_LOG_INDEX;
 
     /// The last entry that was passed to Ratis.
     private TermIndexProto last = TermIndexProto.getDefaultInstance();
@@ -64,8 +75,8 @@ final class AppendReceiver implements QuorumStream.Receiver, ForwardingAppender.
             throw new IOException("unexpected first message " + type);
         }
         switch (type) {
-            case ENTRY -> received.add(parseEntry(body));
-            case COMMIT -> append(current, request(current, number).build());
+            case ENTRY -> onEntry(parseEntry(body), EntryState.of(number));
+            case COMMIT -> onCommit(current, number);
             case FORWARD_FAILED -> current.forwarder().onFailed(number, body.toStringUtf8());
             case OPEN, SYNCED, FORWARD, FORWARD_URGENT ->
                     throw new IOException("unexpected message " + type);
@@ -88,15 +99,44 @@ final class AppendReceiver implements QuorumStream.Receiver, ForwardingAppender.
         return LogEntryProto.parser().parseFrom(in);
     }
 
+    private void onEntry(LogEntryProto entry, EntryState state) {
+        received.add(entry);
+        mayDeferAll &= state == EntryState.DEFERRABLE;
+        if (state != EntryState.UNCOMMITTED) {
+            committedIndex = entry.getIndex();
+        }
+    }
+
+    private void onCommit(Opened current, long index) throws IOException {
+        if (!received.isEmpty() && received.getLast().getIndex() == committedIndex) {
+            mayDeferAll = false;
+        } else {
+            append(current, request(current, index).build());
+        }
+    }
+
     @Override
     public void onFrameEnd() throws IOException {
         var current = opened;
         if (current == null || received.isEmpty()) {
             return;
         }
-        var append = request(current, RaftLog.INVALID_LOG_INDEX).addAllEntries(received).build();
+        if (mayDeferAll
+                && current.target().division().getStateMachine()
+                        instanceof QuorumStateMachine machine
+                && machine.applyUnwritten(received.subList(deferredCount, received.size()))) {
+            deferredCount = received.size();
+        } else {
+            writeReceived(current);
+        }
+    }
+
+    private void writeReceived(Opened current) throws IOException {
+        var append = request(current, committedIndex).addAllEntries(received).build();
         var newest = received.getLast();
         received.clear();
+        deferredCount = 0;
+        mayDeferAll = true;
         last =
                 TermIndexProto.newBuilder()
                         .setTerm(newest.getTerm())
@@ -118,22 +158,29 @@ final class AppendReceiver implements QuorumStream.Receiver, ForwardingAppender.
         if (target.info().isCandidate() || target.isNewTerm(append)) {
             throw new RaftCallGate.BlockedException();
         }
-        boolean hasEntries = append.getEntriesCount() > 0;
         var _ =
                 link.gate()
                         .callWithoutWaiting(() -> target.appends().append(append))
-                        .whenComplete((reply, failure) -> respond(hasEntries, reply, failure));
+                        .whenComplete((reply, failure) -> respond(target, append, reply, failure));
     }
 
     private void respond(
-            boolean hasEntries,
+            RaftLink.Serving target,
+            AppendEntriesRequestProto append,
             @Nullable AppendEntriesReplyProto reply,
             @Nullable Throwable failure) {
         if (reply == null || reply.getResult() != AppendResult.SUCCESS) {
             stream.close(Objects.toString(failure, "the append was rejected"));
-        } else if (hasEntries) {
-            stream.send(MessageType.SYNCED, reply.getMatchIndex());
+        } else if (append.getEntriesCount() > 0) {
+            boolean commits = append.getLeaderCommit() != RaftLog.INVALID_LOG_INDEX;
+            var body = commits ? commitIndexOf(target) : ByteString.EMPTY;
+            stream.send(MessageType.SYNCED, reply.getMatchIndex(), body);
         }
+    }
+
+    private static ByteString commitIndexOf(RaftLink.Serving target) {
+        long index = target.division().getRaftLog().getLastCommittedIndex();
+        return ByteString.copyFrom(Longs.toByteArray(index));
     }
 
     @Override

@@ -42,7 +42,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// **Replication.** Every node applies every command, so every node serves metadata from its own
 /// memory. The voters commit the log, and one of them is the leader. A command may be submitted on
-/// any node.
+/// any node. An observer applies the offset commits of other nodes up to a quarter of a second
+/// late, see [PacedEntries].
 public final class MetadataQuorum implements MetadataStore, AutoCloseable {
     private final QuorumConfig config;
     private final QuorumDirectory directory;
@@ -67,8 +68,7 @@ public final class MetadataQuorum implements MetadataStore, AutoCloseable {
         this.link = new RaftLink(config.timeouts(), this::stalledMs, leadership);
         this.runtime = new QuorumRuntime(config, directory, link, failure, addresses);
         this.membership =
-                new QuorumMembership(
-                        runtime, addresses, new MajorityCheck(submitter::urgentBarrier));
+                new QuorumMembership(runtime, addresses, new MajorityCheck(this::barrierForAll));
         this.progress = new ProgressMonitor(config.nodeId(), config.dir(), this::sample);
         failure.listen(submitter::stop);
         failure.listen(applied::stop);
@@ -102,7 +102,13 @@ public final class MetadataQuorum implements MetadataStore, AutoCloseable {
     void open() throws IOException {
         var context =
                 new StateMachineContext(
-                        published, failure, submitter, applied, leadership, runtime);
+                        published,
+                        failure,
+                        submitter,
+                        applied,
+                        leadership,
+                        link.observers(),
+                        runtime);
         if (config.server() != null && config.channels() != null) {
             openTo(config.server(), config.channels());
         }
@@ -120,6 +126,10 @@ public final class MetadataQuorum implements MetadataStore, AutoCloseable {
                 monitor.tick();
             }
         });
+    }
+
+    private CompletableFuture<?> barrierForAll() {
+        return submitter.urgentBarrier().thenRun(link.observers()::sendToAll);
     }
 
     private Sample sample() {
@@ -402,7 +412,8 @@ public final class MetadataQuorum implements MetadataStore, AutoCloseable {
     /// Returns this node's view of the quorum. Only the leader has complete information about the
     /// other members.
     public QuorumStatus status() {
-        return QuorumStatusReader.of(runtime.node().division(), System.currentTimeMillis());
+        return QuorumStatusReader.of(
+                runtime.node().division(), link.observers(), System.currentTimeMillis());
     }
 
     /// Returns the highest commit index that each member has reported, by directory id. A member

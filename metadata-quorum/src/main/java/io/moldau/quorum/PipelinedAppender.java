@@ -3,6 +3,7 @@ package io.moldau.quorum;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.util.Comparator;
+import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
@@ -12,7 +13,9 @@ import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotResult;
+import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.rpc.CallId;
+import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.server.leader.LeaderState;
@@ -21,6 +24,7 @@ import org.apache.ratis.server.raftlog.LogProtoUtils;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.server.storage.RaftStorageImpl;
 import org.apache.ratis.statemachine.SnapshotInfo;
+import org.apache.ratis.util.ProtoUtils;
 import org.apache.ratis.util.Timestamp;
 import org.jspecify.annotations.Nullable;
 
@@ -29,13 +33,17 @@ import org.jspecify.annotations.Nullable;
 /// Its thread catches the follower up with one request at a time: it finds the point of divergence
 /// and sends the missing entries, or a snapshot if they have been purged. Once the logs match, an
 /// [AppendPipeline] takes over and the thread only sends heartbeats. A node of a release without
-/// the [QuorumStream] closes the connection, and always receives one request at a time.
+/// the [QuorumStream] closes the connection, and always receives one request at a time. A pipeline
+/// is for a voter or for an observer, and ends when the follower's role changes.
 final class PipelinedAppender extends LogAppenderBase {
     /// If an append takes longer, for example on a slow disk, the pipeline ends and the append is
     /// retried.
     private static final long RESPONSE_TIMEOUT_MS = 10_000;
 
     private static final long HEARTBEAT_INTERVAL_MS = 250;
+
+    /// An observer starts no election, so it needs no heartbeat within the election timeout.
+    private static final long OBSERVER_HEARTBEAT_INTERVAL_MS = 1_000;
 
     private static final int FAILURES_PER_WARNING = 20;
 
@@ -52,10 +60,16 @@ final class PipelinedAppender extends LogAppenderBase {
 
     private volatile @Nullable AppendPipeline pipeline;
 
+    /// The membership in which the pipeline's role was last found to be right.
+    private volatile @Nullable RaftConfiguration checkedMembership;
+
     // Confined to the appender's thread.
+    private AppendEntriesRequestProto opening = AppendEntriesRequestProto.getDefaultInstance();
     private @Nullable AppendPipeline connecting;
     private long streamAfterNanos = System.nanoTime();
-    private int failures;
+    private boolean isReachable;
+    private int appendFailures;
+    private int transferFailures;
 
     PipelinedAppender(
             RaftServer.Division server, LeaderState leader, FollowerInfo follower, RaftLink link) {
@@ -78,7 +92,7 @@ final class PipelinedAppender extends LogAppenderBase {
     /// @return false if there is no stream, in which case the caller must notify the follower
     boolean sendCommitIndex() {
         var active = pipeline;
-        if (active != null) {
+        if (active != null && !active.isForObserver()) {
             active.pump();
         }
         return active != null;
@@ -86,13 +100,19 @@ final class PipelinedAppender extends LogAppenderBase {
 
     /// Called after entries have been appended to the leader's log.
     @Override
+    @SuppressWarnings("ReferenceEquality") // Ratis replaces a membership that changes.
     public void notifyLogAppender() {
         var active = pipeline;
-        if (active == null) {
-            wakeUp();
-        } else {
+        if (active != null && !active.isForObserver()) {
             active.pump();
+        } else if (active == null || getServer().getRaftConf() != checkedMembership) {
+            wakeUp(); // The promotion of this observer may need its acknowledgement.
         }
+    }
+
+    /// A node that has a vote in either half of a joint membership is not an observer.
+    private boolean isObserverIn(RaftConfiguration membership) {
+        return membership.getPeer(getFollowerId(), RaftPeerRole.FOLLOWER) == null;
     }
 
     @Override
@@ -158,16 +178,50 @@ final class PipelinedAppender extends LogAppenderBase {
         var snapshot = shouldInstallSnapshot();
         if (snapshot != null && snapshots().isLatestCorrupt()) {
             snapshots().replaceLatest();
-            var _ = send(newAppendEntriesRequest(CallId.getAndIncrement(), true));
+            sendHeartbeat();
             awaitWork(getHeartbeatWaitTimeMs());
             return;
         } else if (snapshot != null) {
-            install(snapshot);
+            installInTurn();
         } else if (shouldSendAppendEntries()) {
             appendOnce();
         }
         if (!tryStartPipeline() && !hasAppendEntries()) {
             awaitWork(getHeartbeatWaitTimeMs());
+        }
+    }
+
+    private void sendHeartbeat() throws InterruptedException, IOException {
+        var _ = send(newAppendEntriesRequest(CallId.getAndIncrement(), true));
+    }
+
+    /// Reads the snapshot only for a follower that responds. Only a few observers receive one at a
+    /// time, and the others get heartbeats meanwhile.
+    private void installInTurn() throws InterruptedException, IOException {
+        var transfers = link.observerTransfers();
+        if (!isReachable) {
+            sendHeartbeat();
+            if (!isReachable) {
+                return;
+            }
+        }
+        if (!isObserverIn(getServer().getRaftConf())) {
+            installIfNeeded();
+        } else if (transfers.tryAcquire(HEARTBEAT_INTERVAL_MS, TimeUnit.MILLISECONDS)) {
+            try {
+                installIfNeeded();
+            } finally {
+                transfers.release();
+            }
+        } else {
+            sendHeartbeat();
+        }
+    }
+
+    private void installIfNeeded() throws InterruptedException, IOException {
+        var latest = shouldInstallSnapshot();
+        if (latest != null) {
+            install(latest);
         }
     }
 
@@ -188,7 +242,9 @@ final class PipelinedAppender extends LogAppenderBase {
         var next = connecting;
         if (next == null) {
             if (System.nanoTime() - streamAfterNanos >= 0 && isCaughtUp()) {
-                connecting = new AppendPipeline(this, link, this::wakeUp);
+                connecting =
+                        new AppendPipeline(
+                                this, link, isObserverIn(getServer().getRaftConf()), this::wakeUp);
             }
             return false;
         }
@@ -204,7 +260,14 @@ final class PipelinedAppender extends LogAppenderBase {
         }
         connecting = null;
         pipeline = next;
-        next.start(last);
+        // The follower does not need the other members' commit indexes.
+        opening =
+                getLeaderState()
+                        .newAppendEntriesRequestProto(getFollower(), List.of(), last, 0)
+                        .toBuilder()
+                        .clearCommitInfos()
+                        .build();
+        next.start(opening);
         return true;
     }
 
@@ -226,15 +289,54 @@ final class PipelinedAppender extends LogAppenderBase {
             end(active, "the follower does not respond");
             return;
         }
-        long waitMs = getHeartbeatWaitTimeMs();
+        var membership = getServer().getRaftConf();
+        if (active.isForObserver() != isObserverIn(membership)) {
+            end(active, "the follower's role has changed");
+            return;
+        }
+        checkedMembership = membership;
+        long waitMs = active.isForObserver() ? observerHeartbeatWaitMs() : getHeartbeatWaitTimeMs();
         if (waitMs > 0) {
             awaitWork(waitMs);
             return;
         }
-        var reply = send(newAppendEntriesRequest(CallId.getAndIncrement(), true));
+        var reply =
+                send(
+                        active.isForObserver()
+                                ? observerHeartbeat(membership)
+                                : newAppendEntriesRequest(CallId.getAndIncrement(), true));
         if (reply != null && !isSuccess(reply)) {
             end(active, "the follower has rejected a heartbeat");
         }
+    }
+
+    private long observerHeartbeatWaitMs() {
+        var follower = getFollower();
+        return OBSERVER_HEARTBEAT_INTERVAL_MS
+                - Math.min(
+                        follower.getLastRpcResponseTime().elapsedTimeMs(),
+                        follower.getLastHeartbeatSendTime().elapsedTimeMs());
+    }
+
+    /// Ratis's own heartbeat has the commit indexes of all members, which makes the total size of
+    /// the heartbeats quadratic. This one has only those of the voters.
+    private AppendEntriesRequestProto observerHeartbeat(RaftConfiguration membership) {
+        long commitIndex = getRaftLog().getLastCommittedIndex();
+        var heartbeat = opening.toBuilder().clearPreviousLog().setLeaderCommit(commitIndex);
+        var previous = getPrevious(getFollower().getNextIndex());
+        if (previous != null && !hasPendingDataRequests()) {
+            heartbeat.setPreviousLog(previous.toProto());
+        }
+        for (var voter : membership.getCurrentPeers()) {
+            var other = link.follower(voter.getId());
+            if (voter.getId().equals(getServer().getId())) {
+                heartbeat.addCommitInfos(ProtoUtils.toCommitInfoProto(voter, commitIndex));
+            } else if (other != null) {
+                heartbeat.addCommitInfos(
+                        ProtoUtils.toCommitInfoProto(voter, other.getCommitIndex()));
+            }
+        }
+        return heartbeat.build();
     }
 
     private void end(AppendPipeline active, String reason) throws InterruptedException {
@@ -278,10 +380,11 @@ final class PipelinedAppender extends LogAppenderBase {
         } catch (InterruptedIOException interrupted) {
             throw interrupted;
         } catch (IOException unreachable) {
-            onUnreachable(unreachable);
+            onUnreachable(unreachable, appendFailures++);
             return null;
         }
-        failures = 0;
+        isReachable = true;
+        appendFailures = 0;
         follower.updateLastRpcResponseTime();
         follower.updateLastRespondedAppendEntriesSendTime(sent);
         getLeaderState().onFollowerCommitIndex(follower, reply.getFollowerCommit());
@@ -290,8 +393,9 @@ final class PipelinedAppender extends LogAppenderBase {
         return reply;
     }
 
-    private void onUnreachable(IOException reason) throws InterruptedException {
-        if (failures++ % FAILURES_PER_WARNING == 0) {
+    private void onUnreachable(Exception reason, int earlierFailures) throws InterruptedException {
+        isReachable = false;
+        if (earlierFailures % FAILURES_PER_WARNING == 0) {
             LOG.warn("{}: follower is unreachable: {}", this, reason.getMessage());
         }
         getServer().properties().rpcSleepTime().sleep();
@@ -334,10 +438,10 @@ final class PipelinedAppender extends LogAppenderBase {
             if (suggestsCorruption(failed)) {
                 snapshots().verifyLatest();
             }
-            onUnreachable(
-                    failed instanceof IOException ioFailure ? ioFailure : new IOException(failed));
+            onUnreachable(failed, transferFailures++);
             return;
         }
+        transferFailures = 0;
         if (reply == null) {
             return;
         }

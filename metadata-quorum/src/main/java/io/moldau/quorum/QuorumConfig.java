@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 ///   see [MetadataQuorum#openTo]
 /// @param channels the connections to other nodes; `null` exactly when `server` is
 /// @param address the advertised address of `server`; `null` if the other nodes already know it
-/// @param snapshotThreshold the number of entries between two snapshots
+/// @param snapshotThreshold the number of entries between two snapshots of a small state
 public record QuorumConfig(
         Path dir,
         int nodeId,

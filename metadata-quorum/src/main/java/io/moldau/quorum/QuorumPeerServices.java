@@ -26,6 +26,7 @@ final class QuorumPeerServices {
     private final PeerAddressRegistry addresses;
     private final String clusterId;
     private final Supplier<EntryAppender> local;
+    private final ObserverFeed observers;
     private @Nullable ForwardingAppender onStream;
     private @Nullable ForwardingAppender onCall;
     private boolean closed;
@@ -47,6 +48,7 @@ final class QuorumPeerServices {
         this.addresses = addresses;
         this.clusterId = clusterId;
         this.local = local;
+        this.observers = link.observers();
         var guardHeaders = new PeerGuardHeaders(guard, link);
         link.open(
                 new RaftCalls(
@@ -196,7 +198,11 @@ final class QuorumPeerServices {
                         .whenComplete((index, failure) -> {
                             if (failure != null) {
                                 reply(request, -1, failure.toString(), replies);
-                            } else if (!request.getRespondOnlyOnFailure()) {
+                                return;
+                            }
+                            // The sender is unknown, and its stream may have opened meanwhile.
+                            observers.sendToAll();
+                            if (!request.getRespondOnlyOnFailure()) {
                                 reply(request, index, "", replies);
                             }
                         });

@@ -48,7 +48,8 @@ import org.slf4j.LoggerFactory;
 /// images.
 ///
 /// [#applyTransaction], [#takeSnapshot], [#notifyTermIndexUpdated] and [#reinitialize] run on
-/// Ratis's single apply thread.
+/// Ratis's single apply thread. On an observer, the state can be ahead of what Ratis has applied,
+/// see [#applyUnwritten].
 final class QuorumStateMachine extends BaseStateMachine implements CommittedEntries.History {
     private static final Logger LOGGER = LoggerFactory.getLogger(QuorumStateMachine.class);
     private static final long SNAPSHOT_TIMEOUT_MS = 10_000;
@@ -69,28 +70,38 @@ final class QuorumStateMachine extends BaseStateMachine implements CommittedEntr
     private final SnapshotStorage storage = new SnapshotStorage(this::replaceCorruptSnapshot);
     private final ClientId snapshotClient = ClientId.randomId();
     private final AtomicLong purgeRequests = new AtomicLong();
-    private final int snapshotThreshold;
+    private final SnapshotSchedule schedule;
 
     /// Held by the apply thread while it uses the state, so that other threads can capture it.
     private final ReentrantLock stateLock = new ReentrantLock();
 
+    private final UnwrittenEntries unwritten = new UnwrittenEntries(this::lockAndApplyUnwritten);
+
+    /// True if a snapshot is due, but the state has entries that the log lacks.
+    private volatile boolean snapshotAwaitsLog;
+
+    /// The last entry that the state includes.
+    private TermIndex position = getLastAppliedTermIndex();
+
     private long nextReplacementNanos = System.nanoTime();
     private MetadataState state;
     private AppliedBatches appliedBatches;
-    private long bytesSinceSnapshot;
-    private long entriesSinceSnapshot;
+
+    /// The last index that Ratis knows as that of a snapshot. It must not decrease.
+    private long purgeIndex = -1;
+
     private @Nullable CaptureRequest captureRequest;
 
     /// The writer of the last snapshot, until Ratis has been given its result.
     private volatile @Nullable SnapshotWriter snapshotWriter;
 
-    /// @param snapshotThreshold the number of entries between two snapshots
+    /// @param snapshotThreshold see [QuorumConfig]
     QuorumStateMachine(
             Restored restored,
             StateMachineContext context,
             QuorumDirectory directory,
             int snapshotThreshold) {
-        this.snapshotThreshold = snapshotThreshold;
+        this.schedule = new SnapshotSchedule(snapshotThreshold);
         this.directory = directory;
         this.storageSync = directory.storageSync();
         this.state = restored.content().state();
@@ -112,7 +123,9 @@ final class QuorumStateMachine extends BaseStateMachine implements CommittedEntr
         getLifeCycle().startAndTransition(() -> storage.init(raftStorage), IOException.class);
         directory.onFormatted();
         if (restoredFrom != null) {
-            setLastAppliedTermIndex(TermIndex.valueOf(restoredFrom.term(), restoredFrom.index()));
+            position = TermIndex.valueOf(restoredFrom.term(), restoredFrom.index());
+            purgeIndex = position.getIndex();
+            setLastAppliedTermIndex(position);
             context.applied().reached(restoredFrom.index());
         }
         context.published().publish(state);
@@ -145,14 +158,57 @@ final class QuorumStateMachine extends BaseStateMachine implements CommittedEntr
 
     @Override
     public CompletableFuture<Message> applyTransaction(TransactionContext transaction) {
+        var entry = transaction.getLogEntry();
+        context.observers()
+                .onCommitted(entry.getIndex(), entry.getStateMachineLogEntry().getLogData());
         stateLock.lock();
         try {
-            applyEntry(transaction.getLogEntry());
-            serveCaptureRequest();
+            markWritten(entry);
+            if (entry.getIndex() > position.getIndex()) {
+                applyEntry(entry);
+            } else {
+                publish();
+            }
+            maybeStartSnapshot();
+            applyUnwritten();
         } finally {
             stateLock.unlock();
         }
         return CompletableFuture.completedFuture(Message.EMPTY);
+    }
+
+    /// Applies committed [PacedEntries] before they are written, on another thread and as soon as
+    /// the entries before them are applied. A crash loses nothing that the node would miss: it
+    /// catches up with the leader before it serves clients. Does not block.
+    ///
+    /// @return false if the entries must be written now instead
+    boolean applyUnwritten(List<LogEntryProto> committed) {
+        if (snapshotAwaitsLog) {
+            return false;
+        }
+        unwritten.add(committed);
+        return true;
+    }
+
+    private void lockAndApplyUnwritten() {
+        stateLock.lock();
+        try {
+            applyUnwritten();
+        } finally {
+            stateLock.unlock();
+        }
+    }
+
+    private void applyUnwritten() {
+        for (var next = unwritten.pollAfter(position.getIndex());
+                next != null;
+                next = unwritten.pollAfter(position.getIndex())) {
+            applyEntry(next);
+        }
+    }
+
+    private boolean isAheadOfLog() {
+        return position.getIndex() > getLastAppliedTermIndex().getIndex();
     }
 
     private void applyEntry(LogEntryProto entry) {
@@ -172,9 +228,8 @@ final class QuorumStateMachine extends BaseStateMachine implements CommittedEntr
                                     .formatted(entry.getIndex(), failure));
             throw failure;
         }
-        bytesSinceSnapshot += content.size();
-        entriesSinceSnapshot++;
-        maybeStartSnapshot();
+        schedule.onApplied(content.size());
+        serveCaptureRequest();
     }
 
     /// Completes the submissions' futures only after the whole entry has been published.
@@ -218,7 +273,8 @@ final class QuorumStateMachine extends BaseStateMachine implements CommittedEntr
         }
     }
 
-    private void markApplied(LogEntryProto entry) {
+    /// Records that Ratis has passed an entry, which is therefore in the log.
+    private void markWritten(LogEntryProto entry) {
         var before = getLastAppliedTermIndex();
         check(
                 entry.getIndex() > before.getIndex(),
@@ -231,19 +287,40 @@ final class QuorumStateMachine extends BaseStateMachine implements CommittedEntr
                 before.getTerm(),
                 entry.getTerm(),
                 entry.getIndex());
-        state.advanceTo(entry.getIndex());
+        check(
+                entry.getIndex() != position.getIndex() || entry.getTerm() == position.getTerm(),
+                "log entry %s has term %s, but was applied with term %s",
+                entry.getIndex(),
+                entry.getTerm(),
+                position.getTerm());
         updateLastAppliedTermIndex(entry.getTerm(), entry.getIndex());
-        context.published().publish(state);
-        context.applied().reached(entry.getIndex());
         directory.onApplied(entry.getIndex());
+    }
+
+    private void markApplied(LogEntryProto entry) {
+        position = TermIndex.valueOf(entry);
+        publish();
+        context.applied().reached(entry.getIndex());
+    }
+
+    /// The image's index does not count unwritten entries, because files that store it are
+    /// discarded if the log does not reach it.
+    private void publish() {
+        state.advanceTo(getLastAppliedTermIndex().getIndex());
+        context.published().publish(state);
     }
 
     @Override
     public void notifyTermIndexUpdated(long term, long index) {
+        context.observers().onCommitted(index, null);
         stateLock.lock();
         try {
             super.notifyTermIndexUpdated(term, index);
+            if (index > position.getIndex()) {
+                position = TermIndex.valueOf(term, index);
+            }
             serveCaptureRequest();
+            applyUnwritten();
         } finally {
             stateLock.unlock();
         }
@@ -271,11 +348,11 @@ final class QuorumStateMachine extends BaseStateMachine implements CommittedEntr
 
     private void serveCaptureRequest() {
         var request = captureRequest;
-        if (request == null || getLastAppliedTermIndex().getIndex() < request.index()) {
+        if (request == null || position.getIndex() < request.index()) {
             return;
         }
         captureRequest = null;
-        boolean isAtIndex = getLastAppliedTermIndex().getIndex() == request.index();
+        boolean isAtIndex = position.getIndex() == request.index();
         var captured = isAtIndex ? CapturedState.of(state, appliedBatches) : null;
         if (!request.state().complete(captured) && captured != null) {
             captured.close();
@@ -285,8 +362,7 @@ final class QuorumStateMachine extends BaseStateMachine implements CommittedEntr
     /// Starts to write a snapshot in the background if enough entries or bytes have been applied
     /// since the last one was started.
     private void maybeStartSnapshot() {
-        if (entriesSinceSnapshot < snapshotThreshold
-                && bytesSinceSnapshot <= RatisSettings.snapshotAfterBytes(storage.latestBytes())) {
+        if (!schedule.isDue(storage.latestBytes())) {
             return;
         }
         var previous = snapshotWriter;
@@ -297,7 +373,10 @@ final class QuorumStateMachine extends BaseStateMachine implements CommittedEntr
             requestPurge(); // Ratis rejects the request while it starts, and may time it out.
             return;
         }
-        startSnapshot(_ -> requestPurge());
+        snapshotAwaitsLog = isAheadOfLog();
+        if (!snapshotAwaitsLog) {
+            startSnapshot(_ -> requestPurge());
+        }
     }
 
     /// Starts to write a snapshot in place of a corrupt one, unless one is being written or an
@@ -310,6 +389,7 @@ final class QuorumStateMachine extends BaseStateMachine implements CommittedEntr
         try {
             var previous = snapshotWriter;
             if (storage.isLatestCorrupt()
+                    && !isAheadOfLog()
                     && (previous == null || previous.isDone())
                     && System.nanoTime() - nextReplacementNanos >= 0) {
                 nextReplacementNanos = System.nanoTime() + REPLACEMENT_INTERVAL_NANOS;
@@ -326,8 +406,8 @@ final class QuorumStateMachine extends BaseStateMachine implements CommittedEntr
     }
 
     private void startSnapshot(Consumer<SingleFileSnapshotInfo> onWritten) {
-        bytesSinceSnapshot = 0;
-        entriesSinceSnapshot = 0;
+        schedule.onSnapshot();
+        snapshotAwaitsLog = false;
         var lastApplied = getLastAppliedTermIndex();
         state.advanceTo(lastApplied.getIndex());
         var writer = new SnapshotWriter(storage, storageSync);
@@ -357,6 +437,8 @@ final class QuorumStateMachine extends BaseStateMachine implements CommittedEntr
     }
 
     /// Writes nothing: gives Ratis the snapshot that has been written in the background.
+    ///
+    /// @return the index up to which Ratis purges the log
     @Override
     public long takeSnapshot() {
         stateLock.lock();
@@ -364,14 +446,15 @@ final class QuorumStateMachine extends BaseStateMachine implements CommittedEntr
             var writer = snapshotWriter;
             if (writer != null && writer.isDone() && writer.written() != null) {
                 storage.updateLatestSnapshot(writer.written());
+                long tail = schedule.tailEntries(storage.latestBytes());
+                purgeIndex = Math.max(purgeIndex, writer.written().getIndex() - tail);
                 snapshotWriter = null;
                 maybeStartSnapshot();
             }
+            return purgeIndex;
         } finally {
             stateLock.unlock();
         }
-        var latest = storage.getLatestSnapshot();
-        return latest == null ? -1 : latest.getIndex();
     }
 
     private void cancelSnapshot() {
@@ -404,23 +487,27 @@ final class QuorumStateMachine extends BaseStateMachine implements CommittedEntr
     private void loadReceivedSnapshot() throws IOException {
         cancelSnapshot();
         snapshotWriter = null;
-        bytesSinceSnapshot = 0;
-        entriesSinceSnapshot = 0;
+        schedule.onSnapshot();
+        snapshotAwaitsLog = false;
         var latest = storage.loadLatestSnapshot();
         if (latest == null) {
             throw new IOException("the snapshot received from the leader is missing");
         }
         var content = SnapshotFiles.syncAndRead(latest.getFile().getPath(), storageSync.syncer());
         storageSync.sync();
-        state = content.state();
-        appliedBatches = content.appliedBatches();
         var lastApplied = latest.getTermIndex();
+        boolean isStateNewer = isAheadOfLog() && position.getIndex() >= lastApplied.getIndex();
+        if (!isStateNewer) {
+            state = content.state();
+            appliedBatches = content.appliedBatches();
+            position = lastApplied;
+        }
+        purgeIndex = lastApplied.getIndex();
         setLastAppliedTermIndex(lastApplied);
         LOGGER.atInfo()
                 .addKeyValue("index", lastApplied.getIndex())
                 .log("installed a metadata snapshot from the leader");
-        state.advanceTo(lastApplied.getIndex());
-        context.published().publish(state);
+        publish();
         context.applied().reached(lastApplied.getIndex());
         directory.onApplied(lastApplied.getIndex());
         context.submitter().onSnapshotInstalled(appliedBatches);
@@ -475,6 +562,7 @@ final class QuorumStateMachine extends BaseStateMachine implements CommittedEntr
 
     @Override
     public void close() {
+        unwritten.close();
         cancelSnapshot();
         context.lifecycle().onShutdown(false);
     }

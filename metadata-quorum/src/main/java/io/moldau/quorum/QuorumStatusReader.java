@@ -3,7 +3,6 @@ package io.moldau.quorum;
 import io.moldau.quorum.QuorumStatus.Replica;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.function.Function;
 import org.apache.kafka.common.Uuid;
 import org.apache.ratis.proto.RaftProtos.CommitInfoProto;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
@@ -18,20 +17,27 @@ final class QuorumStatusReader {
 
     private QuorumStatusReader() {}
 
-    static QuorumStatus of(RaftServer.Division division, long nowMs) {
+    static QuorumStatus of(RaftServer.Division division, ObserverFeed feed, long nowMs) {
         var info = division.getInfo();
         var leader = info.getLeaderId();
         var elapsedMs = elapsedByPeer(division);
         var commits = commitsByPeer(division);
-        Function<RaftPeer, Replica> toReplica =
-                peer -> replica(peer, division, elapsedMs, commits, nowMs);
+        long commitIndex = division.getRaftLog().getLastCommittedIndex();
+        long dueIndex = feed.dueIndex(commitIndex);
         var members = division.getRaftConf();
-        var voters = members.getCurrentPeers().stream().map(toReplica).toList();
-        var observers = members.getAllPeers(RaftPeerRole.LISTENER).stream().map(toReplica).toList();
+        var voters =
+                members.getCurrentPeers().stream()
+                        .map(peer ->
+                                replica(peer, division, elapsedMs, commits, commitIndex, nowMs))
+                        .toList();
+        var observers =
+                members.getAllPeers(RaftPeerRole.LISTENER).stream()
+                        .map(peer -> replica(peer, division, elapsedMs, commits, dueIndex, nowMs))
+                        .toList();
         return new QuorumStatus(
                 leader == null ? NO_LEADER : PeerIds.nodeId(leader),
                 info.getCurrentTerm(),
-                division.getRaftLog().getLastCommittedIndex(),
+                commitIndex,
                 voters,
                 observers);
     }
@@ -41,6 +47,7 @@ final class QuorumStatusReader {
             RaftServer.Division division,
             Map<String, Long> elapsedMs,
             Map<String, Long> commits,
+            long dueIndex,
             long nowMs) {
         int id = PeerIds.nodeId(peer.getId());
         var directoryId = PeerIds.directoryId(peer.getId());
@@ -49,7 +56,7 @@ final class QuorumStatusReader {
         }
         long lastResponseMs = nowMs - elapsedMs.getOrDefault(peer.getId().toString(), nowMs + 1);
         long end = commits.getOrDefault(peer.getId().toString(), -1L) + 1;
-        boolean caughtUp = end > division.getRaftLog().getLastCommittedIndex();
+        boolean caughtUp = end > dueIndex;
         return new Replica(id, directoryId, end, lastResponseMs, caughtUp ? lastResponseMs : -1);
     }
 

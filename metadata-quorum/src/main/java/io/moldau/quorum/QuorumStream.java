@@ -38,11 +38,14 @@ final class QuorumStream implements FrameListener {
     enum MessageType {
         /// From the leader, once. The body is an empty append after the follower's last entry.
         OPEN,
-        /// From the leader. The body is the next entry of its log.
+        /// From the leader. The body is the next entry of its log, and the number is an
+        /// [EntryState]. Earlier releases send 0, and ignore the number.
         ENTRY,
-        /// From the leader: the entries up to the number are committed.
+        /// From the leader: the entries up to the number are committed. An observer also writes the
+        /// entries that it has deferred.
         COMMIT,
-        /// From the follower: the entries up to the number are synced.
+        /// From the follower: the entries up to the number are synced. The body is empty, or the
+        /// follower's commit index (8 bytes).
         SYNCED,
         /// From the follower. The body is a batch, and the number identifies this attempt.
         FORWARD,
@@ -52,6 +55,28 @@ final class QuorumStream implements FrameListener {
         FORWARD_FAILED;
 
         private static final List<MessageType> ALL = List.of(values());
+    }
+
+    /// What the leader says about an entry that it sends. The numbers are those on the wire.
+    enum EntryState {
+        UNCOMMITTED(0),
+        COMMITTED(1),
+        /// Committed. The observer may apply it at once, and write it only when a message with
+        /// another state or a commit index follows.
+        DEFERRABLE(2);
+
+        final long number;
+
+        EntryState(long number) {
+            this.number = number;
+        }
+
+        static EntryState of(long number) {
+            if (number == DEFERRABLE.number) {
+                return DEFERRABLE;
+            }
+            return number == COMMITTED.number ? COMMITTED : UNCOMMITTED;
+        }
     }
 
     /// Receives the events of a stream on its event loop.

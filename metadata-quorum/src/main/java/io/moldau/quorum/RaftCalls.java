@@ -170,9 +170,15 @@ final class RaftCalls implements RaftLink.Calls {
     }
 
     @Override
-    public void connect(RaftPeerId follower, QuorumStream stream) {
+    public EventLoop observerLoop() {
+        return channels.observerLoop();
+    }
+
+    @Override
+    public void connect(RaftPeerId follower, QuorumStream stream, boolean isObserver) {
         try {
-            channels.connectQuorumFrames(addresses.of(follower), streamLoop, stream);
+            var loop = isObserver ? observerLoop() : streamLoop;
+            channels.connectQuorumFrames(addresses.of(follower), loop, stream);
         } catch (NoSuchElementException | IllegalStateException unreachable) {
             stream.onClosed(unreachable.toString());
         }

@@ -12,6 +12,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
@@ -38,7 +39,13 @@ import org.jspecify.annotations.Nullable;
 /// Connects Ratis to the inter-node port. A single-node quorum has no port: gRPC is then not
 /// loaded, and operations that need a peer fail. The port may be attached later.
 final class RaftLink {
+    /// Each transfer of a snapshot holds a chunk in memory, and competes with the voters for the
+    /// leader's network.
+    static final int OBSERVER_TRANSFERS_MAX = 4;
+
     private final Map<RaftPeerId, CommitIndexNotifier> followers = new ConcurrentHashMap<>();
+    private final ObserverFeed observers = new ObserverFeed();
+    private final Semaphore observerTransfers = new Semaphore(OBSERVER_TRANSFERS_MAX, true);
     private final RaftCallGate gate = new RaftCallGate();
     private final AtomicInteger leadershipTransfers = new AtomicInteger();
     private final QuorumConfig.Timeouts timeouts;
@@ -70,11 +77,14 @@ final class RaftLink {
         /// Sends an empty append that carries the commit index, without waiting for the response.
         void sendCommitNotification(AppendEntriesRequestProto notification);
 
-        /// Returns the event loop of all [QuorumStream]s.
+        /// Returns the event loop of the [QuorumStream]s to voters.
         ScheduledExecutorService streamLoop();
 
+        /// Returns the event loop of the streams to observers, which reads no heartbeats.
+        ScheduledExecutorService observerLoop();
+
         /// Connects `stream` to a follower, without waiting. A failure closes the stream.
-        void connect(RaftPeerId follower, QuorumStream stream);
+        void connect(RaftPeerId follower, QuorumStream stream, boolean isObserver);
 
         /// Returns the appender for the batches that arrive on a stream.
         EntryAppender localLog();
@@ -91,6 +101,15 @@ final class RaftLink {
 
     QuorumConfig.Timeouts timeouts() {
         return timeouts;
+    }
+
+    /// Returns the permits for sending a snapshot to an observer.
+    Semaphore observerTransfers() {
+        return observerTransfers;
+    }
+
+    ObserverFeed observers() {
+        return observers;
     }
 
     /// Calls into Ratis that take its lock must pass this gate.

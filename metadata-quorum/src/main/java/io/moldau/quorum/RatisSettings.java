@@ -21,12 +21,6 @@ final class RatisSettings {
     /// of this size.
     static final int MAX_LARGE_ENTRY_BYTES = 8 << 20;
 
-    /// The lower and upper bound on the log bytes between two snapshots.
-    private static final long SNAPSHOT_AFTER_BYTES_MIN = 512L << 10;
-
-    private static final long SNAPSHOT_AFTER_BYTES_MAX = 64L << 20;
-    private static final int LOG_TO_SNAPSHOT_RATIO = 8;
-
     private static final TimeDuration ONE_DAY = TimeDuration.valueOf(1, TimeUnit.DAYS);
 
     private RatisSettings() {}
@@ -40,16 +34,6 @@ final class RatisSettings {
         threads(properties);
         properties.set(RaftConfigKeys.Rpc.TYPE_KEY, RaftTransport.class.getName());
         return properties;
-    }
-
-    /// Returns the log bytes until the next snapshot: a multiple of the last snapshot's size.
-    /// Replaying the log in a cold JVM then takes about as long as reading the snapshot, and
-    /// snapshots remain a small fraction of the bytes written.
-    static long snapshotAfterBytes(long lastSnapshotBytes) {
-        return Math.clamp(
-                lastSnapshotBytes * LOG_TO_SNAPSHOT_RATIO,
-                SNAPSHOT_AFTER_BYTES_MIN,
-                SNAPSHOT_AFTER_BYTES_MAX);
     }
 
     private static void storage(RaftProperties properties) {
@@ -82,7 +66,7 @@ final class RatisSettings {
         // Each chunk is one call, so it must be below the inter-node message size limit.
         Log.Appender.setSnapshotChunkSizeMax(properties, SizeInBytes.valueOf("4MB"));
 
-        // QuorumStateMachine decides when to write a snapshot.
+        // SnapshotSchedule decides when to write a snapshot.
         Snapshot.setAutoTriggerEnabled(properties, false);
         Snapshot.setCreationGap(properties, 1);
 

@@ -7,6 +7,7 @@ record StateMachineContext(
         CommandSubmitter submitter,
         AppliedIndex applied,
         LeadershipNotifier leadership,
+        ObserverFeed observers,
         LifecycleListener lifecycle) {
 
     /// Receives events that may change this node's membership in the quorum.

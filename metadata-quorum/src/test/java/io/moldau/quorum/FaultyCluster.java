@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.Executors;
@@ -19,6 +20,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.function.IntPredicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
@@ -26,12 +28,13 @@ import java.util.stream.IntStream;
 /// thread creates and starts nodes.
 final class FaultyCluster implements AutoCloseable {
     private static final long SAMPLE_INTERVAL_MS = 30;
-    private static final long CLIENT_INTERVAL_MS = 60;
+    private static final long CLIENT_INTERVAL_MS = 30;
 
     final RunReport report;
     final FaultyNetwork network;
     final RaftInvariants invariants;
     final ListWorkload workload;
+    final OffsetWorkload offsets;
 
     private final Path dir;
     private final int snapshotThreshold;
@@ -40,15 +43,22 @@ final class FaultyCluster implements AutoCloseable {
     private final Set<Integer> discarded = ConcurrentHashMap.newKeySet();
     private final ScheduledExecutorService background =
             Executors.newScheduledThreadPool(2, Thread.ofPlatform().daemon().factory());
+    private volatile boolean hasClients;
     private int lastId;
 
-    FaultyCluster(Path dir, int voters, int snapshotThreshold, RunReport report) {
+    FaultyCluster(
+            Path dir,
+            int voters,
+            int snapshotThreshold,
+            IntPredicate isEarlierRelease,
+            RunReport report) {
         this.dir = dir;
         this.snapshotThreshold = snapshotThreshold;
         this.report = report;
-        network = new FaultyNetwork(report);
+        network = new FaultyNetwork(report, isEarlierRelease);
         invariants = new RaftInvariants(report, IntStream.rangeClosed(1, voters).boxed().toList());
         workload = new ListWorkload(report);
+        offsets = new OffsetWorkload(report);
         IntStream.range(0, voters).forEach(_ -> create());
     }
 
@@ -60,16 +70,30 @@ final class FaultyCluster implements AutoCloseable {
     }
 
     void startClients() {
+        hasClients = true;
         repeat(
                 CLIENT_INTERVAL_MS,
                 () -> {
                     var random = ThreadLocalRandom.current();
                     var candidates = running();
-                    if (!candidates.isEmpty()) {
+                    if (hasClients && !candidates.isEmpty()) {
                         var node = candidates.get(random.nextInt(candidates.size()));
-                        var _ = random.nextBoolean() ? workload.append(node) : workload.read(node);
+                        var _ = request(node, random.nextInt(8));
                     }
                 });
+    }
+
+    void stopClients() {
+        hasClients = false;
+    }
+
+    /// Most requests are paced, because an append brings all observers up to date.
+    private CompletableFuture<?> request(Incarnation node, int kind) {
+        return switch (kind) {
+            case 0, 1 -> workload.append(node);
+            case 2, 3 -> CompletableFuture.allOf(workload.read(node), offsets.read(node));
+            default -> offsets.commit(node);
+        };
     }
 
     private void repeat(long intervalMs, Runnable task) {
@@ -129,7 +153,9 @@ final class FaultyCluster implements AutoCloseable {
 
     private Incarnation start(CrashableNode node, Group group) {
         var read = workload.beginRead();
+        var committed = offsets.acknowledged();
         var started = node.start(group);
+        offsets.watch(started, committed);
         nodes.values().forEach(other -> introduce(other, started));
         workload.watch(started, read);
         started.quorum()

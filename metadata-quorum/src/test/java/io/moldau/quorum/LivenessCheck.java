@@ -142,6 +142,19 @@ final class LivenessCheck {
                                 .noneMatch(node -> cluster.stoppedAsRemoved().contains(node.id)));
     }
 
+    /// Expects that a commit reaches every member, although none of them asks for it.
+    void expectLastCommitEverywhere() {
+        cluster.stopClients();
+        healAndExpect(cluster.offsets::commit);
+        var acknowledged = cluster.offsets.acknowledged();
+        expect(
+                "a member does not receive the last commit",
+                () ->
+                        members().stream()
+                                .flatMap(node -> node.running().stream())
+                                .allMatch(node -> OffsetWorkload.has(node, acknowledged)));
+    }
+
     private void heal() {
         cluster.report.step("heal all links and start all nodes");
         cluster.network.heal();

@@ -32,19 +32,6 @@ class QuorumMembershipTest {
         change.orTimeout(TIMEOUT.toSeconds(), TimeUnit.SECONDS).join();
     }
 
-    /// Starts a joining node while the leader adds it to the quorum.
-    private static void join(TestCluster cluster, Node joiner, boolean asVoter) {
-        var leader = cluster.leader().quorum();
-        var member = joiner.member();
-        var started =
-                CompletableFuture.runAsync(() ->
-                        joiner.start(
-                                new Group.Joining(
-                                        TestCluster.CLUSTER, List.of(cluster.leader().member()))));
-        awaitChange(leader.membership().add(member, asVoter));
-        awaitChange(started);
-    }
-
     /// Classic bug 20, RATIS-1911: a joining node starts with an empty configuration.
     @Test
     void growsARunningSingleNodeQuorumToThreeVoters() {
@@ -54,8 +41,8 @@ class QuorumMembershipTest {
             submitAndWait(first, topic("t", 1, 1, 1));
 
             first.open();
-            join(cluster, cluster.addNode(2), true);
-            join(cluster, cluster.addNode(3), true);
+            cluster.join(cluster.addNode(2), true);
+            cluster.join(cluster.addNode(3), true);
 
             assertThat(first.quorum().membership().voters())
                     .extracting(QuorumMember::nodeId)
@@ -76,7 +63,7 @@ class QuorumMembershipTest {
             // given
             var leader = cluster.leader();
             var joiner = cluster.addNode(3);
-            join(cluster, joiner, false);
+            cluster.join(joiner, false);
             submitAndWait(joiner, node(1, 1, null));
             joiner.proxy().block();
             awaitChange(leader.quorum().membership().promote(joiner.member()));
@@ -95,7 +82,7 @@ class QuorumMembershipTest {
     void rejectsAChangeWhoseMajorityIsNotOnline() {
         try (var cluster = new TestCluster(temp).bootstrap(1)) {
             var observer = cluster.addNode(2);
-            join(cluster, observer, false);
+            cluster.join(observer, false);
             observer.kill();
 
             var promotion = cluster.node(1).quorum().membership().promote(observer.member());
@@ -191,7 +178,7 @@ class QuorumMembershipTest {
         try (var cluster = new TestCluster(temp).bootstrap(1)) {
             var voter = cluster.node(1).quorum();
             var joiner = cluster.addNode(2);
-            join(cluster, joiner, false);
+            cluster.join(joiner, false);
             assertThat(voter.membership().observers())
                     .extracting(QuorumMember::nodeId)
                     .containsExactly(2);
@@ -216,7 +203,7 @@ class QuorumMembershipTest {
     void anObserverKeepsReplicatingAfterTheAdditionOfAnotherNodeFails() {
         try (var cluster = new TestCluster(temp).bootstrap(1)) {
             var observer = cluster.addNode(2);
-            join(cluster, observer, false);
+            cluster.join(observer, false);
             var neverStarted = cluster.addNode(3).member();
 
             assertThatThrownBy(() ->

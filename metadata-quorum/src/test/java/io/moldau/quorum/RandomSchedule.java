@@ -17,6 +17,7 @@ import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.IntPredicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
@@ -72,7 +73,10 @@ final class RandomSchedule {
         report.step(
                 "start %s voters, with a snapshot every %s entries"
                         .formatted(voters, snapshotThreshold));
-        try (var cluster = new FaultyCluster(dir, voters, snapshotThreshold, report)) {
+        // In one seed of three, every second node has the streams of the previous release.
+        IntPredicate isEarlierRelease = node -> seed % 3 == 0 && (node + seed) % 2 == 0;
+        try (var cluster =
+                new FaultyCluster(dir, voters, snapshotThreshold, isEarlierRelease, report)) {
             new RandomSchedule(cluster, random).run(hasTime);
         }
     }
@@ -93,6 +97,7 @@ final class RandomSchedule {
             discardRemovedNodes();
         }
         liveness.expectConvergence();
+        liveness.expectLastCommitEverywhere();
     }
 
     private void takeRandomSteps() {
@@ -126,6 +131,7 @@ final class RandomSchedule {
             liveness.healAndExpect(node -> node.quorum().submit(newest));
         }
         liveness.healAndExpect(cluster.workload::prepare);
+        liveness.healAndExpect(cluster.offsets::prepare);
         cluster.startClients();
         for (int left = random.nextInt(cluster.ids().size() < 5 ? 3 : 2); left > 0; left--) {
             awaitLeader().ifPresent(changes::addObserver);

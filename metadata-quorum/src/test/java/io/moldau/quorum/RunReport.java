@@ -28,6 +28,9 @@ final class RunReport {
         LATE_REQUESTS,
         RETURNS_OF_REMOVED_NODES,
         BARE_MAJORITIES,
+        ENTRIES_TO_EARLIER_RELEASES,
+        WRITTEN_COMMITS,
+        UNWRITTEN_COMMITS,
         APPENDS,
         READS
     }

@@ -234,6 +234,21 @@ final class TestCluster implements AutoCloseable {
         return node;
     }
 
+    /// Starts a joining node while the leader adds it to the quorum.
+    Node join(Node joiner, boolean asVoter) {
+        var leader = leader();
+        var member = joiner.member();
+        var group = new Group.Joining(CLUSTER, List.of(leader.member()));
+        var started = CompletableFuture.runAsync(() -> joiner.start(group));
+        leader.quorum()
+                .membership()
+                .add(member, asVoter)
+                .thenCompose(_ -> started)
+                .orTimeout(TIMEOUT.toSeconds(), TimeUnit.SECONDS)
+                .join();
+        return joiner;
+    }
+
     List<Node> running() {
         return nodes.values().stream().filter(Node::isRunning).toList();
     }

@@ -57,6 +57,7 @@ final class TestDisk implements Syncer {
     private Hold hold = Hold.NOTHING;
     private int allowedLogSyncs;
     private int waitingSyncs;
+    private long logSyncs;
     private boolean isOff;
     private @Nullable Consumer<Image> observer;
 
@@ -87,6 +88,10 @@ final class TestDisk implements Syncer {
         notifyAll();
     }
 
+    synchronized long logSyncs() {
+        return logSyncs;
+    }
+
     /// Returns true if a sync is being held back.
     synchronized boolean isHoldingASync() {
         return waitingSyncs > 0 && allowedLogSyncs == 0;
@@ -101,6 +106,7 @@ final class TestDisk implements Syncer {
     public synchronized void beforeLogSync() throws IOException {
         waitWhile(() -> hold != Hold.NOTHING && allowedLogSyncs == 0);
         allowedLogSyncs = Math.max(0, allowedLogSyncs - 1);
+        logSyncs++;
         checkPower();
     }
 

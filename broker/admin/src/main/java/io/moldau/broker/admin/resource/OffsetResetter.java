@@ -21,6 +21,7 @@ import org.apache.kafka.common.protocol.ApiKeys;
 /// Serves the previews and executions of a [ResetPlan].
 record OffsetResetter(Clock clock) {
     OffsetReset reset(ApiCall call, ResetOffsetsRequest request) {
+        call.cluster().catchUp(); // A shift starts from the group's last commit.
         if (!StoredGroups.exists(call, request.group())) {
             throw StoredGroups.notFound(request.group());
         }
