@@ -1,15 +1,10 @@
 package io.moldau.benchmarks.groups;
 
+import io.moldau.benchmarks.quorum.ProcessCounters;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
-import java.util.regex.Pattern;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.jspecify.annotations.Nullable;
 
@@ -26,17 +21,10 @@ public final class QuorumLoad {
     private static final int GROUPS = 200;
     private static final int HEARTBEATS_PER_SECOND = 4;
     private static final String ROW = "%5s  %-10s %-9s %8s %9s %11s %9s %10s %12s%n";
-    private static final Pattern SENT = Pattern.compile("bytes_sent:(\\d+)");
-    private static final Pattern RECEIVED = Pattern.compile("bytes_received:(\\d+)");
 
     private final LoadOptions options;
     private final LocalCluster cluster;
     private final int partitions;
-
-    /// The counters of one node. CPU time is by thread and bytes are by socket, because both can
-    /// end between two samples.
-    private record Sample(
-            Map<String, Long> cpuNanos, Map<String, Long> sent, Map<String, Long> received) {}
 
     private QuorumLoad(LoadOptions options, LocalCluster cluster) {
         this.options = options;
@@ -127,67 +115,16 @@ public final class QuorumLoad {
                                 Locale.ROOT,
                                 "%.1f",
                                 units / (after.highWatermark() - before.highWatermark())),
-                Math.round(increase(leaderBefore.cpuNanos, leaderAfter.cpuNanos) / 1e3 / units),
-                Math.round(increase(leaderBefore.sent, leaderAfter.sent) / units),
-                Math.round(increase(leaderBefore.received, leaderAfter.received) / units),
+                Math.round(leaderAfter.cpuNanosSince(leaderBefore) / 1e3 / units),
+                Math.round(leaderAfter.sentBytesSince(leaderBefore) / units),
+                Math.round(leaderAfter.receivedBytesSince(leaderBefore) / units),
                 commits == null
                         ? "-"
-                        : Math.round(
-                                increase(otherBefore.cpuNanos, otherAfter.cpuNanos) / 1e3 / units));
+                        : Math.round(otherAfter.cpuNanosSince(otherBefore) / 1e3 / units));
     }
 
-    private static double increase(Map<String, Long> before, Map<String, Long> after) {
-        return after.entrySet().stream()
-                .mapToDouble(
-                        counter -> counter.getValue() - before.getOrDefault(counter.getKey(), 0L))
-                .sum();
-    }
-
-    private Sample sample(int nodeId) throws IOException {
-        var sample = new Sample(new HashMap<>(), new HashMap<>(), new HashMap<>());
-        long pid = cluster.pid(nodeId);
-        try (var threads = Files.newDirectoryStream(Path.of("/proc/" + pid + "/task"))) {
-            threads.forEach(thread -> addThread(thread, sample));
-        }
-        var process =
-                new ProcessBuilder(
-                                "ss",
-                                "--tcp",
-                                "--info",
-                                "--numeric",
-                                "--processes",
-                                "--oneline",
-                                "--no-header",
-                                "src",
-                                LocalCluster.HOST,
-                                "or",
-                                "src",
-                                "[::ffff:" + LocalCluster.HOST + "]")
-                        .start();
-        var output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        for (var line : output.lines().filter(line -> line.contains("pid=" + pid + ",")).toList()) {
-            var columns = line.split("\\s+", -1);
-            if (!columns[3].endsWith(":" + cluster.clientPort(nodeId))) {
-                sample.sent.put(columns[3] + columns[4], counter(SENT, line));
-                sample.received.put(columns[3] + columns[4], counter(RECEIVED, line));
-            }
-        }
-        return sample;
-    }
-
-    private static void addThread(Path thread, Sample sample) {
-        try {
-            if (!Files.readString(thread.resolve("comm")).contains("CompilerThre")) {
-                var schedstat = Files.readString(thread.resolve("schedstat"));
-                sample.cpuNanos.put(thread.toString(), Long.parseLong(schedstat.split(" ", -1)[0]));
-            }
-        } catch (IOException _) {
-            // The thread has ended.
-        }
-    }
-
-    private static long counter(Pattern pattern, String line) {
-        var matcher = pattern.matcher(line);
-        return matcher.find() ? Long.parseLong(matcher.group(1)) : 0;
+    private ProcessCounters sample(int nodeId) throws IOException {
+        return ProcessCounters.read(
+                cluster.pid(nodeId), port -> port != cluster.clientPort(nodeId));
     }
 }

@@ -4,6 +4,7 @@ import io.moldau.env.DurableFiles;
 import io.moldau.env.TextFile;
 import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.NodeImage;
+import io.moldau.quorum.MetadataQuorum;
 import io.moldau.quorum.bootstrap.DiscoveryResponse.MemberProgress;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -16,6 +17,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 import java.util.zip.CRC32C;
 import org.apache.kafka.common.Uuid;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -94,6 +96,22 @@ public final class KnownProgress {
 
     public List<MemberProgress> all() {
         return List.copyOf(members.values());
+    }
+
+    /// Returns the progress that this node reports in its discovery responses.
+    ///
+    /// @param quorum null until the node has caught up
+    public List<MemberProgress> toReport(@Nullable MetadataQuorum quorum) {
+        if (quorum != null) {
+            update(quorum.image(), quorum.commitIndexes());
+        }
+        if (quorum == null || !quorum.isLeader()) {
+            return all();
+        }
+        // A node that is not a member may join again only if the leader lists it.
+        var registered = quorum.image().nodes().values().stream().map(NodeImage::directoryId);
+        var directories = registered.collect(Collectors.toSet());
+        return all().stream().filter(member -> directories.contains(member.directoryId())).toList();
     }
 
     /// Adds the registrations in `image`. Does not block.

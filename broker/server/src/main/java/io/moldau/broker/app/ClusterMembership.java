@@ -27,6 +27,7 @@ import io.moldau.quorum.bootstrap.JoinAttempt;
 import io.moldau.quorum.bootstrap.KnownProgressRecorder;
 import io.moldau.quorum.bootstrap.MembershipCheck;
 import io.moldau.quorum.bootstrap.MembershipService;
+import io.moldau.quorum.bootstrap.QuorumMembers;
 import io.moldau.quorum.bootstrap.QuorumMonitor;
 import io.moldau.quorum.bootstrap.SecondClusterCheck;
 import io.moldau.quorum.bootstrap.StoredMembership;

@@ -6,6 +6,7 @@ import io.moldau.metadata.MetadataCommand.SetObserverOnly;
 import io.moldau.metadata.MetadataStore;
 import io.moldau.quorum.bootstrap.MembershipService;
 import io.moldau.quorum.bootstrap.MembershipService.Change;
+import io.moldau.quorum.bootstrap.QuorumMembers;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;

@@ -1,7 +1,6 @@
 package io.moldau.broker.app;
 
 import io.moldau.broker.config.BrokerConfig;
-import io.moldau.metadata.NodeImage;
 import io.moldau.peer.PeerChannels;
 import io.moldau.quorum.MetadataQuorum;
 import io.moldau.quorum.PeerGuard;
@@ -51,18 +50,7 @@ final class RollbackCheck {
     ///
     /// @param quorum null until the node has caught up
     List<MemberProgress> progress(@Nullable MetadataQuorum quorum) {
-        if (quorum != null) {
-            known.update(quorum.image(), quorum.commitIndexes());
-        }
-        if (quorum == null || !quorum.isLeader()) {
-            return known.all();
-        }
-        // A node that is not a member may join again only if the leader lists it.
-        var registered = quorum.image().nodes().values().stream().map(NodeImage::directoryId);
-        var directories = registered.collect(Collectors.toSet());
-        return known.all().stream()
-                .filter(member -> directories.contains(member.directoryId()))
-                .toList();
+        return known.toReport(quorum);
     }
 
     /// @param onRolledBack receives the message with which the node must stop

@@ -1,12 +1,10 @@
-package io.moldau.broker.app;
+package io.moldau.quorum.bootstrap;
 
 import io.moldau.env.HostPort;
 import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.NodeImage;
 import io.moldau.quorum.MetadataQuorum;
 import io.moldau.quorum.QuorumMember;
-import io.moldau.quorum.bootstrap.ClusterMembers;
-import io.moldau.quorum.bootstrap.ClusterPeer;
 import java.util.HashSet;
 import java.util.List;
 import java.util.NoSuchElementException;
@@ -19,7 +17,7 @@ import org.slf4j.LoggerFactory;
 
 /// Adapts the metadata quorum to the [ClusterMembers] interface, which handles nodes that join and
 /// leave.
-record QuorumMembers(MetadataQuorum quorum, ClusterPeer self) implements ClusterMembers {
+public record QuorumMembers(MetadataQuorum quorum, ClusterPeer self) implements ClusterMembers {
     private static final Logger LOGGER = LoggerFactory.getLogger(QuorumMembers.class);
 
     @Override
@@ -99,7 +97,7 @@ record QuorumMembers(MetadataQuorum quorum, ClusterPeer self) implements Cluster
         return quorum.image().featureLevel();
     }
 
-    static QuorumMember member(ClusterPeer peer) {
+    public static QuorumMember member(ClusterPeer peer) {
         return new QuorumMember(peer.nodeId(), peer.directoryId(), peer.address());
     }
 
