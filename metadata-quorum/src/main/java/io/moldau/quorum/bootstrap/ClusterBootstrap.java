@@ -32,6 +32,9 @@ import org.slf4j.LoggerFactory;
 public final class ClusterBootstrap {
     private static final Logger LOGGER = LoggerFactory.getLogger(ClusterBootstrap.class);
     private static final long POLL_INTERVAL_MS = 25;
+    private static final long POLL_INTERVAL_MS_MAX = 1_000;
+    private static final int ADDRESSES_PER_INTERVAL = 3;
+    private static final int WAIT_TO_INTERVAL_RATIO = 20;
     private static final long RESPONSE_TIMEOUT_MS = 1_000;
     private static final long JOIN_TIMEOUT_MS = 20_000;
     private static final long REPORT_AFTER_MS = 1_000;
@@ -47,7 +50,8 @@ public final class ClusterBootstrap {
     private final Set<HostPort> inFlight = new HashSet<>();
     private volatile DiscoveryResponse discoveryResponse;
     private long reportAtNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(REPORT_AFTER_MS);
-    private long nextPollNanos = System.nanoTime();
+    private final long startNanos = System.nanoTime();
+    private long nextPollNanos = startNanos;
     private String reported = "";
 
     /// The node's bootstrap configuration.
@@ -130,7 +134,7 @@ public final class ClusterBootstrap {
         if (now - nextPollNanos < 0) {
             return;
         }
-        nextPollNanos = now + TimeUnit.MILLISECONDS.toNanos(POLL_INTERVAL_MS);
+        nextPollNanos = now + TimeUnit.MILLISECONDS.toNanos(pollIntervalMs());
         for (var address : discovery.addresses()) {
             if (inFlight.add(address)) {
                 var _ =
@@ -138,6 +142,21 @@ public final class ClusterBootstrap {
                                 .thenAccept(reply -> events.add(new Event.Replied(address, reply)));
             }
         }
+    }
+
+    private long pollIntervalMs() {
+        long waitedMs = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos);
+        return pollIntervalMs(discovery.addresses().size(), waitedMs);
+    }
+
+    /// Many nodes that wait together would otherwise overload those that they wait for. The
+    /// interval therefore grows with the number of addresses, and with the time waited so far.
+    static long pollIntervalMs(int addresses, long waitedMs) {
+        long forAddresses = POLL_INTERVAL_MS * addresses / ADDRESSES_PER_INTERVAL;
+        return Math.clamp(
+                Math.max(forAddresses, waitedMs / WAIT_TO_INTERVAL_RATIO),
+                POLL_INTERVAL_MS,
+                POLL_INTERVAL_MS_MAX);
     }
 
     private Optional<NodeMembership> handle(@Nullable Event event) throws InterruptedException {
@@ -249,7 +268,7 @@ public final class ClusterBootstrap {
 
     private Optional<NodeMembership> retryLater(String reason) throws InterruptedException {
         report(reason);
-        TimeUnit.MILLISECONDS.sleep(POLL_INTERVAL_MS);
+        TimeUnit.MILLISECONDS.sleep(pollIntervalMs());
         return Optional.empty();
     }
 
