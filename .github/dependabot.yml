@@ -1,5 +1,5 @@
 # CONTRIBUTING.md, "Add a dependency", lists what to check after an update. The JDK is not listed here: each build takes
-# its latest update, and docs/releasing.md says when that needs a release.
+# its latest update, and docs/internals/releasing.md says when that needs a release.
 version: 2
 updates:
   - package-ecosystem: maven
@@ -9,7 +9,7 @@ updates:
     groups:
       kafka:
         patterns: ["org.apache.kafka:*"]
-      # See docs/decisions/0031-ratis-internals.md.
+      # See docs/internals/decisions/0031-ratis-internals.md.
       ratis:
         patterns: ["org.apache.ratis:*"]
       others:

@@ -1,4 +1,4 @@
-# Turns a tag into a draft release with the packages that passed the full tier. See docs/releasing.md.
+# Turns a tag into a draft release with the packages that passed the full tier. See docs/internals/releasing.md.
 name: Release
 
 on:

@@ -1,4 +1,4 @@
-# Alerting rules for Moldau. docs/operations.md describes how to respond to each alert.
+# Alerting rules for Moldau. docs/operate/monitoring.md describes how to respond to each alert.
 groups:
   - name: moldau
     rules:

@@ -3,7 +3,7 @@ kind: PrometheusRule
 metadata:
   name: moldau
 spec:
-  # Alerting rules for Moldau. docs/operations.md describes how to respond to each alert.
+  # Alerting rules for Moldau. docs/operate/monitoring.md describes how to respond to each alert.
   groups:
     - name: moldau
       rules:

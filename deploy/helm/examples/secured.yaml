@@ -1,4 +1,4 @@
-# Every feature of the chart. docs/kubernetes.md lists the secrets that it needs.
+# Every feature of the chart. docs/operate/kubernetes.md lists the secrets that it needs.
 #   helm install moldau deploy/helm/moldau -f deploy/helm/examples/secured.yaml --set image=IMAGE
 cluster:
   tlsSecret: moldau-cluster-tls

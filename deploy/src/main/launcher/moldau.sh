@@ -2,7 +2,7 @@
 # The launcher of the single-file executable: finds a Java runtime, sizes the JVM for the machine and runs the jar that
 # is appended to this script.
 #
-# Exit status 7 means that no supported Java version was found. docs/commands.md lists the other statuses.
+# Exit status 7 means that no supported Java version was found. docs/reference/commands.md lists the other statuses.
 #
 #   MOLDAU_JAVA_HOME     the Java installation to use; takes precedence over the directory moldau-runtime beside this
 #                        file, JAVA_HOME, PATH and the default directories
@@ -114,7 +114,7 @@ clamp() {
 
 # The heap is at most a quarter of the memory up to 2 GB, and an eighth above that, which leaves the rest for the page
 # cache. Unused heap is returned to the operating system. A heap below 512 MB holds too little for long pauses, so it
-# uses the Serial collector, which needs the least memory (docs/decisions/0026-g1-and-background-snapshots.md).
+# uses the Serial collector, which needs the least memory (docs/internals/decisions/0026-g1-and-background-snapshots.md).
 broker_options() {
     find_memory
     heap=$(clamp $((memory_mb / 4)) 64 "$(clamp $((memory_mb / 8)) 2048 16384)")

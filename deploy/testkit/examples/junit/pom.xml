@@ -1,5 +1,5 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<!-- An application on Java 17 with JUnit 5 and an older Kafka client. Install the test kit first; see docs/testing.md. -->
+<!-- An application on Java 17 with JUnit 5 and an older Kafka client. Install the test kit first; see docs/develop/testing.md. -->
 <project xmlns="http://maven.apache.org/POM/4.0.0">
   <modelVersion>4.0.0</modelVersion>
   <groupId>com.example</groupId>

@@ -1,5 +1,5 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<!-- A Spring Boot application on Java 25 with JUnit 6. Install the test kit first; see docs/testing.md. -->
+<!-- A Spring Boot application on Java 25 with JUnit 6. Install the test kit first; see docs/develop/testing.md. -->
 <project xmlns="http://maven.apache.org/POM/4.0.0">
   <modelVersion>4.0.0</modelVersion>
   <parent>

@@ -22,7 +22,7 @@ import java.util.stream.Collectors;
 import java.util.zip.ZipFile;
 
 /// Writes copies of some classes of `ratis-server` in which single calls go to Moldau's classes in
-/// the same package. See `docs/decisions/0039-corrections-to-ratis.md`.
+/// the same package. See `docs/internals/decisions/0039-corrections-to-ratis.md`.
 ///
 /// Usage: `java PatchRatis.java CLASS_PATH OUTPUT_DIRECTORY`
 final class PatchRatis {
@@ -141,7 +141,7 @@ final class PatchRatis {
             throw new IllegalStateException(
                     ("The class path lacks the released %s, for which the corrections were made."
                                     + " Check each of them against the new version of Ratis, as"
-                                    + " docs/decisions/0039-corrections-to-ratis.md describes.")
+                                    + " docs/internals/decisions/0039-corrections-to-ratis.md describes.")
                             .formatted(JAR));
         }
         var output = Files.createDirectories(Path.of(args[1], PACKAGE));

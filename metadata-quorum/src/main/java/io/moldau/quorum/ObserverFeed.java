@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 /// has once per round, so that their cost is mostly that of the voters. The turns are spread over
 /// the round. No timer runs while all observers have all entries.
 ///
-/// See `docs/decisions/0044-paced-observers.md`.
+/// See `docs/internals/decisions/0044-paced-observers.md`.
 @NullMarked
 final class ObserverFeed {
     /// Below `broker.slow.threshold.ms`, so that the controller does not consider an observer slow.

@@ -33,7 +33,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// What Moldau assumes about Ratis beyond its API. If a test fails after an upgrade of Ratis, see
-/// `docs/decisions/0031-ratis-internals.md`.
+/// `docs/internals/decisions/0031-ratis-internals.md`.
 @Timeout(60)
 class RatisAssumptionsTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);

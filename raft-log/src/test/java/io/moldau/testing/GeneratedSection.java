@@ -9,7 +9,7 @@ import java.util.stream.Collectors;
 
 /// The part of a page in `docs` between `<!-- generated: NAME -->` and `<!-- end generated -->`.
 ///
-/// @param page the file name
+/// @param page the path below `docs`
 public record GeneratedSection(String page, String name) {
     private static final String END = "<!-- end generated -->";
 

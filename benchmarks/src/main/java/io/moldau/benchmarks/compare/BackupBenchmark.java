@@ -22,7 +22,7 @@ import picocli.CommandLine.Mixin;
         usageHelpWidth = 100,
         description = {
             "Measures backups on 127.0.0.1: a producer's latency during a backup, the upload of a second backup, and a restore against a plain download.",
-            "Pass --build as the first argument to rebuild Moldau first. See docs/benchmarks.md."
+            "Pass --build as the first argument to rebuild Moldau first. See docs/reference/benchmarks.md."
         })
 public final class BackupBenchmark implements Callable<Integer> {
     private static final String PREFIX = "benchmark";

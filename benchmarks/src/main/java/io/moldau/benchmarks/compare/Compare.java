@@ -22,7 +22,7 @@ import picocli.CommandLine.Spec;
         usageHelpWidth = 100,
         description = {
             "Starts Apache Kafka and Moldau on 127.0.0.1, runs the same workloads against each and prints the results.",
-            "Pass --build as the first argument to rebuild Moldau first. See docs/benchmarks.md."
+            "Pass --build as the first argument to rebuild Moldau first. See docs/reference/benchmarks.md."
         })
 public final class Compare implements Callable<Integer> {
     @Mixin private final Options options = new Options();

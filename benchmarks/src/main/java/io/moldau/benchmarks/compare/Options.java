@@ -69,7 +69,7 @@ final class Options {
             showDefaultValue = CommandLine.Help.Visibility.NEVER,
             paramLabel = "FILE",
             description =
-                    "With --steady, writes the workloads' tables and charts to this page, such as docs/benchmarks.md.")
+                    "With --steady, writes the workloads' tables and charts to this page, such as docs/reference/benchmarks.md.")
     Optional<Path> page = Optional.empty();
 
     @Option(names = "--tls", description = "Uses TLS between the clients and the brokers.")

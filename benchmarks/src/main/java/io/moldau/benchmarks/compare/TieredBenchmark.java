@@ -23,7 +23,7 @@ import picocli.CommandLine.Mixin;
         usageHelpWidth = 100,
         description = {
             "Measures tiered storage on 127.0.0.1: reads of remote records against Apache Kafka's, the replacement of a node, and a producer's latency while the bucket is read or hangs.",
-            "Pass --build as the first argument to rebuild Moldau first. See docs/benchmarks.md."
+            "Pass --build as the first argument to rebuild Moldau first. See docs/reference/benchmarks.md."
         })
 public final class TieredBenchmark implements Callable<Integer> {
     /// Moldau's default. The cache holds at most half of the records, so that no pass finds any.

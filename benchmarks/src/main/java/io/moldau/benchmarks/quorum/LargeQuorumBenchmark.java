@@ -24,7 +24,7 @@ import picocli.CommandLine.Mixin;
         usageHelpWidth = 100,
         description = {
             "Runs the metadata quorum, the sessions and the controller of a large cluster on 127.0.0.1, without brokers. Measures a join of all nodes, offset commits, new topics, a kill and a pause of the controller, and a restart of all nodes.",
-            "Pass --build as the first argument to rebuild Moldau first. See docs/benchmarks.md."
+            "Pass --build as the first argument to rebuild Moldau first. See docs/reference/benchmarks.md."
         })
 public final class LargeQuorumBenchmark implements Callable<Integer> {
     @Mixin private final LargeQuorumOptions options = new LargeQuorumOptions();

@@ -178,7 +178,7 @@ public final class Main implements Callable<Integer>, CliSessionProvider {
 
     /// Runs one command line in this process.
     ///
-    /// @return the exit status, see docs/commands.md
+    /// @return the exit status, see docs/reference/commands.md
     public static int run(CliSession session, String... args) {
         if (new KafkaToolArgs(List.of(args)).isKafkaTool()) {
             return runKafkaTool(session, args);

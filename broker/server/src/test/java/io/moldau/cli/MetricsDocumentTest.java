@@ -25,7 +25,8 @@ import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Generates the tables of docs/metrics.md from the scrape of a node and from the alerting rules.
+/// Generates the tables of docs/reference/metrics.md from the scrape of a node and from the
+/// alerting rules.
 class MetricsDocumentTest {
     /// These metrics exist only on Linux, so the page describes them outside the table.
     private static final String LINUX_ONLY = "kafka_server_kafkaserver_linux_";
@@ -100,7 +101,7 @@ class MetricsDocumentTest {
                             .filter(family -> !family.name().startsWith(LINUX_ONLY))
                             .map(Family::row)
                             .toList();
-            new GeneratedSection("metrics.md", "metrics")
+            new GeneratedSection("reference/metrics.md", "metrics")
                     .verify(table(List.of("Metric", "Type", "Labels", "Description"), rows));
         }
     }
@@ -125,7 +126,7 @@ class MetricsDocumentTest {
 
         // then
         assertThat(rows).hasSize(rules.split("- alert: ", -1).length - 1);
-        new GeneratedSection("metrics.md", "alerts")
+        new GeneratedSection("reference/metrics.md", "alerts")
                 .verify(table(List.of("Alert", "Severity", "For", "Expression"), rows));
     }
 

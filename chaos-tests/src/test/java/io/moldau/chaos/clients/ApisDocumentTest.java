@@ -35,9 +35,10 @@ import org.apache.kafka.common.requests.RequestHeader;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Generates the tables of docs/apis.md from a node's ApiVersions response and the tested clients.
+/// Generates the tables of docs/reference/apis.md from a node's ApiVersions response and the tested
+/// clients.
 class ApisDocumentTest {
-    private static final String PAGE = "apis.md";
+    private static final String PAGE = "reference/apis.md";
     private static final Pattern VERSIONED_MODULE = Pattern.compile("(.*)-(\\d[\\d.]*)");
 
     @Test

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
 
-/// Runs the procedures of "Disaster recovery" in docs/operations.md.
+/// Runs the procedures of "Disaster recovery" in docs/operate/disaster-recovery.md.
 @Tag(Tier.FULL)
 class DisasterRecoveryIT {
     private static final String START =

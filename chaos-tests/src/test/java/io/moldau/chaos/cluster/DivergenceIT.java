@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Changes a committed entry in the metadata log of a stopped node, and runs the procedure of
-/// "Diverged metadata" in docs/operations.md.
+/// "Diverged metadata" in docs/operate/disaster-recovery.md.
 @Tag(Tier.FULL)
 class DivergenceIT {
     private static final Duration TIMEOUT = Duration.ofMinutes(1);

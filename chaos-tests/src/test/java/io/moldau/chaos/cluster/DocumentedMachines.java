@@ -20,8 +20,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// Runs the commands of a section of docs/operations.md on machines that are directories and
-/// loopback addresses. A command's host names and its data directory are replaced.
+/// Runs the commands of a section of docs/operate/disaster-recovery.md on machines that are
+/// directories and loopback addresses. A command's host names and its data directory are replaced.
 final class DocumentedMachines implements AutoCloseable {
     private static final String DATA = "/var/lib/moldau";
     private static final Pattern PEER = Pattern.compile("(\\w+):9094");
@@ -50,9 +50,11 @@ final class DocumentedMachines implements AutoCloseable {
 
     /// Returns the commands in the code blocks below a heading, in order.
     static Deque<String> commandsOf(String heading) throws IOException {
-        return Files.readAllLines(AcceptanceSupport.checkout().resolve("docs/operations.md"))
+        return Files.readAllLines(
+                        AcceptanceSupport.checkout().resolve("docs/operate/disaster-recovery.md"))
                 .stream()
-                .dropWhile(line -> !line.equals("### " + heading))
+                .map(String::stripLeading)
+                .dropWhile(line -> !line.equals("## " + heading))
                 .skip(1)
                 .takeWhile(line -> !line.startsWith("#"))
                 .filter(line -> line.startsWith("moldau "))

@@ -33,8 +33,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Performs a rolling upgrade of a cluster that runs commit 45460381 with users and no
-/// `cluster.secret`, then secures its inter-node port as `docs/security.md` describes. A client
-/// produces throughout.
+/// `cluster.secret`, then secures its inter-node port as `docs/operate/security.md` describes. A
+/// client produces throughout.
 @Timeout(600)
 @Tag(Tier.FULL)
 class InterNodeSecurityUpgradeIT {

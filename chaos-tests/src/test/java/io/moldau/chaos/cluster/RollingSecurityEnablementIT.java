@@ -42,7 +42,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Upgrades an unsecured cluster of the released version under load, then enables encryption,
-/// authentication and ACLs with rolling restarts, following `docs/security.md`.
+/// authentication and ACLs with rolling restarts, following `docs/operate/security.md`.
 @Timeout(300)
 @ExtendWith(RootLocaleExtension.class)
 @Tag(Tier.FULL)

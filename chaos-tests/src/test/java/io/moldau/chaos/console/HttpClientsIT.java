@@ -182,7 +182,8 @@ class HttpClientsIT {
     }
 
     private static Process startNginx(int port) throws IOException {
-        var page = Files.readString(AcceptanceSupport.checkout().resolve("docs/console.md"));
+        var page =
+                Files.readString(AcceptanceSupport.checkout().resolve("docs/operate/console.md"));
         var location = page.split("```nginx", 2)[1].split("```", 2)[0];
         Files.writeString(
                 directory.resolve("location.conf"), location.replace("127.0.0.1:9644", address));

@@ -9,7 +9,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.common.protocol.Errors;
 
-/// Generates `docs/differences.md` from [IntendedDifferences].
+/// Generates `docs/reference/differences.md` from [IntendedDifferences].
 final class DifferencesPage {
     private static final String HEADER =
             """

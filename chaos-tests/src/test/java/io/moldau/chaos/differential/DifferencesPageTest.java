@@ -12,7 +12,7 @@ class DifferencesPageTest {
     @Test
     void pageMatchesTheIntendedDifferences() throws IOException {
         // given
-        var page = AcceptanceSupport.checkout().resolve("docs/differences.md");
+        var page = AcceptanceSupport.checkout().resolve("docs/reference/differences.md");
         if (Boolean.getBoolean("moldau.docs.write")) {
             Files.writeString(page, DifferencesPage.text());
         }

@@ -9,7 +9,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /// The intended differences between Moldau's responses and Kafka's, each with its reason.
-/// `docs/differences.md` is generated from this list.
+/// `docs/reference/differences.md` is generated from this list.
 ///
 /// A difference that has no entry here is a bug.
 final class IntendedDifferences {
@@ -29,7 +29,7 @@ final class IntendedDifferences {
 
     /// One documented difference, and the rules that match it.
     ///
-    /// @param reason the text for `docs/differences.md`
+    /// @param reason the text for `docs/reference/differences.md`
     /// @param category why the difference is kept
     record Entry(String reason, String category, List<Rule> rules) {
         Entry rule(String api, String field, String expected, String actual) {

@@ -89,11 +89,11 @@ class JmxExporterIT {
         var documented = documentedAsMissing();
         var missing = onlyIn(kafka, moldau);
         softly.assertThat(missing)
-                .as("series without a reason in docs/jmx.md")
+                .as("series without a reason in docs/operate/jmx.md")
                 .filteredOn(name -> documented.stream().noneMatch(name::matches))
                 .isEmpty();
         softly.assertThat(documented)
-                .as("outdated entries of docs/jmx.md")
+                .as("outdated entries of docs/operate/jmx.md")
                 .filteredOn(entry -> missing.stream().noneMatch(name -> name.matches(entry)))
                 .isEmpty();
         // Kafka registers the failure meters of a topic at the first failure. Of the others, it has
@@ -251,7 +251,7 @@ class JmxExporterIT {
 
     /// Returns the entries of the table as regular expressions.
     private static List<String> documentedAsMissing() throws IOException {
-        var page = Files.readString(AcceptanceSupport.checkout().resolve("docs/jmx.md"));
+        var page = Files.readString(AcceptanceSupport.checkout().resolve("docs/operate/jmx.md"));
         var entries = new ArrayList<String>();
         for (var row :
                 page.substring(page.indexOf("## What only Kafka has"))

@@ -176,7 +176,7 @@ class KafkaImportIT {
                         "/var/lib/kafka", node.logDir().toString(),
                         "/var/lib/moldau", data(node).toString(),
                         "server.properties", node.settings().toString());
-        return Files.readAllLines(AcceptanceSupport.checkout().resolve("docs/migration.md"))
+        return Files.readAllLines(AcceptanceSupport.checkout().resolve("docs/operate/migration.md"))
                 .stream()
                 .dropWhile(line -> !line.startsWith("moldau import "))
                 .takeWhile(line -> line.startsWith("moldau "))

@@ -115,7 +115,7 @@ class ChartPodsIT {
         restoreToOneNodeWithANodePort();
     }
 
-    /// The certificates have the names that docs/kubernetes.md lists.
+    /// The certificates have the names that docs/operate/kubernetes.md lists.
     private void createSecrets() throws Exception {
         var clients = new TestCertificateAuthority(directory.resolve("clients"));
         var external =

@@ -19,7 +19,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class HelmChartTest {
     private static final String HEADER =
             """
-            # Generated from deploy/helm/moldau; CONTRIBUTING.md has the command. See docs/kubernetes.md.
+            # Generated from deploy/helm/moldau; CONTRIBUTING.md has the command. See docs/operate/kubernetes.md.
             #
             # Three nodes without TLS or users. Clients use moldau:9092, or moldau.NAMESPACE.svc:9092 from other namespaces.
             # Set `image`, and create the secret before the first start, so that no other pod can join the cluster:

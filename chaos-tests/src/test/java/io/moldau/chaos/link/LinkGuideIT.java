@@ -17,8 +17,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Runs the `moldau link` commands of docs/migration.md as written, against a Kafka node with SASL
-/// and an authorizer. Only the source's address differs.
+/// Runs the `moldau link` commands of docs/operate/migration.md as written, against a Kafka node
+/// with SASL and an authorizer. Only the source's address differs.
 @Tag(Tier.FULL)
 class LinkGuideIT {
     private static final Pattern BLOCK = Pattern.compile("(?s)```(sh|properties)\\n(.*?)```");
@@ -54,7 +54,9 @@ class LinkGuideIT {
             var moldau = new LinkedCluster(broker.bootstrap());
             TopicFixtures.create(kafka.bootstrap(), "orders", 1);
             kafka.produce("orders", "a");
-            var guide = Files.readString(AcceptanceSupport.checkout().resolve("docs/migration.md"));
+            var guide =
+                    Files.readString(
+                            AcceptanceSupport.checkout().resolve("docs/operate/migration.md"));
 
             // when
             for (var block : BLOCK.matcher(guide).results().toList()) {

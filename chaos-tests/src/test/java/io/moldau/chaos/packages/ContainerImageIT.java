@@ -112,11 +112,11 @@ class ContainerImageIT {
     @Test
     void theConsoleOpensWithALoginAsTheManualShows() throws Exception {
         var secrets = engine.createVolume(IMAGE, "/none");
-        Shell.in(secrets).run(Packages.blockWith("docs/installation.md", "openssl req"));
+        Shell.in(secrets).run(Packages.blockWith("docs/operate/installation.md", "openssl req"));
         var settings =
                 Files.writeString(
                         secrets.resolve("server.properties"),
-                        Packages.blockWith("docs/installation.md", "admin.tls=true"));
+                        Packages.blockWith("docs/operate/installation.md", "admin.tls=true"));
         node =
                 engine.start(
                         IMAGE, "--volume=%s:/mnt/shared/config:ro".formatted(settings.getParent()));

@@ -16,8 +16,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Runs the commands of the Backup section of `docs/operations.md` as written, but with a directory
-/// as the store, and on other ports.
+/// Runs the commands of `docs/operate/back-up.md` as written, but with a directory as the store,
+/// and on other ports.
 class BackupDocumentIT {
     @TempDir Path directory;
     private final int port = FreePorts.next();
@@ -62,12 +62,10 @@ class BackupDocumentIT {
     }
 
     private List<String> blocks(String language) throws IOException {
-        var document = Files.readString(AcceptanceSupport.checkout().resolve("docs/operations.md"));
+        var document =
+                Files.readString(AcceptanceSupport.checkout().resolve("docs/operate/back-up.md"));
         var section =
-                document.substring(
-                                document.indexOf("\n## Backup\n"),
-                                document.indexOf("\n## Disaster recovery\n"))
-                        .replace("s3://my-bucket/prod", "file://" + directory.resolve("store"))
+                document.replace("s3://my-bucket/prod", "file://" + directory.resolve("store"))
                         .replace("/var/lib/moldau", "new");
         return Pattern.compile("(?s)```" + language + "\\n(.*?)```")
                 .matcher(section)

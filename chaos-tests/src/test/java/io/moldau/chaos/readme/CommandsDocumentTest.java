@@ -27,10 +27,10 @@ import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 
-/// Generates the tables of docs/commands.md from the picocli commands. The test is in this module
-/// because the `chaos` commands are.
+/// Generates the tables of docs/reference/commands.md from the picocli commands. The test is in
+/// this module because the `chaos` commands are.
 class CommandsDocumentTest {
-    private static final String PAGE = "commands.md";
+    private static final String PAGE = "reference/commands.md";
     private static final Pattern ENVIRONMENT_DEFAULT = Pattern.compile("\\$\\{env:\\w+:-(.*)}");
     private static final Predicate<String> EXAMPLE =
             Pattern.compile("^(moldau|echo) ").asPredicate();

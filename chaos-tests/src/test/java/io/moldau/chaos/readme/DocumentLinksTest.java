@@ -38,30 +38,38 @@ class DocumentLinksTest {
     }
 
     @Test
-    void readmeLinksToEveryPage() throws IOException {
+    void theIndexLinksToEveryPage() throws IOException {
         var links =
-                pagesIn(DOCS).stream().map(page -> "(docs/" + page.getFileName() + ")").toList();
+                manual().stream()
+                        .map(page -> DOCS.relativize(page).toString())
+                        .filter(page ->
+                                !page.equals("README.md")
+                                        && !page.startsWith("internals/decisions"))
+                        .map(page -> "(" + page + ")")
+                        .toList();
 
-        assertThat(CHECKOUT.resolve("README.md")).content().contains(links);
+        assertThat(DOCS.resolve("README.md")).content().contains(links);
+    }
+
+    private static List<Path> manual() throws IOException {
+        try (Stream<Path> files = Files.walk(DOCS)) {
+            return files.filter(file -> file.toString().endsWith(".md")).toList();
+        }
     }
 
     /// Returns the manual, the decision records, and the pages of the root and of each module.
     static List<Path> allPages() throws IOException {
-        var pages = new ArrayList<>(pagesIn(DOCS, DOCS.resolve("decisions")));
+        var pages = new ArrayList<>(manual());
         for (var module : Checkout.modules(CHECKOUT)) {
             pages.addAll(pagesIn(module));
         }
         return pages;
     }
 
-    private static List<Path> pagesIn(Path... directories) throws IOException {
-        var pages = new ArrayList<Path>();
-        for (var directory : directories) {
-            try (Stream<Path> files = Files.list(directory)) {
-                files.filter(file -> file.toString().endsWith(".md")).forEach(pages::add);
-            }
+    private static List<Path> pagesIn(Path directory) throws IOException {
+        try (Stream<Path> files = Files.list(directory)) {
+            return files.filter(file -> file.toString().endsWith(".md")).toList();
         }
-        return pages;
     }
 
     /// Returns the anchors that GitHub derives from the headings.

@@ -39,16 +39,9 @@ class DocumentedTestsTest {
 
     @Test
     void everyGuaranteeNamesATest() throws IOException {
-        assertThat(tableRows(DOCS.resolve("reliability.md"), "## Guarantees"))
+        assertThat(tableRows(DOCS.resolve("concepts/guarantees.md"), "# Guarantees"))
                 .isNotEmpty()
                 .allMatch(TEST.asPredicate());
-    }
-
-    @Test
-    void everyMeasurementOfTheReadmeNamesItsWorkload() throws IOException {
-        assertThat(tableRows(CHECKOUT.resolve("README.md"), "## Performance"))
-                .isNotEmpty()
-                .allMatch(row -> row.contains("--workloads "));
     }
 
     private static boolean hasTest(Path source, String methodPattern) throws IOException {

@@ -16,8 +16,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Runs the commands in `docs/security.md` as written, but on another port. Environment variables
-/// supply the passwords that the commands would prompt for.
+/// Runs the commands in `docs/operate/security.md` as written, but on another port. Environment
+/// variables supply the passwords that the commands would prompt for.
 class SecurityDocumentIT {
     private static final Path CHECKOUT = AcceptanceSupport.checkout();
 
@@ -28,7 +28,7 @@ class SecurityDocumentIT {
 
     @BeforeEach
     void startBrokerFromDocument() throws IOException {
-        var document = Files.readString(CHECKOUT.resolve("docs/security.md"));
+        var document = Files.readString(CHECKOUT.resolve("docs/operate/security.md"));
         blocks = blocks(document, "sh");
         Files.writeString(
                 directory.resolve("server.properties"),

@@ -1,6 +1,6 @@
 package io.moldau.cli.common;
 
-/// The exit statuses of the process. docs/commands.md lists the same values.
+/// The exit statuses of the process. docs/reference/commands.md lists the same values.
 ///
 /// A node that fails to start or to keep running exits with the code of its
 /// [reason][io.moldau.broker.app.ExitReason].

@@ -35,7 +35,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.common.config.ConfigDef;
 
-/// Generates `docs/settings.md` from the setting definitions.
+/// Generates `docs/reference/settings.md` from the setting definitions.
 final class SettingsDocument {
     private static final String HEAD =
             """
@@ -44,7 +44,7 @@ final class SettingsDocument {
             This page is generated from `io.moldau.broker.config.definition`; CONTRIBUTING.md has the command.
 
             Settings use Kafka's names. `--override key=value` takes precedence over the environment, the environment
-            over the file given with `--config`, and the file over the defaults. [drop-in.md](drop-in.md) describes the
+            over the file given with `--config`, and the file over the defaults. [drop-in.md](../operate/drop-in.md) describes the
             environment variables, config providers and plug-ins.
 
             Every setting is *honored*, *ignored* or *refused*. The sections up to "Topic settings" list the honored
@@ -80,7 +80,7 @@ final class SettingsDocument {
               be set for individual nodes. The first node's settings provide the initial values; change them with
               `moldau configs set`.
             - A cluster that was bootstrapped with three or more nodes has other
-              [replication defaults](operations.md#replication-defaults) than the tables show.
+              [replication defaults](../concepts/replication.md) than the tables show.
             """;
 
     private SettingsDocument() {}
@@ -103,7 +103,7 @@ final class SettingsDocument {
                 """
 
                 Each `remote.storage.s3.*` setting also exists as `remote.storage.next.s3.*`, for the target of a move, and as
-                `backup.source.s3.*`, for the source of a restore. See [other stores](object-store.md#other-stores).
+                `backup.source.s3.*`, for the source of a restore. See [other stores](../operate/object-store.md#other-stores).
                 """);
         broker(text, "Tiered storage", TieringSettings.ALL);
         broker(text, "Defaults for tiered topics", TieringSettings.TOPIC_DEFAULTS);

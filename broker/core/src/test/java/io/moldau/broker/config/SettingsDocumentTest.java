@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class SettingsDocumentTest {
-    private static final Path FILE = Checkout.path("docs", "settings.md");
+    private static final Path FILE = Checkout.path("docs", "reference", "settings.md");
 
     /// With `-Dmoldau.docs.write`, the test regenerates the file first.
     @Test

@@ -26,7 +26,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Reproduces, with real logs, known bugs of other systems in which disks and leaders failed
-/// together: classic bugs 12, 17 and 18 in `docs/reliability.md`.
+/// together: classic bugs 12, 17 and 18 in `docs/internals/bugs-of-other-systems.md`.
 class ClassicDiskBugsTest {
     private static final String SEGMENT =
             ReplicationTestCluster.TOPIC + "-0/00000000000000000000.log";

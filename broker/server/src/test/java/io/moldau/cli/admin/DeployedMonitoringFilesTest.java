@@ -71,7 +71,7 @@ class DeployedMonitoringFilesTest {
                         .map(found -> "| " + found.group(1) + " |")
                         .toList();
 
-        assertThat(Checkout.path("docs", "operations.md")).content().contains(alerts);
+        assertThat(Checkout.path("docs", "operate", "monitoring.md")).content().contains(alerts);
     }
 
     @Test

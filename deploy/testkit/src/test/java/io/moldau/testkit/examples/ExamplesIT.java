@@ -23,8 +23,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// Copies each example of docs/testing.md, and the project `lifecycle-tests`, out of the checkout
-/// and runs it as a user would.
+/// Copies each example of docs/develop/testing.md, and the project `lifecycle-tests`, out of the
+/// checkout and runs it as a user would.
 @Tag(Tier.FULL)
 class ExamplesIT {
     private static final String PYTHON = "/usr/bin/python3";

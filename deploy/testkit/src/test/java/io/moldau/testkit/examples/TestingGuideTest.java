@@ -8,9 +8,10 @@ import java.nio.file.Path;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
-/// Checks that the code in docs/testing.md is that of the examples, which [ExamplesIT] runs.
+/// Checks that the code in docs/develop/testing.md is that of the examples, which [ExamplesIT]
+/// runs.
 class TestingGuideTest {
-    private static final Path DOCS = Path.of("..", "..", "docs");
+    private static final Path DOCS = Path.of("..", "..", "docs", "develop");
     private static final Pattern EXCERPT =
             Pattern.compile("]\\((\\S+/examples/\\S+)\\):\n\n```\\w+\n(.*?)```", Pattern.DOTALL);
 

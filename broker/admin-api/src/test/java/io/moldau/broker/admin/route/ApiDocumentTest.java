@@ -21,7 +21,7 @@ class ApiDocumentTest {
                                         route.permission().description()))
                         .toList();
 
-        new GeneratedSection("admin-api.md", "routes")
+        new GeneratedSection("reference/admin-api.md", "routes")
                 .verify(GeneratedSection.table(List.of("Route", "Purpose", "Permission"), rows));
     }
 

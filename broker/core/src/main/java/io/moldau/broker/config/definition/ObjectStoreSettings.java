@@ -114,7 +114,7 @@ public final class ObjectStoreSettings {
                                     "How often a request is repeated after a timeout, a network error or a temporary error of the server. If not set, AWS_MAX_ATTEMPTS can change it. Unless it is 0, a throttled request is repeated for as long as the request timeout.")
                             .withValidator(Range.between(0, 100)));
 
-    /// The settings that `docs/settings.md` lists.
+    /// The settings that `docs/reference/settings.md` lists.
     public static final List<Setting> DOCUMENTED =
             Stream.concat(Stream.of(URL, NEXT_URL, FILE_TIMEOUT_MS), S3.stream()).toList();
 

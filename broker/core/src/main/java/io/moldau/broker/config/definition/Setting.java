@@ -9,8 +9,8 @@ import org.apache.kafka.common.config.ConfigException;
 ///
 /// @param defaultValue empty if the setting has no default, which Kafka shows as null
 /// @param validator rejects values that have the right type but are invalid
-/// @param documentation the text for DescribeConfigs and `docs/settings.md`; never copied from
-///   Kafka
+/// @param documentation the text for DescribeConfigs and `docs/reference/settings.md`; never copied
+///   from Kafka
 public record Setting(
         String name,
         ConfigDef.Type type,

@@ -2,8 +2,9 @@
 /// description.
 ///
 /// Each `*Settings` class lists the settings of one subject, and [SettingTable] indexes them by
-/// name. DescribeConfigs returns the descriptions, and `docs/settings.md` is generated from them.
-/// The package holds no configured values and depends on no other package of the project.
+/// name. DescribeConfigs returns the descriptions, and `docs/reference/settings.md` is generated
+/// from them. The package holds no configured values and depends on no other package of the
+/// project.
 @NullMarked
 package io.moldau.broker.config.definition;
 

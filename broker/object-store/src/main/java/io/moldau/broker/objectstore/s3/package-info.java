@@ -2,7 +2,7 @@
 ///
 /// [BucketClient] makes one attempt of a request, within a deadline. Its caller classifies failures
 /// and retries. No class of the SDK is loaded without a bucket. See
-/// `docs/decisions/0033-aws-sdk.md`.
+/// `docs/internals/decisions/0033-aws-sdk.md`.
 @NullMarked
 package io.moldau.broker.objectstore.s3;
 
