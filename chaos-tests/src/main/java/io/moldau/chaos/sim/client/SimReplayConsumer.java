@@ -64,6 +64,7 @@ public final class SimReplayConsumer {
     private BooleanSupplier isSourceCurrent = () -> false;
 
     private long position = UNKNOWN;
+    private long replayEnd;
     private int attempt;
 
     public SimReplayConsumer(
@@ -84,6 +85,7 @@ public final class SimReplayConsumer {
     /// Must be called after the cluster has recovered.
     public void replay() {
         phase = Phase.REPLAYING;
+        replayEnd = cluster.leaderOf(partition).logEndOffset();
         position = UNKNOWN;
         pollIn(0);
     }
@@ -231,12 +233,17 @@ public final class SimReplayConsumer {
         if (phase == Phase.SEEKING) {
             seek(response.lastStableOffset());
             pollIn(random.between(1, 150));
-        } else if (error == Errors.NONE && position >= cluster.leaderOf(partition).logEndOffset()) {
+        } else if (error == Errors.NONE && position >= endOfReplay()) {
             phase = Phase.DONE;
             attempt++;
         } else {
             pollIn(position > from ? 0 : 50);
         }
+    }
+
+    /// The leader can still stop because of an earlier fault, and then reports an empty log.
+    private long endOfReplay() {
+        return Math.max(replayEnd, cluster.leaderOf(partition).logEndOffset());
     }
 
     private void seek(long endOffset) {

@@ -3,7 +3,6 @@ package io.moldau.chaos.sim.invariant;
 import static io.moldau.chaos.sim.world.InvariantViolation.require;
 
 import io.moldau.chaos.sim.disk.SimRecords;
-import io.moldau.chaos.sim.world.InvariantViolation;
 import io.moldau.chaos.sim.world.Mark;
 import io.moldau.chaos.sim.world.Scenario;
 import io.moldau.chaos.sim.world.SimContext;
@@ -14,11 +13,19 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
 import org.apache.kafka.common.Uuid;
 
 /// Models one partition: all records that were ever committed, and the acknowledgements that
 /// clients received.
 final class CommittedRecordModel {
+    /// A marker among the records that an unclean election has removed.
+    ///
+    /// @param tieredEnd the end offset of the object store's records at that time
+    /// @param keptEnd the end offset of the records that remained
+    private record LostMarker(long marker, long tieredEnd, int keptEnd) {}
+
     private final int partition;
     private final SimContext context;
     private final Scenario scenario;
@@ -29,6 +36,10 @@ final class CommittedRecordModel {
     private final Map<Long, Long> inherited = new HashMap<>();
 
     private final List<UncleanElection> uncleanElections = new ArrayList<>();
+    private final List<LostMarker> lostMarkers = new ArrayList<>();
+
+    /// The uncommitted markers that logs had when they were loaded, by offset.
+    private final TreeMap<Long, Long> loadedMarkers = new TreeMap<>();
 
     private long[] committed = new long[4096];
     private int[] epochs = new int[4096];
@@ -92,6 +103,8 @@ final class CommittedRecordModel {
         checkedTo.clear();
         inherited.clear();
         uncleanElections.clear();
+        lostMarkers.clear();
+        loadedMarkers.clear();
     }
 
     /// Called after an unclean election. The new leader's log becomes authoritative once that
@@ -130,6 +143,17 @@ final class CommittedRecordModel {
     /// changed.
     void resetCheckedOffset(ReplicaView replica) {
         checkedTo.remove(replica);
+    }
+
+    /// Called when a replica's log has been loaded.
+    void onLoaded(ReplicaView replica) {
+        for (long at = Math.max(committedEnd, replica.logStartOffset());
+                at < replica.logEndOffset();
+                at++) {
+            if (SimRecords.isMarker(replica.record(at))) {
+                loadedMarkers.put(at, replica.record(at));
+            }
+        }
     }
 
     /// Checks the replica's records below `offset`, and returns whether the committed end offset
@@ -227,6 +251,11 @@ final class CommittedRecordModel {
             end++;
         }
         int kept = end;
+        for (int at = kept; tieredEnd > 0 && at < committedEnd; at++) {
+            if (SimRecords.isMarker(committed[at])) {
+                lostMarkers.add(new LostMarker(committed[at], tieredEnd, kept));
+            }
+        }
         committedEnd = kept;
         requestedDeletionEnd = Math.max(requestedDeletionEnd, leader.startOffset());
         require(
@@ -363,11 +392,11 @@ final class CommittedRecordModel {
 
     /// Checks that a `read_committed` consumer treats a batch as its transaction's marker requires.
     ///
-    /// The marker must be committed, unless the leader had it when it took over. As in Kafka, a
-    /// reopened log does not know which of its markers are not replicated yet. The outcome is final
-    /// either way, because the quorum decides it before any marker is written.
+    /// The marker must be committed, unless a log had it when it was loaded or its replica took
+    /// over. As in Kafka, a reopened log does not know which of its markers are not replicated yet.
+    /// The outcome is final either way, because the quorum decides it before any marker is written.
     void onTransactionalRead(long offset, long producerId, boolean isAborted) {
-        if (isUncheckable(offset)) {
+        if (isUncheckable(offset) || hasUploadedOutcome(offset, producerId, isAborted)) {
             return;
         }
         for (long at = offset; at < committedEnd || inherited.containsKey(at); at++) {
@@ -387,9 +416,40 @@ final class CommittedRecordModel {
                 return;
             }
         }
-        throw new InvariantViolation(
-                "a consumer received offset %s of partition %s before its transaction ended"
-                        .formatted(offset, partition));
+        require(
+                loadedMarkers.tailMap((long) committedEnd).values().stream()
+                        .filter(marker -> SimRecords.isMarkerOf(marker, producerId))
+                        .limit(1)
+                        .anyMatch(marker -> isAborted != SimRecords.isCommitMarker(marker)),
+                "a consumer received offset %s of partition %s before its transaction ended",
+                offset,
+                partition);
+    }
+
+    /// Returns true if the batch was uploaded with this outcome before an unclean election removed
+    /// its marker. An object lists its aborted transactions, so it needs no marker.
+    private boolean hasUploadedOutcome(long offset, long producerId, boolean isAborted) {
+        return lostMarkers.stream()
+                .filter(lost ->
+                        offset < lost.tieredEnd()
+                                && SimRecords.isMarkerOf(lost.marker(), producerId))
+                .findFirst()
+                .filter(lost -> isAborted != SimRecords.isCommitMarker(lost.marker()))
+                .filter(lost ->
+                        IntStream.range((int) offset, lost.keptEnd())
+                                .noneMatch(at -> SimRecords.isMarkerOf(committed[at], producerId)))
+                .isPresent();
+    }
+
+    /// Returns true for a follower that has not yet truncated the committed records that an unclean
+    /// election has removed. As in Kafka, it serves them until then.
+    boolean servesRemovedRecords(ReplicaView replica) {
+        long last = replica.highWatermark() - 1;
+        return uncleanEpoch > 0
+                && !replica.isLeader()
+                && last >= replica.logStartOffset()
+                && !isUncheckable(last)
+                && !hasCommitted(replica, last);
     }
 
     // ---- responses to clients ----

@@ -84,6 +84,9 @@ public final class ReplicationChecker implements ReplicaView.Listener {
     @Override
     public void onLogChanged(ReplicaView replica) {
         model(replica).resetCheckedOffset(replica);
+        if (replica.hasCurrentTopicId()) {
+            model(replica).onLoaded(replica);
+        }
     }
 
     @Override
@@ -405,7 +408,7 @@ public final class ReplicationChecker implements ReplicaView.Listener {
     /// until its topic is recreated or an unclean election deposes its leader.
     public BooleanSupplier hasCurrentRecords(ReplicaView replica) {
         var model = model(replica);
-        boolean isChecked = model.isChecked(replica);
+        boolean isChecked = model.isChecked(replica) && !model.servesRemovedRecords(replica);
         int history = model.history();
         return () -> isChecked && model.history() == history;
     }
