@@ -1,5 +1,7 @@
 package io.moldau.broker.limits;
 
+import java.util.stream.Stream;
+import java.util.Objects;
 import io.moldau.broker.config.BrokerConfig;
 import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.CommittedOffsets;
@@ -59,7 +61,7 @@ public final class LimitedStore implements MetadataStore {
         this.store = store;
         this.memory = memory;
         this.settings = settings;
-        usage.put(ResourceLimit.TOPICS, new Usage(image -> image.topics().size()));
+        usage.put(ResourceLimit.TOPICS, new Usage(LimitedStore::userTopics));
         usage.put(ResourceLimit.PARTITIONS, new Usage(image -> image.partitionCounts().total()));
         usage.put(
                 ResourceLimit.TRANSACTIONAL_IDS,
@@ -173,6 +175,12 @@ public final class LimitedStore implements MetadataStore {
             usage.get(limit).used -= rejected ? amount : 0;
             usage.get(limit).inFlight--;
         });
+    }
+
+    /// The first group or transaction must not take the place of a user's topic.
+    private static long userTopics(ClusterImage image) {
+        return image.topics().size()
+                - Stream.of(Topic.GROUP_METADATA_TOPIC_NAME, Topic.TRANSACTION_STATE_TOPIC_NAME, Topic.SHARE_GROUP_STATE_TOPIC_NAME).map(image::topic).filter(Objects::nonNull).count();
     }
 
     /// Internal topics are exempt: groups and transactions depend on them.

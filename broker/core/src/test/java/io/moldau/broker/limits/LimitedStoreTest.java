@@ -2,6 +2,9 @@ package io.moldau.broker.limits;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.apache.kafka.common.Uuid;
+import java.util.Map;
+import io.moldau.metadata.MetadataCommand.CreateTopic;
 import io.moldau.broker.api.HandlerFixture;
 import io.moldau.metadata.FeatureLevel;
 import io.moldau.metadata.MetadataCommand.IssueToken;
@@ -17,7 +20,7 @@ import org.junit.jupiter.api.Test;
 class LimitedStoreTest {
     private static final KafkaPrincipal ANN = new KafkaPrincipal(KafkaPrincipal.USER_TYPE, "ann");
 
-    private final HandlerFixture fixture = new HandlerFixture("max.delegation.tokens", "2");
+    private final HandlerFixture fixture = new HandlerFixture("max.delegation.tokens", "2", "max.topics", "1");
     private final LimitedStore store =
             new LimitedStore(fixture.store, fixture::config, TestMemory.unlimited());
 
@@ -41,5 +44,17 @@ class LimitedStoreTest {
         store.submit(new SetTokenExpiry("a", null)).join();
         assertThat(issue("c")).isInstanceOf(Outcome.Accepted.class);
         assertThat(fixture.image().tokens().keySet()).containsExactlyInAnyOrder("b", "c");
+    }
+
+    @Test
+    void internalTopicsDoNotCountAgainstTheLimitOfTopics() {
+        fixture.store.withTopic("__consumer_offsets", 1);
+
+        assertThat(create("a")).isInstanceOf(Outcome.TopicPlaced.class);
+        assertThat(create("b")).isEqualTo(new Outcome.Rejected(Errors.POLICY_VIOLATION, "The request would exceed the limit max.topics=1."));
+    }
+
+    private Outcome create(String topic) {
+        return store.submit(CreateTopic.withAutomaticPlacement(topic, Uuid.randomUuid(), 1, 1, Map.of(), 0)).join();
     }
 }
