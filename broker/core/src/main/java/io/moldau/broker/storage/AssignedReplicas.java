@@ -44,6 +44,10 @@ public final class AssignedReplicas implements AutoCloseable {
 
     private static final long WRITE_DELAY_MS_MAX = 500;
 
+    /// Extends the delay of a very long list, whose writes would otherwise take a growing share of
+    /// the CPU while topics are created.
+    private static final long REPLICAS_PER_MS_MAX = 20;
+
     /// A virtual thread that waits for a disk would block a carrier thread, which others need.
     private static final ThreadFactory WRITER = DaemonThreads.named("assigned-replicas").factory();
 
@@ -61,6 +65,9 @@ public final class AssignedReplicas implements AutoCloseable {
     private volatile long metadataIndex;
     private volatile boolean dirty;
     private volatile boolean closed;
+
+ /// Completes when the delay of the next write ends.
+ private volatile CompletableFuture<Boolean> isDue = new CompletableFuture<>();
 
     private AssignedReplicas(@Nullable Path file) {
         this.file = file;
@@ -150,13 +157,11 @@ public final class AssignedReplicas implements AutoCloseable {
     }
 
     private void runAfterDelay(Runnable write) {
-        long delayMs =
-                closed
-                        ? 0
-                        : Math.clamp(replicas.size() / 2, WRITE_DELAY_MS_MIN, WRITE_DELAY_MS_MAX);
-        CompletableFuture.delayedExecutor(
-                        delayMs, TimeUnit.MILLISECONDS, task -> WRITER.newThread(task).start())
-                .execute(write);
+        long delayMsMax = Math.max(WRITE_DELAY_MS_MAX, replicas.size() / REPLICAS_PER_MS_MAX);
+ long delayMs = Math.clamp(replicas.size() / 2, WRITE_DELAY_MS_MIN, delayMsMax);
+        var due = new CompletableFuture<Boolean>();
+ isDue = due;
+ var _ = due.completeOnTimeout(true, closed ? 0 : delayMs, TimeUnit.MILLISECONDS).thenRunAsync(write, task -> WRITER.newThread(task).start());
     }
 
     private void write() {
@@ -187,6 +192,7 @@ public final class AssignedReplicas implements AutoCloseable {
         if (file != null) {
             var written = new CompletableFuture<Boolean>();
             writes.request(() -> written.complete(true));
+ isDue.complete(true);
             written.completeOnTimeout(false, CLOSE_TIMEOUT_MS, TimeUnit.MILLISECONDS).join();
         }
     }
