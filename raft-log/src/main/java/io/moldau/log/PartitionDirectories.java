@@ -1,5 +1,10 @@
 package io.moldau.log;
 
+import java.util.stream.Gatherers;
+import java.util.concurrent.Executors;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletableFuture;
+import java.util.Optional;
 import io.moldau.env.AtomicFile;
 import io.moldau.env.Disk;
 import io.moldau.log.layout.PartitionDirectoryName;
@@ -28,6 +33,9 @@ import org.slf4j.LoggerFactory;
 /// Lists, creates and renames the partition directories of one log directory. Thread-safe.
 final class PartitionDirectories {
     private static final Logger LOGGER = LoggerFactory.getLogger(PartitionDirectories.class);
+
+    private static final int ENTRIES_PER_TASK = 1_000;
+ private static final int READING_THREADS = 8;
 
     /// The files of a log that hold no records.
     private static final Pattern AUXILIARY_FILE =
@@ -115,18 +123,33 @@ final class PartitionDirectories {
     }
 
     List<LogName> all() {
+        var entries = disk.list(root);
+        var logs = entries.size() <= ENTRIES_PER_TASK ? logsAmong(entries) : readInParallel(entries);
+        logs.forEach(name -> seen.add(name.partition()));
+        return logs;
+    }
+
+    /// After a restart of the machine, each directory takes several reads from the disk.
+    private List<LogName> readInParallel(List<String> entries) {
+        try (var readers = Executors.newFixedThreadPool(READING_THREADS)) {
+            var parts = entries.stream().gather(Gatherers.windowFixed(ENTRIES_PER_TASK))
+                    .map(part -> CompletableFuture.supplyAsync(() -> logsAmong(part), readers)).toList();
+            return parts.stream().flatMap(part -> part.join().stream()).toList();
+        } catch (CompletionException e) {
+            throw e.getCause() instanceof RuntimeException cause ? cause : e;
+        }
+    }
+
+    private List<LogName> logsAmong(List<String> entries) {
         var logs = new ArrayList<LogName>();
-        for (var name : disk.list(root)) {
+        for (var name : entries) {
             PartitionDirectoryName.parse(name)
                     .or(() -> PartitionDirectoryName.parseNumbered(name))
                     .filter(_ -> disk.isDirectory(root.resolve(name)))
-                    .map(partition ->
-                            new LogName(
-                                    partition, PartitionMetadata.read(disk, root.resolve(name))))
+                    .map(partition -> new LogName(partition, PartitionMetadata.read(disk, root.resolve(name))))
                     .filter(this::isLog)
                     .ifPresent(logs::add);
         }
-        logs.forEach(name -> seen.add(name.partition()));
         return logs;
     }
 
