@@ -73,8 +73,9 @@ public final class HashTrie<K, V> extends AbstractUnmodifiableMap<K, V> implemen
 
     @Override
     public @Nullable V get(@Nullable Object key) {
-        var leaf = key == null ? null : leavesOf(key.hashCode());
-        while (leaf != null && !leaf.key.equals(key)) {
+        return key == null ? null : find(leavesOf(key.hashCode()), key); }
+
+ private static <K, V> @Nullable V find(@Nullable Leaf<K, V> leaves, Object key) { var leaf = leaves; while (leaf != null && !leaf.key.equals(key)) {
             leaf = leaf.next;
         }
         return leaf == null ? null : leaf.value;
@@ -90,12 +91,7 @@ public final class HashTrie<K, V> extends AbstractUnmodifiableMap<K, V> implemen
 
     @Override
     public HashTrie<K, V> plus(K key, V value) {
-        var before = get(key);
-        if (before == value) {
-            return this;
-        }
-        int hash = key.hashCode();
-        var others = before == null ? leavesOf(hash) : without(leavesOf(hash), key);
+        int hash = key.hashCode(); var leaves = leavesOf(hash); var before = find(leaves, key); if (before == value) { return this; } var others = before == null ? leaves : without(leaves, key);
         return new HashTrie<>(
                 replace(root, hash, new Leaf<>(hash, key, value, others), 0),
                 before == null ? size + 1 : size);
@@ -161,7 +157,10 @@ public final class HashTrie<K, V> extends AbstractUnmodifiableMap<K, V> implemen
             @Nullable Leaf<K, V> before,
             @Nullable Leaf<K, V> after,
             DifferenceVisitor<K, V> visitor) {
-        var unmatched = new LinkedHashMap<K, V>(2);
+        if (before != null && after != null && before.next == after.next && before.key.equals(after.key)) {
+ if (before.value != after.value) { visitor.visit(after.key, before.value, after.value); }
+ return; }
+ var unmatched = new LinkedHashMap<K, V>(2);
         for (var leaf = before; leaf != null; leaf = leaf.next) {
             unmatched.put(leaf.key, leaf.value);
         }
