@@ -1,10 +1,5 @@
 package io.moldau.log;
 
-import java.util.stream.Gatherers;
-import java.util.concurrent.Executors;
-import java.util.concurrent.CompletionException;
-import java.util.concurrent.CompletableFuture;
-import java.util.Optional;
 import io.moldau.env.AtomicFile;
 import io.moldau.env.Disk;
 import io.moldau.log.layout.PartitionDirectoryName;
@@ -21,10 +16,14 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
+import java.util.stream.Gatherers;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.slf4j.Logger;
@@ -35,7 +34,7 @@ final class PartitionDirectories {
     private static final Logger LOGGER = LoggerFactory.getLogger(PartitionDirectories.class);
 
     private static final int ENTRIES_PER_TASK = 1_000;
- private static final int READING_THREADS = 8;
+    private static final int READING_THREADS = 8;
 
     /// The files of a log that hold no records.
     private static final Pattern AUXILIARY_FILE =
@@ -124,7 +123,8 @@ final class PartitionDirectories {
 
     List<LogName> all() {
         var entries = disk.list(root);
-        var logs = entries.size() <= ENTRIES_PER_TASK ? logsAmong(entries) : readInParallel(entries);
+        var logs =
+                entries.size() <= ENTRIES_PER_TASK ? logsAmong(entries) : readInParallel(entries);
         logs.forEach(name -> seen.add(name.partition()));
         return logs;
     }
@@ -132,8 +132,12 @@ final class PartitionDirectories {
     /// After a restart of the machine, each directory takes several reads from the disk.
     private List<LogName> readInParallel(List<String> entries) {
         try (var readers = Executors.newFixedThreadPool(READING_THREADS)) {
-            var parts = entries.stream().gather(Gatherers.windowFixed(ENTRIES_PER_TASK))
-                    .map(part -> CompletableFuture.supplyAsync(() -> logsAmong(part), readers)).toList();
+            var parts =
+                    entries.stream()
+                            .gather(Gatherers.windowFixed(ENTRIES_PER_TASK))
+                            .map(part ->
+                                    CompletableFuture.supplyAsync(() -> logsAmong(part), readers))
+                            .toList();
             return parts.stream().flatMap(part -> part.join().stream()).toList();
         } catch (CompletionException e) {
             throw e.getCause() instanceof RuntimeException cause ? cause : e;
@@ -146,7 +150,9 @@ final class PartitionDirectories {
             PartitionDirectoryName.parse(name)
                     .or(() -> PartitionDirectoryName.parseNumbered(name))
                     .filter(_ -> disk.isDirectory(root.resolve(name)))
-                    .map(partition -> new LogName(partition, PartitionMetadata.read(disk, root.resolve(name))))
+                    .map(partition ->
+                            new LogName(
+                                    partition, PartitionMetadata.read(disk, root.resolve(name))))
                     .filter(this::isLog)
                     .ifPresent(logs::add);
         }

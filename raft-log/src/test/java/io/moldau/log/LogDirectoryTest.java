@@ -4,12 +4,12 @@ import static io.moldau.log.batch.TestBatches.batchOf;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.moldau.env.Disk;
-import io.moldau.log.layout.PartitionMetadata;
 import io.moldau.env.Clock;
+import io.moldau.env.Disk;
 import io.moldau.env.sim.SimDisk;
 import io.moldau.log.AppendResult.Appended;
 import io.moldau.log.layout.OffsetCheckpoint;
+import io.moldau.log.layout.PartitionMetadata;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -75,7 +75,10 @@ class LogDirectoryTest {
         var expected = new ArrayList<LogName>();
         for (int i = 0; i < 1_100; i++) {
             expected.add(new LogName(partition(i), new Uuid(1, i)));
-            PartitionMetadata.write(Disk.system(), Files.createDirectory(root.resolve("many-" + i)), new Uuid(1, i));
+            PartitionMetadata.write(
+                    Disk.system(),
+                    Files.createDirectory(root.resolve("many-" + i)),
+                    new Uuid(1, i));
         }
         Files.createFile(root.resolve("file-0"));
 
@@ -84,7 +87,8 @@ class LogDirectoryTest {
         }
     }
 
-    @Test void rejectsDirectoryInUse() {
+    @Test
+    void rejectsDirectoryInUse() {
         try (var _ = directory(10)) {
             assertThatThrownBy(() -> directory(10))
                     .isInstanceOf(DirectoryInUseException.class)

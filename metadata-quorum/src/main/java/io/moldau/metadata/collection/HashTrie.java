@@ -73,9 +73,12 @@ public final class HashTrie<K, V> extends AbstractUnmodifiableMap<K, V> implemen
 
     @Override
     public @Nullable V get(@Nullable Object key) {
-        return key == null ? null : find(leavesOf(key.hashCode()), key); }
+        return key == null ? null : find(leavesOf(key.hashCode()), key);
+    }
 
- private static <K, V> @Nullable V find(@Nullable Leaf<K, V> leaves, Object key) { var leaf = leaves; while (leaf != null && !leaf.key.equals(key)) {
+    private static <K, V> @Nullable V find(@Nullable Leaf<K, V> leaves, Object key) {
+        var leaf = leaves;
+        while (leaf != null && !leaf.key.equals(key)) {
             leaf = leaf.next;
         }
         return leaf == null ? null : leaf.value;
@@ -91,7 +94,13 @@ public final class HashTrie<K, V> extends AbstractUnmodifiableMap<K, V> implemen
 
     @Override
     public HashTrie<K, V> plus(K key, V value) {
-        int hash = key.hashCode(); var leaves = leavesOf(hash); var before = find(leaves, key); if (before == value) { return this; } var others = before == null ? leaves : without(leaves, key);
+        int hash = key.hashCode();
+        var leaves = leavesOf(hash);
+        var before = find(leaves, key);
+        if (before == value) {
+            return this;
+        }
+        var others = before == null ? leaves : without(leaves, key);
         return new HashTrie<>(
                 replace(root, hash, new Leaf<>(hash, key, value, others), 0),
                 before == null ? size + 1 : size);
@@ -157,10 +166,16 @@ public final class HashTrie<K, V> extends AbstractUnmodifiableMap<K, V> implemen
             @Nullable Leaf<K, V> before,
             @Nullable Leaf<K, V> after,
             DifferenceVisitor<K, V> visitor) {
-        if (before != null && after != null && before.next == after.next && before.key.equals(after.key)) {
- if (before.value != after.value) { visitor.visit(after.key, before.value, after.value); }
- return; }
- var unmatched = new LinkedHashMap<K, V>(2);
+        if (before != null
+                && after != null
+                && before.next == after.next
+                && before.key.equals(after.key)) {
+            if (before.value != after.value) {
+                visitor.visit(after.key, before.value, after.value);
+            }
+            return;
+        }
+        var unmatched = new LinkedHashMap<K, V>(2);
         for (var leaf = before; leaf != null; leaf = leaf.next) {
             unmatched.put(leaf.key, leaf.value);
         }

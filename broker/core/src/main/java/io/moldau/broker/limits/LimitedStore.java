@@ -1,7 +1,5 @@
 package io.moldau.broker.limits;
 
-import java.util.stream.Stream;
-import java.util.Objects;
 import io.moldau.broker.config.BrokerConfig;
 import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.CommittedOffsets;
@@ -21,9 +19,11 @@ import io.moldau.metadata.TopicImage;
 import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
+import java.util.stream.Stream;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.internals.Topic;
 import org.jspecify.annotations.Nullable;
@@ -180,7 +180,13 @@ public final class LimitedStore implements MetadataStore {
     /// The first group or transaction must not take the place of a user's topic.
     private static long userTopics(ClusterImage image) {
         return image.topics().size()
-                - Stream.of(Topic.GROUP_METADATA_TOPIC_NAME, Topic.TRANSACTION_STATE_TOPIC_NAME, Topic.SHARE_GROUP_STATE_TOPIC_NAME).map(image::topic).filter(Objects::nonNull).count();
+                - Stream.of(
+                                Topic.GROUP_METADATA_TOPIC_NAME,
+                                Topic.TRANSACTION_STATE_TOPIC_NAME,
+                                Topic.SHARE_GROUP_STATE_TOPIC_NAME)
+                        .map(image::topic)
+                        .filter(Objects::nonNull)
+                        .count();
     }
 
     /// Internal topics are exempt: groups and transactions depend on them.

@@ -66,8 +66,8 @@ public final class AssignedReplicas implements AutoCloseable {
     private volatile boolean dirty;
     private volatile boolean closed;
 
- /// Completes when the delay of the next write ends.
- private volatile CompletableFuture<Boolean> isDue = new CompletableFuture<>();
+    /// Completes when the delay of the next write ends.
+    private volatile CompletableFuture<Boolean> isDue = new CompletableFuture<>();
 
     private AssignedReplicas(@Nullable Path file) {
         this.file = file;
@@ -158,10 +158,12 @@ public final class AssignedReplicas implements AutoCloseable {
 
     private void runAfterDelay(Runnable write) {
         long delayMsMax = Math.max(WRITE_DELAY_MS_MAX, replicas.size() / REPLICAS_PER_MS_MAX);
- long delayMs = Math.clamp(replicas.size() / 2, WRITE_DELAY_MS_MIN, delayMsMax);
+        long delayMs = Math.clamp(replicas.size() / 2, WRITE_DELAY_MS_MIN, delayMsMax);
         var due = new CompletableFuture<Boolean>();
- isDue = due;
- var _ = due.completeOnTimeout(true, closed ? 0 : delayMs, TimeUnit.MILLISECONDS).thenRunAsync(write, task -> WRITER.newThread(task).start());
+        isDue = due;
+        var _ =
+                due.completeOnTimeout(true, closed ? 0 : delayMs, TimeUnit.MILLISECONDS)
+                        .thenRunAsync(write, task -> WRITER.newThread(task).start());
     }
 
     private void write() {
@@ -192,7 +194,7 @@ public final class AssignedReplicas implements AutoCloseable {
         if (file != null) {
             var written = new CompletableFuture<Boolean>();
             writes.request(() -> written.complete(true));
- isDue.complete(true);
+            isDue.complete(true);
             written.completeOnTimeout(false, CLOSE_TIMEOUT_MS, TimeUnit.MILLISECONDS).join();
         }
     }

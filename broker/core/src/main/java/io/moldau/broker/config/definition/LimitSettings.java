@@ -56,7 +56,10 @@ public final class LimitSettings {
                     .withValidator(Range.atLeast(1))
                     .clusterWide();
     public static final Setting MAX_TOPICS =
-            stateLimit("max.topics", 100_000, "The maximum number of topics in the cluster, without the internal ones.");
+            stateLimit(
+                    "max.topics",
+                    100_000,
+                    "The maximum number of topics in the cluster, without the internal ones.");
     public static final Setting MAX_PARTITIONS =
             stateLimit(
                     "max.partitions", 500_000, "The maximum number of partitions in the cluster.");
