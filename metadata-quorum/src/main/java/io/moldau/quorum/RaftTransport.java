@@ -24,6 +24,8 @@ import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.server.leader.LeaderState;
 import org.apache.ratis.server.leader.LogAppender;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// A Ratis transport that uses the shared inter-node port. Ratis loads this class by name and
 /// passes the [RaftLink] in its parameters.
@@ -31,6 +33,8 @@ import org.jspecify.annotations.Nullable;
 /// A peer's address is resolved for each call instead of being taken from Ratis, because nodes
 /// change addresses and a single-node quorum may gain peers while it runs.
 public final class RaftTransport implements RpcType {
+    private static final Logger LOGGER = LoggerFactory.getLogger(RaftTransport.class);
+
     /// The key of the [RaftLink] in Ratis's parameters.
     static final String LINK = "moldau.raft.link";
 
@@ -116,10 +120,19 @@ public final class RaftTransport implements RpcType {
             return link.calls().installSnapshot(request);
         }
 
+        /// Reports a failure as a refusal, after which the transfer of leadership times out. If the
+        /// call fails at once, Ratis sets no timeout, and the leader rejects all later entries.
         @Override
         public StartLeaderElectionReplyProto startLeaderElection(
-                StartLeaderElectionRequestProto request) throws IOException {
-            return link.calls().startLeaderElection(request);
+                StartLeaderElectionRequestProto request) {
+            try {
+                return link.calls().startLeaderElection(request);
+            } catch (IOException failed) {
+                LOGGER.atInfo()
+                        .addKeyValue("reason", failed.getMessage())
+                        .log("failed to ask the successor to start an election");
+                return StartLeaderElectionReplyProto.getDefaultInstance();
+            }
         }
     }
 }

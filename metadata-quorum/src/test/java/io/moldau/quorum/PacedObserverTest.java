@@ -149,6 +149,41 @@ class PacedObserverTest {
         assertThat(offsetOn(observer)).isEqualTo(offset);
     }
 
+    @Test
+    void anObserverThatWasBrieflyAwayCatchesUpFromTheLog() {
+        start(20);
+        for (int i = 0; i < 4; i++) { // They make the snapshot larger than the later entries.
+            submitAndWait(leader, topic("large-" + i, 10 + i, 500, 1));
+        }
+        awaitNextSnapshot(leader);
+        submitAndWait(leader, topic("u", 2, 1, 1));
+        soon().until(() -> observer.quorum().image().topic("u") != null);
+        long lastOfObserver = observer.quorum().committedIndex();
+        observer.kill();
+        leader.kill(); // A new term closes the segment, which can then be purged.
+        leader.restart();
+
+        awaitNextSnapshot(leader);
+        submitAndWait(leader, commit("g", 0, ++offset));
+
+        var restarted = new ReplicaSampler(leader.quorum()).sample().orElseThrow();
+        assertThat(restarted.log().getFirst().index()).isLessThanOrEqualTo(lastOfObserver);
+        observer.restart();
+        assertThat(offsetOn(observer)).isEqualTo(offset);
+    }
+
+    private void awaitNextSnapshot(Node node) {
+        var machine = new ReplicaSampler(node.quorum()).node().division().getStateMachine();
+        long before = node.quorum().appliedIndex();
+        for (int i = 0; i < 20; i++) {
+            submitAndWait(node, commit("g", 0, ++offset));
+        }
+        soon().until(() -> {
+            var latest = machine.getLatestSnapshot();
+            return latest != null && latest.getIndex() > before;
+        });
+    }
+
     /// The joint membership cannot be committed without the observer.
     @Test
     void aPromotedObserverSyncsEachEntryBeforeItIsCommitted() {

@@ -70,6 +70,10 @@ final class ReplicaSampler {
         runtime = (QuorumRuntime) field(quorum, "runtime");
     }
 
+    RaftNode node() {
+        return runtime.node();
+    }
+
     /// Does not wait for an append.
     MembershipEntry membership() {
         return MembershipEntry.of(runtime.node().division().getRaftConf());
