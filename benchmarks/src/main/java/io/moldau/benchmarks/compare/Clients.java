@@ -160,6 +160,10 @@ final class Clients implements AutoCloseable {
 
     /// Polls a condition until it holds. A retriable error counts as false.
     static void await(String subject, Callable<Boolean> condition) throws Exception {
+        await(subject, Duration.ofMillis(20), condition);
+    }
+
+    static void await(String subject, Duration interval, Callable<Boolean> condition) throws Exception {
         long startNs = System.nanoTime();
         var timeout = new TimeoutException("timed out waiting for " + subject);
         ExecutionException lastError = null;
@@ -174,7 +178,7 @@ final class Clients implements AutoCloseable {
                 }
                 lastError = e;
             }
-            Thread.sleep(20);
+            Thread.sleep(interval);
         }
         timeout.initCause(lastError);
         throw timeout;

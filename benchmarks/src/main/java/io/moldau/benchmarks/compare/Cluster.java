@@ -46,7 +46,7 @@ final class Cluster implements AutoCloseable {
         this.home = Files.createDirectories(home);
         this.processes =
                 ClusterProcess.of(
-                        options.moldau, home, size + ScaleOutWorkload.ADDED_NODES, FreePorts::next);
+                        options.moldau, home, size + Math.max(ScaleOutWorkload.ADDED_NODES, options.growth.addedNodes()), FreePorts::next);
         this.commands = new NodeCommands(type, options, home, processes, isBesideLoad);
         Runtime.getRuntime().addShutdownHook(shutdownHook);
     }
@@ -93,9 +93,13 @@ final class Cluster implements AutoCloseable {
         }
     }
 
-    /// Starts nodes that join the running cluster, without waiting for them.
+    /// Starts nodes that join the cluster, without waiting for them. All others must be running.
     void addNodes(int count) throws IOException, InterruptedException {
-        for (int id = size + 1; id <= size + count; id++) {
+        int first;
+        synchronized (this) {
+            first = running.size() + 1;
+        }
+        for (int id = first; id < first + count; id++) {
             format(id);
             synchronized (this) {
                 running.put(id, launch(id, commands.start(id)));
@@ -131,6 +135,22 @@ final class Cluster implements AutoCloseable {
     /// Sends SIGKILL to a node and waits until it has exited.
     synchronized void kill(int id) {
         running.remove(id).process().destroyForcibly().onExit().join();
+    }
+
+    /// Sends SIGTERM to a node and waits until it has exited.
+    void stop(int id) throws InterruptedException, IOException {
+        Process process;
+        synchronized (this) {
+            process = running.remove(id).process();
+        }
+        process.destroy();
+        if (!process.waitFor(Clients.TIMEOUT_S, TimeUnit.SECONDS)) {
+            throw new IOException("node %s did not stop in %s s".formatted(id, Clients.TIMEOUT_S));
+        }
+    }
+
+    synchronized long pid(int id) {
+        return running.get(id).pid();
     }
 
     /// Deletes the data of a node that is not running.
@@ -217,6 +237,11 @@ final class Cluster implements AutoCloseable {
             }
         }
         return false;
+    }
+
+    /// Returns the statistics of each running node.
+    synchronized List<ProcessStats> stats() {
+        return running.values().stream().map(BrokerProcess::stats).toList();
     }
 
     /// Returns the resident memory of all running nodes.

@@ -21,6 +21,10 @@ final class Latencies {
         }
     }
 
+    synchronized int count() {
+        return count;
+    }
+
     /// Returns the nearest-rank percentile; 990 per mille is p99.
     synchronized double percentileMs(int perMille) {
         if (count == 0) {

@@ -69,6 +69,13 @@ final class NodeCommands {
         if (type == BrokerType.MOLDAU) {
             return List.of();
         }
+        if (isBrokerOnly(id)) {
+            // The format tool would take a JVM start, and write no more than this.
+            Files.write(
+                    Files.createDirectories(processes.node(id).data()).resolve("meta.properties"),
+                    List.of("version=1", "node.id=" + id, "cluster.id=" + clusterId));
+            return List.of();
+        }
         var voters =
                 joinNodes(voter -> voter + "@" + quorumAddress(voter) + ":" + new Uuid(1, voter));
         return kafkaJava(
@@ -82,6 +89,10 @@ final class NodeCommands {
                 id > options.nodes
                         ? "--no-initial-controllers"
                         : "--initial-controllers=" + voters);
+    }
+
+    private boolean isBrokerOnly(int id) {
+        return options.growth.isSelected() && id > options.nodes;
     }
 
     List<String> start(int id) throws IOException {
@@ -106,18 +117,15 @@ final class NodeCommands {
     }
 
     Map<String, String> environment() {
-        return options.measuresJit()
-                ? BrokerProcess.jvmEnvironment(CompilerThreads.JVM_OPTION)
-                : Map.of();
+        var jvmOptions = options.brokerJvmOptions();
+        return jvmOptions.isEmpty() ? Map.of() : BrokerProcess.jvmEnvironment(jvmOptions.toArray(String[]::new));
     }
 
     private List<String> kafkaJava(List<String> jvmOptions, String... arguments) {
         var command = new ArrayList<String>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         command.addAll(jvmOptions);
-        if (options.measuresJit()) {
-            command.add(CompilerThreads.JVM_OPTION);
-        }
+        command.addAll(options.brokerJvmOptions());
         command.addAll(List.of("-cp", options.kafkaLibs.toAbsolutePath() + "/*"));
         command.addAll(List.of(arguments));
         return command;
@@ -160,10 +168,11 @@ final class NodeCommands {
         switch (type) {
             case KAFKA -> {
                 var replication = options.tls ? ",INTERNAL://" + secondAddresses.get(id - 1) : "";
-                settings.put("process.roles", "broker,controller");
+                var controller = isBrokerOnly(id) ? "" : ",CONTROLLER://" + quorumAddress(id);
+                settings.put("process.roles", isBrokerOnly(id) ? "broker" : "broker,controller");
                 settings.put(
                         "listeners",
-                        clientListener + replication + ",CONTROLLER://" + quorumAddress(id));
+                        clientListener + replication + controller);
                 settings.put("controller.listener.names", "CONTROLLER");
                 if (options.tls) {
                     var protocol = options.tlsReplication ? "SSL" : "PLAINTEXT";
@@ -173,13 +182,21 @@ final class NodeCommands {
                             "SSL:SSL,INTERNAL:" + protocol + ",CONTROLLER:PLAINTEXT");
                 }
                 settings.put("controller.quorum.bootstrap.servers", quorum);
+                if (options.growth.isSelected()) {
+                    // The default would take a third of a small heap.
+                    settings.put("log.cleaner.dedupe.buffer.size", 16 << 20);
+                }
             }
             case MOLDAU -> {
                 settings.put("listeners", clientListener);
                 settings.put("admin.listen", processes.adminUri(id).getAuthority());
                 settings.put("cluster.listen", quorumAddress(id));
-                if (isBesideLoad) {
-                    // The first node must remain the leader of the load's partitions.
+                if (isBrokerOnly(id)) {
+                    settings.put("process.roles", "broker");
+                }
+                if (isBesideLoad || options.growth.isSelected()) {
+                    // The first node must remain the leader of a load's partitions, and added nodes
+                    // must be idle, as Kafka's are.
                     settings.put("balancer.enable", false);
                 }
                 if (options.nodes > 1) {

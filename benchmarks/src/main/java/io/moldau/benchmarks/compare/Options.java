@@ -1,5 +1,6 @@
 package io.moldau.benchmarks.compare;
 
+import picocli.CommandLine.Mixin;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -99,7 +100,7 @@ final class Options {
             names = "--duration",
             paramLabel = "SECONDS",
             description =
-                    "Measured time of the latency, commit, transaction, failover, after-start and beside workloads.")
+                    "Measured time of the latency, commit, transaction, failover, after-start and beside workloads, and of the idle nodes and the commits of a growing cluster.")
     int durationSeconds = 20;
 
     @Option(
@@ -128,6 +129,15 @@ final class Options {
             description =
                     "Measured runs of each workload: 1 by default, 5 with --steady. The table shows the median.")
     Optional<Integer> rounds = Optional.empty();
+
+    @Mixin final GrowthOptions growth = new GrowthOptions();
+
+    @Option(
+            names = "--jvm",
+            paramLabel = "OPTION",
+            showDefaultValue = CommandLine.Help.Visibility.NEVER,
+            description = "A JVM option for all brokers. Repeatable.")
+    List<String> jvmOptions = new ArrayList<>();
 
     @Option(
             names = "--broker",
@@ -190,7 +200,20 @@ final class Options {
         return steady || selectedWorkloads().stream().anyMatch(Workload::isAfterStart);
     }
 
+    /// Returns the options that follow those of the brokers' start scripts.
+    List<String> brokerJvmOptions() {
+        var all = new ArrayList<>(growth.jvmOptions());
+        all.addAll(jvmOptions);
+        if (measuresJit()) {
+            all.add(CompilerThreads.JVM_OPTION);
+        }
+        return all;
+    }
+
     List<Workload> selectedWorkloads() {
+        if (growth.isSelected()) {
+            return List.of();
+        }
         return workloads.isEmpty()
                 ? Stream.of(Workload.values()).filter(workload -> workload.supports(nodes)).toList()
                 : workloads;
@@ -198,6 +221,11 @@ final class Options {
 
     /// @throws IllegalArgumentException if a value is out of range or two options conflict
     void validate() {
+        growth.validate();
+        if (growth.isSelected()) {
+            require(workloads.isEmpty() && !steady, "a growing cluster excludes --workloads and --steady");
+            nodes = GrowthOptions.INITIAL_NODES;
+        }
         require(nodes == 1 || nodes == 3, "--nodes must be 1 or 3");
         require(tls || !tlsReplication, "--tls-replication needs --tls");
         requireRange("--warmup", warmupSeconds, 0, 3600);
@@ -286,6 +314,10 @@ final class Options {
         parameters.put("tlsReplication", tlsReplication);
         parameters.put("rates", rates);
         parameters.put("crowd", crowd);
+        parameters.put("jvmOptions", jvmOptions);
+        if (growth.isSelected()) {
+            parameters.put("growth", growth.describe());
+        }
         return parameters;
     }
 
@@ -293,7 +325,7 @@ final class Options {
         require(min <= value && value <= max, name + " must be between " + min + " and " + max);
     }
 
-    private static void require(boolean condition, String message) {
+    static void require(boolean condition, String message) {
         if (!condition) {
             throw new IllegalArgumentException(message);
         }

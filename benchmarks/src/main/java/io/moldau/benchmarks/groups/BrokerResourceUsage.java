@@ -9,7 +9,7 @@ import java.util.concurrent.TimeUnit;
 /// Reads the CPU and memory usage of the broker's process. Linux only.
 ///
 /// @param pid the process id; if 0, all methods return 0
-record BrokerResourceUsage(long pid) {
+public record BrokerResourceUsage(long pid) {
     private static final long MIB = 1 << 20;
 
     /// Returns the CPU time that the process has used since it started.
@@ -22,7 +22,7 @@ record BrokerResourceUsage(long pid) {
     }
 
     /// Triggers a full garbage collection and returns the size of the live objects.
-    double liveHeapMib() throws IOException, InterruptedException {
+    public double liveHeapMib() throws IOException, InterruptedException {
         if (pid == 0) {
             return 0;
         }

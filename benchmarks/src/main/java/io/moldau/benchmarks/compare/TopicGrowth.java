@@ -1,0 +1,164 @@
+package io.moldau.benchmarks.compare;
+
+import io.moldau.benchmarks.groups.BrokerResourceUsage;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.concurrent.Executors;
+import java.util.function.ObjDoubleConsumer;
+import java.util.stream.IntStream;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.common.TopicPartition;
+import org.jspecify.annotations.NullMarked;
+
+/// Adds topics of one partition to three nodes, each of which has a replica. Measures their
+/// creation, writes to all of them, the idle nodes, and the failure and the restart of a node.
+@NullMarked
+final class TopicGrowth implements GrowthRunner.Growth {
+    private static final int NODES = GrowthOptions.INITIAL_NODES;
+    private static final int TOPICS_PER_CREATE = 500;
+    private static final int TOPICS_PER_DESCRIBE = 2000;
+    private static final int SAMPLED_TOPICS = 200;
+    private static final Map<String, String> SETTING = Map.of("retention.ms", "86400000");
+
+    private final Options options;
+    private final Cluster cluster;
+    private final Clients clients;
+    private final List<String> topics = new ArrayList<>();
+    private final Map<Integer, Double> emptyHeapMib = new HashMap<>();
+    private double firstTopicsSeconds;
+
+    TopicGrowth(Options options, Cluster cluster, Clients clients) {
+        this.options = options;
+        this.cluster = cluster;
+        this.clients = clients;
+    }
+
+    @Override
+    public void growTo(int size, ObjDoubleConsumer<String> metrics) throws Exception {
+        int oneByOne = options.growth.oneByOne;
+        if (topics.isEmpty()) {
+            for (int id = 1; id <= NODES; id++) {
+                emptyHeapMib.put(id, liveHeapMib(id));
+            }
+            clients.awaitAllNodes();
+            createOneByOne(options.growth.warmupTopics());
+            firstTopicsSeconds = createOneByOne(oneByOne);
+        }
+        awaitInSync();
+        createInBatches(size - oneByOne, metrics);
+        double lastTopicsSeconds = createOneByOne(oneByOne);
+        metrics.accept("first_topics_s", firstTopicsSeconds);
+        metrics.accept("last_topics_s", lastTopicsSeconds);
+        metrics.accept("last_to_first_topics", lastTopicsSeconds / firstTopicsSeconds);
+        awaitInSync();
+        try (var producer = GrowthSteps.producer(clients)) {
+            fetchMetadata(producer);
+            measureWrite("first_write", producer, metrics);
+            GrowthSteps.measureIdle(options, cluster, NODES, metrics);
+            measureWrite("next_write", producer, metrics);
+            int controller = clients.admin().describeMetadataQuorum().quorumInfo().get().leaderId();
+            int killed = controller % NODES + 1;
+            cluster.kill(killed);
+            metrics.accept("write_after_kill_s", writeAll(producer));
+            metrics.accept("back_in_sync_s", restart());
+            writeAll(producer);
+            long startNs = System.nanoTime();
+            cluster.stop(killed % NODES + 1);
+            metrics.accept("stop_s", Measurement.secondsSince(startNs));
+            metrics.accept("restart_s", restart());
+            // Last, because the full collection may pause the node for longer than its session lasts.
+            double addedMib = liveHeapMib(controller) - emptyHeapMib.getOrDefault(controller, Double.NaN);
+            metrics.accept("heap_bytes_per_partition", addedMib * (1 << 20) / size);
+        }
+    }
+
+    private double liveHeapMib(int id) throws Exception {
+        return new BrokerResourceUsage(cluster.pid(id)).liveHeapMib();
+    }
+
+    private NewTopic nextTopic() {
+        topics.add("t" + topics.size());
+        return clients.newTopic(topics.getLast(), 1);
+    }
+
+    /// Returns the seconds that it took.
+    private double createOneByOne(int count) throws Exception {
+        long startNs = System.nanoTime();
+        for (int i = 0; i < count; i++) {
+            clients.admin().createTopics(List.of(nextTopic().configs(SETTING))).all().get();
+        }
+        return Measurement.secondsSince(startNs);
+    }
+
+    private void createInBatches(int size, ObjDoubleConsumer<String> metrics) throws Exception {
+        int count = size - topics.size();
+        if (count == 0) {
+            return;
+        }
+        double cpuSeconds = cluster.cpuSeconds();
+        long startNs = System.nanoTime();
+        while (topics.size() < size) {
+            var batch =
+                    IntStream.range(0, Math.min(TOPICS_PER_CREATE, size - topics.size()))
+                            .mapToObj(_ -> nextTopic())
+                            .toList();
+            clients.admin().createTopics(batch).all().get();
+        }
+        awaitInSync();
+        double seconds = Measurement.secondsSince(startNs);
+        metrics.accept("create_s", seconds);
+        metrics.accept("create_ms_per_topic", seconds * 1000 / count);
+        metrics.accept("create_cpu_ms_per_topic", (cluster.cpuSeconds() - cpuSeconds) * 1000 / count);
+    }
+
+    /// A producer fetches the metadata of a topic at its first use, and waits for it. Concurrent
+    /// calls share a request.
+    private void fetchMetadata(KafkaProducer<byte[], byte[]> producer) throws Exception {
+        var calls = new ArrayList<Callable<Object>>();
+        topics.forEach(topic -> calls.add(() -> producer.partitionsFor(topic)));
+        try (var threads = Executors.newFixedThreadPool(TOPICS_PER_DESCRIBE, Thread.ofVirtual().factory())) {
+            for (var call : threads.invokeAll(calls)) {
+                call.get();
+            }
+        }
+    }
+
+    private void measureWrite(String name, KafkaProducer<byte[], byte[]> producer, ObjDoubleConsumer<String> metrics)
+            throws Exception {
+        double cpuSeconds = cluster.cpuSeconds();
+        metrics.accept(name + "_s", writeAll(producer));
+        metrics.accept(name + "_cpu_us_per_topic", (cluster.cpuSeconds() - cpuSeconds) * 1e6 / topics.size());
+    }
+
+    private double writeAll(KafkaProducer<byte[], byte[]> producer) throws Exception {
+        return GrowthSteps.writeAll(producer, topics.stream().map(topic -> new TopicPartition(topic, 0)).toList());
+    }
+
+    /// Starts the stopped node, and returns the seconds until all replicas are in sync.
+    private double restart() throws Exception {
+        long startNs = System.nanoTime();
+        cluster.start();
+        awaitInSync();
+        return Measurement.secondsSince(startNs);
+    }
+
+    /// Polls a sample of the topics, and describes the others only once the sample is in sync.
+    private void awaitInSync() throws Exception {
+        var shuffled = new ArrayList<>(topics);
+        Collections.shuffle(shuffled);
+        for (int from = 0, step = SAMPLED_TOPICS; from < shuffled.size(); from += step, step = TOPICS_PER_DESCRIBE) {
+            var some = shuffled.subList(from, Math.min(shuffled.size(), from + step));
+            Clients.await(
+                    "all replicas to be in sync",
+                    GrowthSteps.POLL_INTERVAL,
+                    () ->
+                            clients.admin().describeTopics(some).allTopicNames().get().values().stream()
+                                    .allMatch(topic -> topic.partitions().getFirst().isr().size() == NODES));
+        }
+    }
+}
