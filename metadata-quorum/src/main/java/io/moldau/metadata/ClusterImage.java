@@ -214,6 +214,12 @@ public final class ClusterImage {
         return parts.nodes;
     }
 
+    /// Returns true, in constant time, if no node has been edited between the two images.
+    @SuppressWarnings("ReferenceEquality")
+    public boolean hasSameNodesAs(ClusterImage other) {
+        return parts.nodes == other.parts.nodes;
+    }
+
     /// Returns the registered nodes that are not controller-only.
     public List<NodeImage> brokers() {
         return parts.nodes.values().stream().filter(NodeImage::isBroker).toList();

@@ -1,5 +1,7 @@
 package io.moldau.metadata.decision;
 
+import java.util.Collection;
+import io.moldau.metadata.TopicImage;
 import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.PartitionId;
 import io.moldau.metadata.PartitionImage;
@@ -13,8 +15,13 @@ public final class LeadershipCounts {
     /// Returns the number of partitions that the node leads and that have another replica on an
     /// eligible node, which may take over soon.
     public static int pendingTransfers(int nodeId, ClusterImage image) {
+        return pendingTransfers(nodeId, image.topics(), image);
+    }
+
+    /// Like [#pendingTransfers(int, ClusterImage)], for some of the image's topics.
+    public static int pendingTransfers(int nodeId, Collection<TopicImage> topics, ClusterImage image) {
         int count = 0;
-        for (var topic : image.topics()) {
+        for (var topic : topics) {
             for (var partition : topic.partitions()) {
                 if (partition.leader() == nodeId && hasOtherEligible(partition, nodeId, image)) {
                     count++;
@@ -24,10 +31,10 @@ public final class LeadershipCounts {
         return count;
     }
 
-    /// Returns the partitions that the node leads.
-    public static Set<PartitionId> ledBy(int nodeId, ClusterImage image) {
+    /// Returns the partitions of `topics` that the node leads.
+    public static Set<PartitionId> ledBy(int nodeId, Collection<TopicImage> topics) {
         var led = new HashSet<PartitionId>();
-        for (var topic : image.topics()) {
+        for (var topic : topics) {
             for (int i = 0; i < topic.partitions().size(); i++) {
                 if (topic.partitions().get(i).leader() == nodeId) {
                     led.add(new PartitionId(topic.id(), i));

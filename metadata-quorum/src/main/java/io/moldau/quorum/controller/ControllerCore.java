@@ -97,11 +97,11 @@ public final class ControllerCore {
         return effects;
     }
 
-    /// Returns the highest index that is visible to the clients of every live node. Nodes that are
+    /// Returns true if the metadata at `index` is visible to the clients of every live node. Nodes that are
     /// fenced, have no session or have stale metadata are ignored, because they do not direct
     /// clients to partition leaders.
-    public long visibleIndex() {
-        return liveness.visibleIndex(health::hasStaleMetadata);
+    public boolean isVisible(long index) {
+        return liveness.isVisible(index, health::hasStaleMetadata);
     }
 
     /// Returns true if the node's roles have moved but it cannot apply the metadata that says so.

@@ -1,5 +1,7 @@
 package io.moldau.quorum.controller;
 
+import java.util.Set;
+import java.util.HashSet;
 import io.moldau.metadata.MetadataCommand;
 import java.util.HashMap;
 import java.util.List;
@@ -8,12 +10,13 @@ import java.util.Map;
 /// The controller's in-flight commands and probes, by the id that their completion events carry.
 final class ControllerRequestTracker {
     private final Map<Long, Object> keys = new HashMap<>();
+    private final Set<Object> commandKeys = new HashSet<>();
     private long nextId = 1;
 
     /// @param key the key of the command; at most one command is in flight per key
     /// @return false if a command with this key is already in flight
     boolean submit(Object key, MetadataCommand command, List<ControllerEffect> effects) {
-        if (isInFlight(key)) {
+        if (!commandKeys.add(key)) {
             return false;
         }
         effects.add(new ControllerEffect.Submit(begin(key), command));
@@ -26,11 +29,7 @@ final class ControllerRequestTracker {
         return id;
     }
 
-    boolean isInFlight(Object key) {
-        return keys.containsValue(key);
-    }
-
     void complete(long id) {
-        keys.remove(id);
+        commandKeys.remove(keys.remove(id));
     }
 }

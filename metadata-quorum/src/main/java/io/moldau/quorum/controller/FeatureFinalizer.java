@@ -39,7 +39,9 @@ final class FeatureFinalizer {
             required = image.featureLevel();
             requests.submit(required, new RequireFeatureLevel(required), effects);
         }
-        raise(image, nowMs, effects);
+        if (image.featureLevel() < FeatureLevel.NEWEST) {
+ raise(image, nowMs, effects);
+}
     }
 
     private void raise(ClusterImage image, long nowMs, List<ControllerEffect> effects) {

@@ -22,7 +22,9 @@ final class InternalTopicExpander {
     private final ControllerSettings settings;
     private final ControllerRequestTracker requests;
     private Map<String, Integer> replicationFactors;
-    private List<Candidate> lastLiveBrokers = List.of();
+    private ClusterImage lastImage = ClusterImage.empty();
+    private List<Candidate> liveBrokers = List.of();
+    private List<Candidate> healthy = List.of();
     private long stableSinceMs;
 
     InternalTopicExpander(ControllerSettings settings, ControllerRequestTracker requests) {
@@ -48,11 +50,7 @@ final class InternalTopicExpander {
     /// Waits until the set of live brokers has been stable for a session timeout, so that the new
     /// replicas are spread over all nodes that join together.
     void tick(ClusterImage image, long nowMs, List<ControllerEffect> effects) {
-        var liveBrokers = liveBrokers(image);
-        if (!liveBrokers.equals(lastLiveBrokers)) {
-            lastLiveBrokers = liveBrokers;
-            stableSinceMs = nowMs;
-        }
+        updateBrokers(image, nowMs);
         if (liveBrokers.size() < 2 || nowMs - stableSinceMs < settings.sessionTimeoutMs()) {
             return;
         }
@@ -60,11 +58,21 @@ final class InternalTopicExpander {
             var topic = image.topic(name);
             if (topic != null) {
                 electWhereNoReplicaIsEligible(topic, image, effects);
-                var healthy =
-                        liveBrokers.stream().filter(broker -> !isImpaired(broker, image)).toList();
                 grow(topic, Math.min(replicationFactor, healthy.size()), healthy, effects);
             }
         });
+    }
+
+    private void updateBrokers(ClusterImage image, long nowMs) {
+        if (!image.hasSameNodesAs(lastImage) || !image.balancer().equals(lastImage.balancer())) {
+            var live = liveBrokers(image);
+            if (!live.equals(liveBrokers)) {
+                liveBrokers = live;
+                stableSinceMs = nowMs;
+            }
+            healthy = live.stream().filter(broker -> !isImpaired(broker, image)).toList();
+        }
+        lastImage = image;
     }
 
     /// A partition whose last in-sync replica has lost its disk would stay offline, and with it its

@@ -1,5 +1,8 @@
 package io.moldau.quorum.controller;
 
+import java.util.SequencedMap;
+import java.util.LinkedHashMap;
+import java.util.NavigableMap;
 import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.MetadataCommand;
 import io.moldau.metadata.MetadataCommand.BeginControlledShutdown;
@@ -30,6 +33,9 @@ import org.jspecify.annotations.Nullable;
 /// A deadline is set as soon as a node has no session, and a probe of the node's port may shorten
 /// it. The deadline remains until the image shows the node as fenced or the node has a session, so
 /// a lost command is submitted again.
+///
+/// A heartbeat or a tick visits only the nodes that need an action. All are visited after a change
+/// of the registrations or the end of a session.
 final class NodeLivenessTracker {
     private static final long PROBE_RETRY_MS = 10;
 
@@ -40,6 +46,7 @@ final class NodeLivenessTracker {
         private long appliedIndex = -1;
         private long visibleIndex = -1;
         private boolean wantsShutdown;
+        private @Nullable NodeLeaderships leaderships;
 
         /// The index that the node must apply to be caught up; -1 until the image has its
         /// registration.
@@ -71,12 +78,23 @@ final class NodeLivenessTracker {
     private final int self;
     private final ControllerSettings settings;
     private final ControllerRequestTracker requests;
-    private final Map<Long, LiveSession> bySession = new HashMap<>();
-    private final Map<Integer, LiveSession> byNode = new TreeMap<>();
+
+    /// In the order of their last heartbeats.
+    private final SequencedMap<Long, LiveSession> bySession = new LinkedHashMap<>();
+
+    private final NavigableMap<Integer, LiveSession> byNode = new TreeMap<>();
+
+    /// The sessions that wait for their registration, to be unfenced, or for their shutdown.
+    private final Map<Integer, LiveSession> unsettled = new TreeMap<>();
+
     private final Map<Integer, Deadline> deadlines = new TreeMap<>();
     private final Map<Long, ProbeTarget> probes = new HashMap<>();
     private ClusterImage image = ClusterImage.empty();
     private long lastTickMs = Long.MIN_VALUE;
+    private boolean areDeadlinesOutdated = true;
+
+    /// The node that [#isVisible] last found to be behind.
+    private int laggingNodeId;
 
     NodeLivenessTracker(int self, ControllerSettings settings, ControllerRequestTracker requests) {
         this.self = self;
@@ -98,8 +116,10 @@ final class NodeLivenessTracker {
     }
 
     void onImageChanged(ClusterImage newer, long nowMs, List<ControllerEffect> effects) {
+        boolean hasSameNodes = newer.hasSameNodesAs(image);
         image = newer;
-        reconcileAll(effects);
+        areDeadlinesOutdated |= !hasSameNodes;
+        reconcileAll(hasSameNodes ? unsettled : byNode, effects);
         updateDeadlines(nowMs);
     }
 
@@ -137,6 +157,8 @@ final class NodeLivenessTracker {
     private void removeSession(LiveSession live) {
         bySession.remove(live.opened.session());
         byNode.remove(live.nodeId(), live);
+        unsettled.remove(live.nodeId(), live);
+        areDeadlinesOutdated = true;
     }
 
     void onSessionBroken(long session, long nowMs, List<ControllerEffect> effects) {
@@ -217,6 +239,7 @@ final class NodeLivenessTracker {
             return;
         }
         live.lastHeartbeatMs = nowMs;
+        bySession.putLast(heartbeat.session(), live);
         live.appliedIndex = heartbeat.appliedIndex();
         live.visibleIndex = heartbeat.visibleIndex();
         live.wantsShutdown |= heartbeat.wantsShutdown();
@@ -227,23 +250,25 @@ final class NodeLivenessTracker {
         requests.complete(id);
         if (outcome != null) {
             // A command about this node may have been waiting for the one that completed.
-            reconcileAll(effects);
+            reconcileAll(unsettled, effects);
         }
     }
 
     void tick(long nowMs, List<ControllerEffect> effects) {
         compensateForOwnPause(nowMs);
-        for (var live : List.copyOf(byNode.values())) {
-            if (live.nodeId() != self
-                    && nowMs - live.lastHeartbeatMs > settings.sessionTimeoutMs()) {
-                close(live, Reason.SILENT, effects);
-                var node = fenceableNode(live);
-                if (node != null) {
-                    deadlines.put(node.id(), new Deadline(node.nodeEpoch(), nowMs));
-                }
+        var silent =
+                bySession.values().stream()
+                        .takeWhile(live -> nowMs - live.lastHeartbeatMs > settings.sessionTimeoutMs())
+                        .filter(live -> live.nodeId() != self)
+                        .toList();
+        for (var live : silent) {
+            close(live, Reason.SILENT, effects);
+            var node = fenceableNode(live);
+            if (node != null) {
+                deadlines.put(node.id(), new Deadline(node.nodeEpoch(), nowMs));
             }
         }
-        reconcileAll(effects);
+        reconcileAll(unsettled, effects);
         updateDeadlines(nowMs);
         fenceExpired(nowMs, effects);
     }
@@ -254,14 +279,15 @@ final class NodeLivenessTracker {
         long pauseMs = lastTickMs == Long.MIN_VALUE ? 0 : nowMs - lastTickMs;
         lastTickMs = nowMs;
         if (pauseMs > settings.sessionTimeoutMs() / 2) {
-            byNode.values().forEach(live -> live.lastHeartbeatMs += pauseMs);
+            // A heartbeat that arrived after the pause needs no extension.
+            byNode.values().forEach(live -> live.lastHeartbeatMs = Math.min(nowMs, live.lastHeartbeatMs + pauseMs));
             deadlines.replaceAll(
                     (_, deadline) -> new Deadline(deadline.nodeEpoch(), deadline.atMs() + pauseMs));
         }
     }
 
-    private void reconcileAll(List<ControllerEffect> effects) {
-        for (var live : new ArrayList<>(byNode.values())) {
+    private void reconcileAll(Map<Integer, LiveSession> sessions, List<ControllerEffect> effects) {
+        for (var live : new ArrayList<>(sessions.values())) {
             reconcile(live, effects);
         }
     }
@@ -270,6 +296,7 @@ final class NodeLivenessTracker {
     private void reconcile(LiveSession live, List<ControllerEffect> effects) {
         var node = image.node(live.nodeId());
         if (node == null || node.nodeEpoch() < live.opened.nodeEpoch()) {
+            unsettled.put(live.nodeId(), live);
             // A node registers before it opens a session, so an image that is not behind the node
             // must contain the registration.
             if (live.appliedIndex >= 0 && image.appliedIndex() >= live.appliedIndex) {
@@ -285,6 +312,11 @@ final class NodeLivenessTracker {
         if (live.targetIndex < 0) {
             live.targetIndex = image.appliedIndex();
         }
+        if (live.wantsShutdown || node.fenced()) {
+            unsettled.put(node.id(), live);
+        } else {
+            unsettled.remove(node.id());
+        }
         if (live.wantsShutdown) {
             advanceShutdown(live, node, effects);
         } else if (node.fenced() && live.caughtUp()) {
@@ -296,9 +328,16 @@ final class NodeLivenessTracker {
         if (node.eligible()) {
             submit(node, new BeginControlledShutdown(node.id(), node.nodeEpoch()), effects);
         } else {
-            int waiting = node.fenced() ? 0 : LeadershipCounts.pendingTransfers(node.id(), image);
+            int waiting = node.fenced() ? 0 : pendingTransfers(live);
             effects.add(new ShutdownProgress(live.opened.session(), waiting));
         }
+    }
+
+    private int pendingTransfers(LiveSession live) {
+        if (live.leaderships == null) {
+            live.leaderships = new NodeLeaderships(live.nodeId(), image);
+        }
+        return live.leaderships.pendingTransfers(image);
     }
 
     private void submit(NodeImage node, MetadataCommand command, List<ControllerEffect> effects) {
@@ -307,6 +346,10 @@ final class NodeLivenessTracker {
 
     /// Sets a deadline for every unfenced node without a session, and removes obsolete deadlines.
     private void updateDeadlines(long nowMs) {
+        if (!areDeadlinesOutdated) {
+            return;
+        }
+        areDeadlinesOutdated = false;
         for (var node : image.nodes().values()) {
             var known = deadlines.get(node.id());
             boolean hasDeadline = known != null && known.nodeEpoch() == node.nodeEpoch();
@@ -357,14 +400,18 @@ final class NodeLivenessTracker {
         return live != null && hasSession(live.nodeId()) ? image.node(live.nodeId()) : null;
     }
 
-    long visibleIndex(Predicate<NodeImage> isIgnored) {
-        long visible = Long.MAX_VALUE;
-        for (var live : byNode.values()) {
-            var node = image.node(live.nodeId());
-            if (node != null && !node.fenced() && hasSession(node.id()) && !isIgnored.test(node)) {
-                visible = Math.min(visible, live.visibleIndex);
+    /// Continues at the node that was behind in the last call, so the heartbeats of all nodes for
+    /// one index together take about one pass over the nodes.
+    boolean isVisible(long index, Predicate<NodeImage> isIgnored) {
+        for (var part : List.of(byNode.tailMap(laggingNodeId), byNode.headMap(laggingNodeId))) {
+            for (var live : part.values()) {
+                var node = live.visibleIndex < index ? image.node(live.nodeId()) : null;
+                if (node != null && !node.fenced() && hasSession(node.id()) && !isIgnored.test(node)) {
+                    laggingNodeId = node.id();
+                    return false;
+                }
             }
         }
-        return visible;
+        return true;
     }
 }

@@ -1,5 +1,8 @@
 package io.moldau.quorum.controller;
 
+import java.util.Deque;
+import java.util.ArrayDeque;
+import org.jspecify.annotations.Nullable;
 import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.MetadataCommand.ElectLeaders;
 import io.moldau.metadata.MetadataCommand.ElectionType;
@@ -31,6 +34,11 @@ final class PreferredLeaderBalancer {
     private final ControllerRequestTracker requests;
     private final Map<Integer, Long> epochsAtElection = new HashMap<>();
     private Set<Integer> lastLiveNodes = Set.of();
+
+    /// The topics whose preferred replicas have not been seen in sync since the live nodes changed;
+    /// null until they are first checked.
+    private @Nullable Deque<String> unsynced;
+
     private long stableSinceMs;
     private long startUntilMs;
     private long nextCheckMs;
@@ -74,6 +82,7 @@ final class PreferredLeaderBalancer {
     /// sync.
     private boolean hasJustStarted(ClusterImage image, IntPredicate hasSession, long nowMs) {
         if (nowMs >= startUntilMs) {
+            unsynced = null;
             return false;
         }
         var liveNodes = new TreeSet<Integer>();
@@ -89,6 +98,7 @@ final class PreferredLeaderBalancer {
         if (!liveNodes.equals(lastLiveNodes)) {
             lastLiveNodes = liveNodes;
             stableSinceMs = nowMs;
+            unsynced = null;
         }
         return !liveNodes.isEmpty()
                 && nowMs - stableSinceMs >= settings.sessionTimeoutMs()
@@ -100,9 +110,19 @@ final class PreferredLeaderBalancer {
         return known == null || known < node.nodeEpoch();
     }
 
-    private static boolean isInSync(ClusterImage image) {
-        return image.topics().stream()
-                .flatMap(topic -> topic.partitions().stream())
+    /// Continues at the topic at which the last tick stopped.
+    private boolean isInSync(ClusterImage image) {
+        if (unsynced == null) {
+            unsynced = new ArrayDeque<>(image.topics().stream().map(TopicImage::name).toList());
+        }
+        while (!unsynced.isEmpty() && isInSync(image.topic(unsynced.getFirst()), image)) {
+            unsynced.removeFirst();
+        }
+        return unsynced.isEmpty();
+    }
+
+    private static boolean isInSync(@Nullable TopicImage topic, ClusterImage image) {
+        return topic == null || topic.partitions().stream()
                 .allMatch(partition -> {
                     int preferred = partition.replicas().getFirst();
                     return partition.isr().contains(preferred) || !isEligible(preferred, image);

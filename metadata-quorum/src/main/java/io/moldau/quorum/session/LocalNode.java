@@ -33,6 +33,6 @@ public interface LocalNode {
         return null;
     }
 
-    /// Receives what the nodes have reported to the current controller.
+    /// Receives the nodes' reports to the current controller, each at least once after it changes.
     default void onMemoryReports(List<NodeMemory> reports) {}
 }

@@ -1,5 +1,11 @@
 package io.moldau.quorum.session;
 
+import java.util.Set;
+import java.util.Queue;
+import java.util.PriorityQueue;
+import java.util.Comparator;
+import io.moldau.metadata.PartitionId;
+import io.moldau.quorum.controller.NodeLeaderships;
 import io.moldau.env.FailureCauses;
 import io.moldau.env.RateLimitedLogger;
 import io.moldau.env.Tasks;
@@ -63,7 +69,6 @@ public final class QuorumController implements SessionHost, AutoCloseable {
     private static final int TICKS_PER_SESSION_TIMEOUT = 10;
     private static final long TICK_MS_MAX = 200;
     private static final int SHUTDOWN_NOT_STARTED = -1;
-    private static final long MEMORY_INTERVAL_MS = 200;
 
     /// Ratis dates the last response of a follower that has sent none back by the longest election
     /// timeout, which is at least this.
@@ -84,8 +89,8 @@ public final class QuorumController implements SessionHost, AutoCloseable {
     private @Nullable ScheduledFuture<?> tickTask;
     private @Nullable FormerController formerController;
     private final Map<Long, HostedSession> sessions = new HashMap<>();
-    private final Map<Integer, NodeMemory> memory = new HashMap<>();
-    private final List<Waiter> waiters = new ArrayList<>();
+    private final MemoryReports memory = new MemoryReports();
+    private final Queue<Waiter> waiters = new PriorityQueue<>(Comparator.comparingLong(Waiter::index));
     private Membership membership = Membership.NONE;
     private ControllerSettings appliedSettings = ControllerSettings.DEFAULTS;
     private ClusterImage lastImage = ClusterImage.empty();
@@ -96,7 +101,11 @@ public final class QuorumController implements SessionHost, AutoCloseable {
         private final int sessionNodeId;
         private final SessionClient client;
         private int waiting = SHUTDOWN_NOT_STARTED;
-        private long memoryDueMs = Long.MIN_VALUE;
+        private final MemoryReports.Reader memoryReader = memory.newReader();
+        private long appliedIndex = -1;
+
+        /// Null unless the node's metadata is stale.
+        private @Nullable NodeLeaderships leaderships;
 
         private HostedSession(long sessionId, int sessionNodeId, SessionClient client) {
             this.sessionId = sessionId;
@@ -108,10 +117,10 @@ public final class QuorumController implements SessionHost, AutoCloseable {
         public void heartbeat(Heartbeat heartbeat) {
             run(() -> {
                 if (sessions.containsKey(sessionId)) {
+                    appliedIndex = heartbeat.appliedIndex();
                     memory.put(
-                            sessionNodeId,
                             Objects.requireNonNullElse(
-                                    heartbeat.memory(), NodeMemory.unknown(sessionNodeId)));
+                                    heartbeat.memory(), NodeMemory.unknown(sessionNodeId)), appliedIndex);
                     step(
                             new ControllerEvent.Heartbeat(
                                     sessionId,
@@ -125,23 +134,23 @@ public final class QuorumController implements SessionHost, AutoCloseable {
         }
 
         private void respond() {
-            boolean isStale = core != null && core.hasStaleMetadata(sessionNodeId);
             client.onResponse(
                     new HeartbeatResponse(
                             quorum.committedIndex(),
                             waiting,
-                            isStale ? LeadershipCounts.ledBy(sessionNodeId, image()) : null,
-                            memoryIfDue()));
+                            remainingLeaderships(),
+                            memoryReader.poll(appliedIndex, nowMs())));
         }
 
-        /// Heartbeats are much more frequent while topics are created.
-        private List<NodeMemory> memoryIfDue() {
-            if (nowMs() < memoryDueMs) {
-                return List.of();
+        private @Nullable Set<PartitionId> remainingLeaderships() {
+            if (core == null || !core.hasStaleMetadata(sessionNodeId)) {
+                leaderships = null;
+                return null;
             }
-            memoryDueMs = nowMs() + MEMORY_INTERVAL_MS;
-            memory.keySet().retainAll(image().nodes().keySet());
-            return List.copyOf(memory.values());
+            if (leaderships == null) {
+                leaderships = new NodeLeaderships(sessionNodeId, image());
+            }
+            return leaderships.partitions(image());
         }
 
         @Override
@@ -207,7 +216,10 @@ public final class QuorumController implements SessionHost, AutoCloseable {
             run(() -> {
                 imageUpdateQueued.set(false);
                 var next = image();
-                NodeEventLogger.log(lastImage, next);
+                if (!next.hasSameNodesAs(lastImage)) {
+                    NodeEventLogger.log(lastImage, next);
+                    memory.retainNodes(next.nodes().keySet());
+                }
                 lastImage = next;
                 step(new ControllerEvent.ImageChanged(next));
             });
@@ -223,6 +235,7 @@ public final class QuorumController implements SessionHost, AutoCloseable {
                 return;
             }
             sessions.put(hosted.sessionId, hosted);
+            memory.remove(hello.nodeId());
             step(
                     new ControllerEvent.SessionOpened(
                             hosted.sessionId,
@@ -292,7 +305,7 @@ public final class QuorumController implements SessionHost, AutoCloseable {
         }
         sessions.values().forEach(hosted -> hosted.client.onSessionEnd(SessionEnd.NOT_CONTROLLER));
         sessions.clear();
-        memory.clear();
+        memory.retainNodes(Set.of());
         waiters.forEach(waiter -> waiter.visible.complete(false));
         waiters.clear();
     }
@@ -510,16 +523,13 @@ public final class QuorumController implements SessionHost, AutoCloseable {
     }
 
     private void completeWaiters() {
-        if (waiters.isEmpty() || core == null) {
-            return;
-        }
-        long visible = core.visibleIndex();
-        waiters.removeIf(waiter -> {
-            if (waiter.index <= visible) {
-                waiter.visible.complete(true);
+        while (core != null && !waiters.isEmpty()) {
+            var first = waiters.element();
+            if (!first.visible.isDone() && !core.isVisible(first.index)) {
+                return;
             }
-            return waiter.visible.isDone();
-        });
+            waiters.remove().visible.complete(true); // No effect if it has timed out.
+        }
     }
 
     /// Closes all sessions.

@@ -30,7 +30,7 @@ public interface SessionHost {
     ///   controlled shutdown has started
     /// @param remainingLeaderships the partitions that the node still leads if its metadata is too
     ///   stale to show that, and otherwise `null`
-    /// @param memory the latest reports of the nodes; empty if they were sent recently
+    /// @param memory the nodes' reports that have changed since this session last received them
     record HeartbeatResponse(
             long committedIndex,
             int shutdownWaiting,

@@ -134,7 +134,7 @@ class NodeHealthTrackerTest extends ControllerFixture {
         assertThat(causes(2)).containsExactly(METADATA_STALLED);
         assertThat(verdicts()).hasSize(1);
         assertThat(core.hasStaleMetadata(2)).isTrue();
-        assertThat(core.visibleIndex()).isGreaterThan(nowMs - 500);
+        assertThat(core.isVisible(nowMs - 499)).isTrue();
     }
 
     @Test
