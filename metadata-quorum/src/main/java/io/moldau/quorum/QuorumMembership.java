@@ -1,5 +1,7 @@
 package io.moldau.quorum;
 
+import java.util.Set;
+import java.util.LinkedHashSet;
 import io.moldau.env.FailureCauses;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -38,6 +40,27 @@ public final class QuorumMembership {
     private final ClientId clientId = ClientId.randomId();
     private CompletableFuture<?> lastChange = CompletableFuture.completedFuture(null);
 
+    /// The batch that further observers may join, because it is the last change and has not started.
+    private @Nullable ObserverBatch openBatch;
+
+    /// Observers that one change adds together. A change takes several round trips, and sends the
+    /// list of all members to all of them.
+    private final class ObserverBatch {
+        // Guarded by the lock of the enclosing object.
+        private final Set<QuorumMember> members = new LinkedHashSet<>();
+
+        private final CompletableFuture<Void> done = change(roles -> roles.withMembers(close()));
+
+        private Set<QuorumMember> close() {
+            synchronized (QuorumMembership.this) {
+                if (equals(openBatch)) {
+                    openBatch = null;
+                }
+                return Set.copyOf(members);
+            }
+        }
+    }
+
     QuorumMembership(
             QuorumRuntime runtime, PeerAddressRegistry addresses, MajorityCheck majorityCheck) {
         this.majorityCheck = majorityCheck;
@@ -71,6 +94,17 @@ public final class QuorumMembership {
             var others = without(member);
             return new Roles(
                     others.voters, plus(others.observers, member.peer(RaftPeerRole.LISTENER)));
+        }
+
+        /// Adds those that are not members yet as observers.
+        Roles withMembers(Set<QuorumMember> members) {
+            var roles = this;
+            for (var member : members) {
+                if (!roles.isVoter(member) && !roles.isObserver(member)) {
+                    roles = roles.withObserver(member);
+                }
+            }
+            return roles;
         }
 
         private static List<RaftPeer> plus(List<RaftPeer> peers, RaftPeer one) {
@@ -123,12 +157,21 @@ public final class QuorumMembership {
         if (member.address() != null) {
             addresses.setInitialAddress(member.peerId(), member.address());
         }
-        var addedAsObserver =
-                change(roles ->
-                        roles.isVoter(member) || roles.isObserver(member)
-                                ? roles
-                                : roles.withObserver(member));
+        var addedAsObserver = addObserver(member);
         return asVoter ? addedAsObserver.thenCompose(_ -> promote(member)) : addedAsObserver;
+    }
+
+    /// One unreachable node fails its whole batch, so the nodes are then added one by one.
+    private synchronized CompletableFuture<Void> addObserver(QuorumMember member) {
+        var batch = openBatch == null || openBatch.done.isDone() ? new ObserverBatch() : openBatch;
+        openBatch = batch;
+        batch.members.add(member);
+        return batch.done.exceptionallyComposeAsync(
+                failure ->
+                        batch.close().size() == 1
+                                ? CompletableFuture.failedFuture(failure)
+                                : change(roles -> roles.withMembers(Set.of(member))),
+                EXECUTOR);
     }
 
     /// Records the address at which a member has restarted, until it registers again. A voter
@@ -178,6 +221,7 @@ public final class QuorumMembership {
 
     private synchronized CompletableFuture<Void> change(
             UnaryOperator<Roles> edit, boolean isForced) {
+        openBatch = null;
         // Switch threads: Ratis completes a change while it holds its locks, and waits for other
         // threads when it starts one.
         var done =

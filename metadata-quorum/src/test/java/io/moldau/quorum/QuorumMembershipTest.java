@@ -1,5 +1,12 @@
 package io.moldau.quorum;
 
+import java.util.ArrayList;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
+import io.moldau.testing.Tier;
+import org.apache.kafka.common.Uuid;
+import io.moldau.env.HostPort;
+import io.moldau.env.FreePorts;
 import static io.moldau.metadata.Images.node;
 import static io.moldau.metadata.Images.topic;
 import static io.moldau.quorum.TestCluster.TIMEOUT;
@@ -54,6 +61,59 @@ class QuorumMembershipTest {
             first.restart();
             assertThat(first.quorum().image().topic("u")).isNotNull();
         }
+    }
+
+    @Test
+    void addsObserversThatJoinTogetherInFewerChanges() {
+        try (var cluster = new TestCluster(temp).bootstrap(1)) {
+            var leader = cluster.leader().quorum();
+            var joiners = IntStream.rangeClosed(2, 7).mapToObj(cluster::addNode).toList();
+            var members = joiners.stream().map(Node::member).toList();
+            var started = startJoining(cluster, joiners);
+            var sizes = new ArrayList<CompletableFuture<Integer>>();
+
+            for (var member : members) {
+                sizes.add(
+                        leader.membership()
+                                .add(member, false)
+                                .thenApply(_ -> leader.membership().observers().size()));
+            }
+
+            // The first change may start before the second node is added.
+            assertThat(sizes.get(1)).succeedsWithin(TIMEOUT).isEqualTo(joiners.size());
+            sizes.forEach(QuorumMembershipTest::awaitChange);
+            awaitChange(started);
+        }
+    }
+
+    @Test
+    @Tag(Tier.FULL)
+    void anUnreachableNodeDoesNotKeepOthersFromJoining() {
+        try (var cluster = new TestCluster(temp).bootstrap(1)) {
+            var membership = cluster.leader().quorum().membership();
+            var joiners = List.of(cluster.addNode(2), cluster.addNode(3));
+            var members = joiners.stream().map(Node::member).toList();
+            var unreachable =
+                    new QuorumMember(4, Uuid.randomUuid(), new HostPort("127.0.0.1", FreePorts.next()));
+            var started = startJoining(cluster, joiners);
+
+            var first = membership.add(members.getFirst(), false);
+            var failing = membership.add(unreachable, false);
+            var last = membership.add(members.getLast(), false);
+
+            assertThat(CompletableFuture.allOf(first, last, started)).succeedsWithin(TIMEOUT.multipliedBy(3));
+            assertThat(failing)
+                    .failsWithin(TIMEOUT.multipliedBy(3))
+                    .withThrowableThat()
+                    .withCauseInstanceOf(QuorumUnavailableException.class);
+            assertThat(membership.observers()).extracting(QuorumMember::nodeId).containsExactlyInAnyOrder(2, 3);
+        }
+    }
+
+    private static CompletableFuture<Void> startJoining(TestCluster cluster, List<Node> joiners) {
+        var group = new Group.Joining(TestCluster.CLUSTER, List.of(cluster.leader().member()));
+        return CompletableFuture.runAsync(
+                () -> TestCluster.forEachConcurrently(joiners, joiner -> joiner.start(group)));
     }
 
     /// The two voters commit the promotion while the observer is unreachable.

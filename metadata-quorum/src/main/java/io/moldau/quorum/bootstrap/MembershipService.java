@@ -1,5 +1,8 @@
 package io.moldau.quorum.bootstrap;
 
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.StreamObserver;
@@ -39,6 +42,10 @@ public final class MembershipService extends MembershipGrpc.MembershipImplBase {
     private final PeerChannels channels;
     private final ReentrantLock changeLock = new ReentrantLock();
     private final NodeIdReservations reservations = new NodeIdReservations();
+
+    /// The nodes that the quorum is adding, by directory id.
+    private final Map<Uuid, ClusterPeer> admitting = new ConcurrentHashMap<>();
+
     private volatile Function<Optional<HostPort>, DiscoveryResponse> discoveryResponder;
     private volatile @Nullable ClusterContext context;
     private volatile Consumer<ExpectedMember> expectedListener = _ -> {};
@@ -99,7 +106,7 @@ public final class MembershipService extends MembershipGrpc.MembershipImplBase {
                 cluster == null
                         ? retryLater("the node is still starting")
                         : cluster.members().isLeader()
-                                ? admitSerially(request, cluster)
+                                ? checkCluster(request, cluster).orElseGet(() -> admit(request, cluster))
                                 : forwardToLeader(request, cluster.members());
         responseObserver.onNext(response);
         responseObserver.onCompleted();
@@ -122,46 +129,55 @@ public final class MembershipService extends MembershipGrpc.MembershipImplBase {
         }
     }
 
-    private JoinResponse admitSerially(JoinRequest request, ClusterContext cluster) {
-        changeLock.lock();
-        try {
-            return admit(request, cluster);
-        } finally {
-            changeLock.unlock();
-        }
-    }
-
-    private JoinResponse admit(JoinRequest request, ClusterContext cluster) {
+    /// Returns the response for a node that cannot join this cluster.
+    private static Optional<JoinResponse> checkCluster(JoinRequest request, ClusterContext cluster) {
         var own = cluster.initialMembership();
         var stored = MembershipCodec.from(request.getInitialMembership());
         if (own.isSeparateFrom(stored) && cluster.members().all().size() == 1) {
             // This node may have lost its disk, which must not stop the members of its former
             // cluster; see SecondClusterCheck.
-            return retryLater(own.separateClusterRejection("the node that it contacted"));
+            return Optional.of(retryLater(own.separateClusterRejection("the node that it contacted")));
         }
         var clusterId = own.clusterId();
         if (!request.getClusterId().isEmpty() && !request.getClusterId().equals(clusterId)) {
-            return rejected(
+            return Optional.of(rejected(
                     "this node belongs to cluster %s, but the node that it contacted belongs to cluster %s: correct cluster.join, or give this node an empty data directory"
-                            .formatted(request.getClusterId(), clusterId));
+                            .formatted(request.getClusterId(), clusterId)));
         }
         if (own.isSeparateFrom(stored)) {
-            return rejected(own.separateClusterRejection("the node that it contacted"));
+            return Optional.of(rejected(own.separateClusterRejection("the node that it contacted")));
         }
         if (own.supersedes(stored)
                 || own.formerMembers().contains(ProtoValues.fromProto(request.getDirectoryId()))) {
-            return rejected(own.formerMemberRejection());
+            return Optional.of(rejected(own.formerMemberRejection()));
         }
         if (stored.supersedes(own)) {
-            return retryLater(
-                    "the node that it contacted belongs to the cluster before its recovery");
+            return Optional.of(retryLater(
+                    "the node that it contacted belongs to the cluster before its recovery"));
         }
         int supportedLevel = Math.max(1, request.getFeatureLevel());
         if (supportedLevel < cluster.members().featureLevel()) {
-            return rejected(
+            return Optional.of(rejected(
                     FeatureDecisions.unsupportedLevelMessage(
-                            "this node", supportedLevel, cluster.members().featureLevel()));
+                            "this node", supportedLevel, cluster.members().featureLevel())));
         }
+        return Optional.empty();
+    }
+
+    /// Decides one request at a time. It waits for the addition of a node without the lock, so that
+    /// the quorum can add many nodes together.
+    private JoinResponse admit(JoinRequest request, ClusterContext cluster) {
+        Supplier<JoinResponse> response;
+        changeLock.lock();
+        try {
+            response = decide(request, cluster);
+        } finally {
+            changeLock.unlock();
+        }
+        return response.get();
+    }
+
+    private Supplier<JoinResponse> decide(JoinRequest request, ClusterContext cluster) {
         var joiningNode =
                 new NodeAdmission.JoiningNode(
                         ProtoValues.fromProto(request.getDirectoryId()),
@@ -170,6 +186,9 @@ public final class MembershipService extends MembershipGrpc.MembershipImplBase {
                                 : OptionalInt.empty(),
                         MembershipCodec.from(request.getAddress()),
                         request.getBrokerOnly());
+        if (admitting.values().stream().anyMatch(joiningNode::conflictsWith)) {
+            return () -> retryLater("another node with this node id or address is being admitted");
+        }
         cluster.beforeAdmission().run();
         var decision = NodeAdmission.decide(joiningNode, cluster.members(), reservations);
         if (request.getReady()
@@ -179,7 +198,11 @@ public final class MembershipService extends MembershipGrpc.MembershipImplBase {
                             new ClusterPeer(
                                     member.nodeId(), member.directoryId(), joiningNode.address()));
         }
-        return request.getReady() ? execute(decision, cluster) : reserve(decision, cluster);
+        return request.getReady() ? execute(decision, cluster) : now(reserve(decision, cluster));
+    }
+
+    private static Supplier<JoinResponse> now(JoinResponse response) {
+        return () -> response;
     }
 
     private JoinResponse reserve(NodeAdmission.Decision decision, ClusterContext cluster) {
@@ -193,24 +216,27 @@ public final class MembershipService extends MembershipGrpc.MembershipImplBase {
         };
     }
 
-    private JoinResponse execute(NodeAdmission.Decision decision, ClusterContext cluster) {
+    private Supplier<JoinResponse> execute(NodeAdmission.Decision decision, ClusterContext cluster) {
         var members = cluster.members();
         return switch (decision) {
             case NodeAdmission.Decision.AlreadyMember(var peer) -> {
                 reservations.release(peer.directoryId());
-                yield admitted(peer, cluster);
+                yield now(admitted(peer, cluster));
             }
-            case NodeAdmission.Decision.Admit(var peer) ->
-                    awaitChange(members.addObserver(peer), "admit", peer, cluster);
+            case NodeAdmission.Decision.Admit(var peer) -> {
+                admitting.put(peer.directoryId(), reservations.reserve(peer));
+                var added = members.addObserver(peer).whenComplete((_, _) -> admitting.remove(peer.directoryId()));
+                yield () -> awaitChange(added, "admit", peer, cluster);
+            }
             case NodeAdmission.Decision.Replace(var replaced, var peer) -> {
                 LOGGER.atWarn()
                         .addKeyValue("nodeId", peer.nodeId())
                         .addKeyValue("previousDirectory", replaced.directoryId())
                         .addKeyValue("directory", peer.directoryId())
                         .log("node is rejoining with a new metadata directory");
-                yield awaitChange(members.replace(replaced, peer), "replace", peer, cluster);
+                yield now(awaitChange(members.replace(replaced, peer), "replace", peer, cluster));
             }
-            case NodeAdmission.Decision.Reject(var message) -> rejected(message);
+            case NodeAdmission.Decision.Reject(var message) -> now(rejected(message));
         };
     }
 

@@ -13,7 +13,13 @@ final class NodeAdmission {
 
     /// The node that requests to join.
     record JoiningNode(
-            Uuid directoryId, OptionalInt nodeId, HostPort address, boolean brokerOnly) {}
+            Uuid directoryId, OptionalInt nodeId, HostPort address, boolean brokerOnly) {
+        /// Returns true if `other` is another node with this one's node id or address.
+        boolean conflictsWith(ClusterPeer other) {
+            return !other.directoryId().equals(directoryId)
+                    && (other.address().equals(address) || nodeId.equals(OptionalInt.of(other.nodeId())));
+        }
+    }
 
     sealed interface Decision {
         /// The node is already a member: the response to its first request was lost, or it lost its

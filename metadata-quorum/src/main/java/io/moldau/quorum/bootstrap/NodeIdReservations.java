@@ -10,7 +10,7 @@ import org.apache.kafka.common.Uuid;
 /// Node ids that are reserved for joining nodes, so that two concurrent joins do not get the same
 /// id. The oldest reservations are evicted, so a node that delays its join may get another id.
 final class NodeIdReservations {
-    private static final int RESERVATIONS_MAX = 100;
+    private static final int RESERVATIONS_MAX = 1_000;
 
     private final Map<Uuid, ClusterPeer> reserved = new LinkedHashMap<>();
 

@@ -196,6 +196,59 @@ class ClusterBootstrapTest {
     }
 
     @Test
+    void theLeaderAdmitsFurtherNodesWhileItAddsOne() throws Exception {
+        // given
+        var first = port();
+        var members = serveAsLeader(first, "first");
+        members.additionsAllowed = new CompletableFuture<>();
+
+        // when
+        for (int i = 0; i < 3; i++) {
+            var server = port();
+            new Node("late-" + i, server, OptionalInt.empty(), addressOf(first)).join(server);
+        }
+
+        // then
+        await().untilAsserted(() ->
+                assertThat(members.requested).extracting(ClusterPeer::nodeId).containsExactlyInAnyOrder(2, 3, 4));
+        members.additionsAllowed.complete(null);
+        await().untilAsserted(() -> assertThat(members.observers()).hasSize(3));
+    }
+
+    @Test
+    void aSecondDirectoryWaitsWhileANodeWithItsAddressIsAdded() throws Exception {
+        // given
+        var first = port();
+        var members = serveAsLeader(first, "first");
+        members.additionsAllowed = new CompletableFuture<>();
+        var server = port();
+        new Node("late", server, OptionalInt.of(2), addressOf(first)).join(server);
+        await().until(() -> members.requested.size() == 1);
+        var request =
+                JoinRequest.newBuilder()
+                        .setDirectoryId(ProtoValues.toProto(Uuid.randomUuid()))
+                        .setNodeId(2)
+                        .setAddress(MembershipCodec.of(addressOf(server)))
+                        .setReady(true);
+
+        // when
+        var response = MembershipGrpc.newBlockingStub(channels.to(addressOf(first))).joinCluster(request.build());
+
+        // then
+        assertThat(response.getRetryLater()).contains("is being admitted");
+        assertThat(members.requested).hasSize(1);
+        members.additionsAllowed.complete(null);
+    }
+
+    @Test
+    void pollsLessOftenWithManyAddressesAndAfterALongWait() {
+        assertThat(ClusterBootstrap.pollIntervalMs(3, 500)).isEqualTo(25);
+        assertThat(ClusterBootstrap.pollIntervalMs(30, 0)).isEqualTo(250);
+        assertThat(ClusterBootstrap.pollIntervalMs(3, 10_000)).isEqualTo(500);
+        assertThat(ClusterBootstrap.pollIntervalMs(3, 3_600_000)).isEqualTo(1_000);
+    }
+
+    @Test
     void aFollowerForwardsAJoinRequestToTheLeader() throws Exception {
         // given
         var leading = port();

@@ -18,6 +18,11 @@ final class FakeClusterMembers implements ClusterMembers {
     Optional<HostPort> leader = Optional.empty();
     int featureLevel = 1;
 
+    /// The observers whose addition was requested, which waits for `additionsAllowed`.
+    final List<ClusterPeer> requested = new CopyOnWriteArrayList<>();
+
+    volatile CompletableFuture<Void> additionsAllowed = CompletableFuture.completedFuture(null);
+
     @Override
     public boolean isLeader() {
         return leader.isEmpty();
@@ -61,8 +66,8 @@ final class FakeClusterMembers implements ClusterMembers {
 
     @Override
     public CompletableFuture<Void> addObserver(ClusterPeer peer) {
-        observers.add(peer);
-        return CompletableFuture.completedFuture(null);
+        requested.add(peer);
+        return additionsAllowed.thenRun(() -> observers.add(peer));
     }
 
     @Override
