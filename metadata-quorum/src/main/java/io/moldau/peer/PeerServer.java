@@ -1,5 +1,6 @@
 package io.moldau.peer;
 
+import java.util.function.IntSupplier;
 import io.grpc.InsecureServerCredentials;
 import io.grpc.Metadata;
 import io.grpc.Server;
@@ -53,6 +54,7 @@ public final class PeerServer implements AutoCloseable {
     private final PeerProtection protection;
     private final Server server;
     private @Nullable InetSocketAddress address;
+    private volatile IntSupplier nodeCount = () -> 0;
     private volatile @Nullable FrameService frameService;
     private volatile @Nullable FrameService quorumService;
 
@@ -84,7 +86,7 @@ public final class PeerServer implements AutoCloseable {
         port.pipeline()
                 .addLast(
                         connections,
-                        new ProtocolSelector(protection, handshakes(), this::frameServiceFor));
+                        new ProtocolSelector(protection, this::nodeCount, handshakes(), this::frameServiceFor));
         return port;
     }
 
@@ -95,10 +97,10 @@ public final class PeerServer implements AutoCloseable {
         protection
                 .secret()
                 .ifPresent(
-                        _ -> initializers.add(new SecretHandshakeInitializer(protection)::install));
+                        _ -> initializers.add(new SecretHandshakeInitializer(protection, this::nodeCount)::install));
         protection
                 .tls()
-                .ifPresent(_ -> initializers.add(new TlsHandshakeInitializer(protection)::install));
+                .ifPresent(_ -> initializers.add(new TlsHandshakeInitializer(protection, this::nodeCount)::install));
         var ordered = protection.isSecretInsideTls() ? initializers.reversed() : initializers;
         return accepted -> ordered.forEach(initializer -> initializer.accept(accepted));
     }
@@ -135,6 +137,17 @@ public final class PeerServer implements AutoCloseable {
                                     FailureCauses.rootCause(failed).getMessage()),
                     failed);
         }
+    }
+
+    /// Lets the limits on connections that have not authenticated yet follow the cluster's size.
+    ///
+    /// @param count returns the number of nodes, and must not block
+    public void expectNodes(IntSupplier count) {
+        nodeCount = count;
+    }
+
+    private int nodeCount() {
+        return nodeCount.getAsInt();
     }
 
     /// Adds a service, or replaces the one of the same name. Its handlers may wait, but not for a

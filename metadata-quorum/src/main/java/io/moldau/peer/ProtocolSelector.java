@@ -1,5 +1,6 @@
 package io.moldau.peer;
 
+import java.util.function.IntSupplier;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
@@ -24,7 +25,7 @@ final class ProtocolSelector extends ChannelInboundHandlerAdapter {
     /// A node sends its first bytes as soon as it has connected.
     private static final long TIMEOUT_MS = 5_000;
 
-    private final PendingPeerHandshakes silent = new PendingPeerHandshakes(SILENT_CONNECTIONS_MAX);
+    private final PendingPeerHandshakes silent;
     private final PeerProtection protection;
     private final Consumer<Channel> installHandshakes;
     private final IntFunction<@Nullable FrameService> frameService;
@@ -33,8 +34,10 @@ final class ProtocolSelector extends ChannelInboundHandlerAdapter {
     /// @param frameService returns the service for the index in a preamble, or null
     ProtocolSelector(
             PeerProtection protection,
+            IntSupplier nodeCount,
             Consumer<Channel> installHandshakes,
             IntFunction<@Nullable FrameService> frameService) {
+        this.silent = new PendingPeerHandshakes(SILENT_CONNECTIONS_MAX, nodeCount);
         this.protection = protection;
         this.installHandshakes = installHandshakes;
         this.frameService = frameService;

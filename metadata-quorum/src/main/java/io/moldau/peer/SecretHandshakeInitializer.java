@@ -1,5 +1,6 @@
 package io.moldau.peer;
 
+import java.util.function.IntSupplier;
 import io.netty.channel.Channel;
 
 /// Installs an [ServerSecretHandshake] on every accepted connection and limits the number of
@@ -9,10 +10,10 @@ final class SecretHandshakeInitializer {
 
     private final PeerProtection protection;
     private final PeerRejectionLog rejectionLog;
-    private final PendingPeerHandshakes pendingHandshakes =
-            new PendingPeerHandshakes(PENDING_HANDSHAKES_MAX);
+    private final PendingPeerHandshakes pendingHandshakes;
 
-    SecretHandshakeInitializer(PeerProtection protection) {
+    SecretHandshakeInitializer(PeerProtection protection, IntSupplier nodeCount) {
+this.pendingHandshakes = new PendingPeerHandshakes(PENDING_HANDSHAKES_MAX, nodeCount);
         this.protection = protection;
         this.rejectionLog = new PeerRejectionLog(protection);
     }

@@ -1,5 +1,6 @@
 package io.moldau.peer;
 
+import java.util.function.IntSupplier;
 import io.netty.channel.Channel;
 
 /// Installs a [ServerTlsHandshake] on every accepted connection and limits concurrent handshakes.
@@ -9,10 +10,10 @@ final class TlsHandshakeInitializer {
 
     private final PeerProtection protection;
     private final PeerRejectionLog rejectionLog;
-    private final PendingPeerHandshakes pendingHandshakes =
-            new PendingPeerHandshakes(PENDING_HANDSHAKES_MAX);
+    private final PendingPeerHandshakes pendingHandshakes;
 
-    TlsHandshakeInitializer(PeerProtection protection) {
+    TlsHandshakeInitializer(PeerProtection protection, IntSupplier nodeCount) {
+this.pendingHandshakes = new PendingPeerHandshakes(PENDING_HANDSHAKES_MAX, nodeCount);
         this.protection = protection;
         this.rejectionLog = new PeerRejectionLog(protection);
     }

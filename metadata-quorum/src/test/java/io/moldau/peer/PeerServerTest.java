@@ -1,5 +1,6 @@
 package io.moldau.peer;
 
+import java.net.SocketTimeoutException;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -260,6 +261,33 @@ class PeerServerTest {
             assertThat(echo(channels, address, 8)).isEqualTo(8);
         } finally {
             for (var socket : idle) {
+                socket.close();
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void theHandshakesOfALargeClusterAreNotClosed(boolean sendsFirstByte) throws Exception {
+        var tls = Optional.of(PeerTestCertificates.createIn(temp.resolve("ours")));
+        var server = startServer(0, tls);
+        server.expectNodes(() -> 100);
+        var pending = new ArrayList<Socket>();
+        try {
+            for (int i = 0; i < 250; i++) {
+                pending.add(new Socket(InetAddress.getLoopbackAddress(), server.address().getPort()));
+                if (sendsFirstByte) {
+                    pending.getLast().getOutputStream().write(22); // A TLS handshake record.
+                }
+            }
+
+            // This connection is accepted after all others.
+            assertThat(echo(openChannels(tls), addressOf(server), 7)).isEqualTo(7);
+
+            pending.getFirst().setSoTimeout(50);
+            assertThatThrownBy(pending.getFirst().getInputStream()::read).isInstanceOf(SocketTimeoutException.class);
+        } finally {
+            for (var socket : pending) {
                 socket.close();
             }
         }

@@ -75,6 +75,8 @@ final class MemberStartup {
 
     /// Returns when the member has caught up.
     MetadataQuorum start(DirectoryHistory history) {
+        int storedMembers = identity.voters().size() + identity.observers().size();
+        server.expectNodes(() -> caughtUp.isDone() ? caughtUp.join().image().nodes().size() : storedMembers);
         var stored = StoredMembership.of(directory, directoryId());
         if (stored.membership().isPresent()) {
             var membership = stored.membership().get();
@@ -106,12 +108,7 @@ final class MemberStartup {
         MembershipCheck.check(
                 membership.initialMembership(), directoryId(), members, joinAddresses, channels);
         var _ = known.load();
-        var others =
-                members.stream()
-                        .filter(member -> !member.directoryId().equals(directoryId()))
-                        .map(QuorumMember::address)
-                        .filter(Objects::nonNull);
-        var _ = ProgressQuery.of(directoryId(), others.toList(), channels);
+        var _ = ProgressQuery.of(directoryId(), ProgressQuery.addressesFor(identity), channels);
     }
 
     private MetadataQuorum startQuorum(

@@ -1,5 +1,13 @@
 package io.moldau.quorum.bootstrap;
 
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.Objects;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import io.moldau.quorum.QuorumIdentity;
+import io.moldau.quorum.QuorumMember;
 import io.moldau.env.HostPort;
 import io.moldau.peer.PeerChannels;
 import io.moldau.quorum.bootstrap.DiscoveryResponse.MemberProgress;
@@ -18,7 +26,28 @@ public final class ProgressQuery {
     /// How long the other nodes may take once one has responded.
     private static final long GRACE_MS = 200;
 
+    private static final int OBSERVERS_ASKED_BY_OBSERVER = 8;
+
     private ProgressQuery() {}
+
+    /// Returns the addresses that a starting member asks. A voter asks all members, because its
+    /// vote may count before it meets one that knows of a rollback. An observer asks the voters and
+    /// the observers that follow it by node id, so that a restart of a large cluster does not
+    /// connect every node to every other one.
+    public static List<HostPort> addressesFor(QuorumIdentity self) {
+        Predicate<QuorumMember> isSelf = member -> member.directoryId().equals(self.directoryId());
+        var observers = new ArrayList<>(self.observers());
+        observers.sort(Comparator.comparingInt(QuorumMember::nodeId));
+        int position = (int) observers.stream().takeWhile(isSelf.negate()).count();
+        Collections.rotate(observers, -position);
+        int limit = self.voters().stream().anyMatch(isSelf) ? observers.size() : OBSERVERS_ASKED_BY_OBSERVER;
+        return Stream.concat(
+                        self.voters().stream().filter(isSelf.negate()),
+                        observers.stream().filter(isSelf.negate()).limit(limit))
+                .map(QuorumMember::address)
+                .filter(Objects::nonNull)
+                .toList();
+    }
 
     /// Returns the progress that each responding node knows. It does not wait for nodes that are
     /// down, because this node may be the first to start after an outage.

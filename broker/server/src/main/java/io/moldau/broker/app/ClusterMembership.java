@@ -69,6 +69,7 @@ final class ClusterMembership implements AutoCloseable {
     private final RequiredIds requiredIds;
     private final Uuid directoryId;
     private final boolean hasMetadata;
+    private final int storedMemberCount;
     private final CompletableFuture<String> failure;
     private final boolean isRejoining;
     private final Set<Integer> initialNodes;
@@ -124,6 +125,7 @@ final class ClusterMembership implements AutoCloseable {
                         task -> DaemonThreads.named("second-cluster-check").start(task),
                         failure::complete);
         this.hasMetadata = quorumIdentity.clusterId() != null;
+        this.storedMemberCount = quorumIdentity.voters().size() + quorumIdentity.observers().size();
         this.stored = loadMembership(directory, directoryId);
         var nodeId =
                 identity.map(MetaProperties::nodeId)
@@ -241,6 +243,7 @@ final class ClusterMembership implements AutoCloseable {
         components.addLast(peers.channels());
         components.addLast(peers.server());
         link = Optional.of(peers);
+        peers.server().expectNodes(() -> quorum == null ? storedMemberCount : quorum.image().nodes().size());
     }
 
     private <T extends AutoCloseable> T addComponent(T component) {

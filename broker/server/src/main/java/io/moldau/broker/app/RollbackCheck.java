@@ -76,8 +76,7 @@ final class RollbackCheck {
         if (!known.load() && !others.isEmpty()) {
             readRegistrations(self);
         }
-        var addresses = others.stream().map(QuorumMember::address).filter(Objects::nonNull);
-        ProgressQuery.of(self.directoryId(), addresses.toList(), channels).forEach(this::check);
+        ProgressQuery.of(self.directoryId(), ProgressQuery.addressesFor(self), channels).forEach(this::check);
     }
 
     /// For the first start after an upgrade. It is too slow for every start.
