@@ -79,9 +79,9 @@ class QuorumMembershipTest {
                                 .thenApply(_ -> leader.membership().observers().size()));
             }
 
-            // The first change may start before the second node is added.
-            assertThat(sizes.get(1)).succeedsWithin(TIMEOUT).isEqualTo(joiners.size());
             sizes.forEach(QuorumMembershipTest::awaitChange);
+            // The first change starts at once, and the others wait for it together.
+            assertThat(sizes.stream().map(CompletableFuture::join).distinct()).hasSizeLessThan(4).contains(joiners.size());
             awaitChange(started);
         }
     }

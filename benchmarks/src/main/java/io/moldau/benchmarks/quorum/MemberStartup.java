@@ -114,12 +114,6 @@ final class MemberStartup {
     private MetadataQuorum startQuorum(
             NodeMembership membership, MembershipService service, DirectoryHistory history) {
         var cluster = membership.initialMembership();
-        var admission = new AdmissionRequest(directoryId(), onFailure);
-        admission.start(
-                cluster,
-                _ ->
-                        JoinAttempt.start(
-                                self, false, membership, joinAddresses, channels, onFailure));
         var voters = membership.voters().stream().map(QuorumMembers::member).toList();
         var config =
                 QuorumConfig.of(directory, self.nodeId())
@@ -134,7 +128,7 @@ final class MemberStartup {
                         .withAddress(self.address());
         var quorum =
                 MetadataQuorum.start(
-                        config, opened -> startMonitors(opened, membership, service, admission));
+                        config, opened -> startMonitors(opened, membership, service));
         caughtUp.complete(quorum);
         quorum.onFailure(onFailure);
         service.open(
@@ -146,8 +140,13 @@ final class MemberStartup {
     private void startMonitors(
             MetadataQuorum quorum,
             NodeMembership membership,
-            MembershipService service,
-            AdmissionRequest admission) {
+            MembershipService service) {
+        var admission = new AdmissionRequest(directoryId(), onFailure);
+        admission.start(
+                membership.initialMembership(),
+                _ ->
+                        JoinAttempt.start(
+                                self, false, membership, joinAddresses, channels, onFailure));
         var monitor =
                 new QuorumMonitor(
                         directoryId(),

@@ -15,8 +15,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// The second step of joining a cluster: a node that has a reserved node id asks the members in
-/// turn to add it to the quorum, until one accepts or rejects it. This runs in the background,
-/// because the node's quorum replica cannot catch up until the node is a member.
+/// turn to add it to the quorum, until one accepts or rejects it. The node's quorum replica must be
+/// running. This runs in the background, because the replica cannot catch up until the node is a
+/// member.
 public final class JoinAttempt implements AutoCloseable {
     private static final Logger LOGGER = LoggerFactory.getLogger(JoinAttempt.class);
     private static final long RESPONSE_TIMEOUT_MS = 20_000;
@@ -73,9 +74,6 @@ public final class JoinAttempt implements AutoCloseable {
 
     private void run() {
         try {
-            // The quorum replica is starting concurrently, and the leader cannot reach it until it
-            // runs.
-            TimeUnit.MILLISECONDS.sleep(RETRY_BACKOFF_MS);
             while (!members.isEmpty()) {
                 for (var member : members) {
                     if (tryJoin(member)) {

@@ -312,7 +312,6 @@ final class ClusterMembership implements AutoCloseable {
         self = new ClusterPeer(nodeId, directoryId, localAddress.advertised(storedAddress, port()));
         stored = stored.storeHost(self.address().host(), directory);
         link.ifPresent(this::serveMembership);
-        stored.membership().ifPresent(this::requestAdmission);
         quorum = addComponent(MetadataQuorum.start(quorumConfig(), this::onQuorumOpened));
         if (monitor != null) {
             addComponent(monitor).onCaughtUp(); // It must also close before the quorum.
@@ -330,6 +329,9 @@ final class ClusterMembership implements AutoCloseable {
                         opened.fail(reason);
                     }
                 });
+        // Not earlier: the leader's change would wait for this node, and so would those that join
+        // with it.
+        stored.membership().ifPresent(this::requestAdmission);
         startMonitor(opened);
     }
 
