@@ -1,6 +1,5 @@
 package io.moldau.peer;
 
-import java.util.function.IntSupplier;
 import io.grpc.InsecureServerCredentials;
 import io.grpc.Metadata;
 import io.grpc.Server;
@@ -29,6 +28,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -86,7 +86,8 @@ public final class PeerServer implements AutoCloseable {
         port.pipeline()
                 .addLast(
                         connections,
-                        new ProtocolSelector(protection, this::nodeCount, handshakes(), this::frameServiceFor));
+                        new ProtocolSelector(
+                                protection, this::nodeCount, handshakes(), this::frameServiceFor));
         return port;
     }
 
@@ -96,11 +97,15 @@ public final class PeerServer implements AutoCloseable {
         var initializers = new ArrayList<Consumer<Channel>>();
         protection
                 .secret()
-                .ifPresent(
-                        _ -> initializers.add(new SecretHandshakeInitializer(protection, this::nodeCount)::install));
+                .ifPresent(_ ->
+                        initializers.add(
+                                new SecretHandshakeInitializer(protection, this::nodeCount)
+                                        ::install));
         protection
                 .tls()
-                .ifPresent(_ -> initializers.add(new TlsHandshakeInitializer(protection, this::nodeCount)::install));
+                .ifPresent(_ ->
+                        initializers.add(
+                                new TlsHandshakeInitializer(protection, this::nodeCount)::install));
         var ordered = protection.isSecretInsideTls() ? initializers.reversed() : initializers;
         return accepted -> ordered.forEach(initializer -> initializer.accept(accepted));
     }

@@ -1,10 +1,10 @@
 package io.moldau.peer;
 
-import java.util.function.IntSupplier;
 import io.netty.channel.Channel;
 import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.Set;
+import java.util.function.IntSupplier;
 
 /// A bounded set of accepted connections that have not authenticated yet. When it is full, the
 /// oldest connection is closed, because a real node completes the handshake quickly.

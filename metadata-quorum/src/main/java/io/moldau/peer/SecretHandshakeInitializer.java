@@ -1,7 +1,7 @@
 package io.moldau.peer;
 
-import java.util.function.IntSupplier;
 import io.netty.channel.Channel;
+import java.util.function.IntSupplier;
 
 /// Installs an [ServerSecretHandshake] on every accepted connection and limits the number of
 /// unauthenticated connections.
@@ -13,7 +13,7 @@ final class SecretHandshakeInitializer {
     private final PendingPeerHandshakes pendingHandshakes;
 
     SecretHandshakeInitializer(PeerProtection protection, IntSupplier nodeCount) {
-this.pendingHandshakes = new PendingPeerHandshakes(PENDING_HANDSHAKES_MAX, nodeCount);
+        this.pendingHandshakes = new PendingPeerHandshakes(PENDING_HANDSHAKES_MAX, nodeCount);
         this.protection = protection;
         this.rejectionLog = new PeerRejectionLog(protection);
     }

@@ -1,7 +1,7 @@
 package io.moldau.peer;
 
-import java.util.function.IntSupplier;
 import io.netty.channel.Channel;
+import java.util.function.IntSupplier;
 
 /// Installs a [ServerTlsHandshake] on every accepted connection and limits concurrent handshakes.
 final class TlsHandshakeInitializer {
@@ -13,7 +13,7 @@ final class TlsHandshakeInitializer {
     private final PendingPeerHandshakes pendingHandshakes;
 
     TlsHandshakeInitializer(PeerProtection protection, IntSupplier nodeCount) {
-this.pendingHandshakes = new PendingPeerHandshakes(PENDING_HANDSHAKES_MAX, nodeCount);
+        this.pendingHandshakes = new PendingPeerHandshakes(PENDING_HANDSHAKES_MAX, nodeCount);
         this.protection = protection;
         this.rejectionLog = new PeerRejectionLog(protection);
     }

@@ -1,11 +1,11 @@
 package io.moldau.quorum;
 
-import java.util.Set;
-import java.util.LinkedHashSet;
 import io.moldau.env.FailureCauses;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
@@ -40,7 +40,8 @@ public final class QuorumMembership {
     private final ClientId clientId = ClientId.randomId();
     private CompletableFuture<?> lastChange = CompletableFuture.completedFuture(null);
 
-    /// The batch that further observers may join, because it is the last change and has not started.
+    /// The batch that further observers may join, because it is the last change and has not
+    /// started.
     private @Nullable ObserverBatch openBatch;
 
     /// Observers that one change adds together. A change takes several round trips, and sends the

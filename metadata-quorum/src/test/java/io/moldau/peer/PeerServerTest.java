@@ -1,6 +1,5 @@
 package io.moldau.peer;
 
-import java.net.SocketTimeoutException;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -23,6 +22,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.net.SocketTimeoutException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -275,7 +275,8 @@ class PeerServerTest {
         var pending = new ArrayList<Socket>();
         try {
             for (int i = 0; i < 250; i++) {
-                pending.add(new Socket(InetAddress.getLoopbackAddress(), server.address().getPort()));
+                pending.add(
+                        new Socket(InetAddress.getLoopbackAddress(), server.address().getPort()));
                 if (sendsFirstByte) {
                     pending.getLast().getOutputStream().write(22); // A TLS handshake record.
                 }
@@ -285,7 +286,8 @@ class PeerServerTest {
             assertThat(echo(openChannels(tls), addressOf(server), 7)).isEqualTo(7);
 
             pending.getFirst().setSoTimeout(50);
-            assertThatThrownBy(pending.getFirst().getInputStream()::read).isInstanceOf(SocketTimeoutException.class);
+            assertThatThrownBy(pending.getFirst().getInputStream()::read)
+                    .isInstanceOf(SocketTimeoutException.class);
         } finally {
             for (var socket : pending) {
                 socket.close();

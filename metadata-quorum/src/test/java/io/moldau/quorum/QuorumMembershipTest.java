@@ -1,12 +1,5 @@
 package io.moldau.quorum;
 
-import java.util.ArrayList;
-import java.util.stream.IntStream;
-import org.junit.jupiter.api.Tag;
-import io.moldau.testing.Tier;
-import org.apache.kafka.common.Uuid;
-import io.moldau.env.HostPort;
-import io.moldau.env.FreePorts;
 import static io.moldau.metadata.Images.node;
 import static io.moldau.metadata.Images.topic;
 import static io.moldau.quorum.TestCluster.TIMEOUT;
@@ -15,18 +8,25 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.moldau.env.FreePorts;
+import io.moldau.env.HostPort;
 import io.moldau.metadata.GroupImage;
 import io.moldau.metadata.MetadataCommand.SaveGroup;
 import io.moldau.quorum.QuorumConfig.Group;
 import io.moldau.quorum.TestCluster.Node;
+import io.moldau.testing.Tier;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
+import org.apache.kafka.common.Uuid;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -81,7 +81,9 @@ class QuorumMembershipTest {
 
             sizes.forEach(QuorumMembershipTest::awaitChange);
             // The first change starts at once, and the others wait for it together.
-            assertThat(sizes.stream().map(CompletableFuture::join).distinct()).hasSizeLessThan(4).contains(joiners.size());
+            assertThat(sizes.stream().map(CompletableFuture::join).distinct())
+                    .hasSizeLessThan(4)
+                    .contains(joiners.size());
             awaitChange(started);
         }
     }
@@ -94,19 +96,23 @@ class QuorumMembershipTest {
             var joiners = List.of(cluster.addNode(2), cluster.addNode(3));
             var members = joiners.stream().map(Node::member).toList();
             var unreachable =
-                    new QuorumMember(4, Uuid.randomUuid(), new HostPort("127.0.0.1", FreePorts.next()));
+                    new QuorumMember(
+                            4, Uuid.randomUuid(), new HostPort("127.0.0.1", FreePorts.next()));
             var started = startJoining(cluster, joiners);
 
             var first = membership.add(members.getFirst(), false);
             var failing = membership.add(unreachable, false);
             var last = membership.add(members.getLast(), false);
 
-            assertThat(CompletableFuture.allOf(first, last, started)).succeedsWithin(TIMEOUT.multipliedBy(3));
+            assertThat(CompletableFuture.allOf(first, last, started))
+                    .succeedsWithin(TIMEOUT.multipliedBy(3));
             assertThat(failing)
                     .failsWithin(TIMEOUT.multipliedBy(3))
                     .withThrowableThat()
                     .withCauseInstanceOf(QuorumUnavailableException.class);
-            assertThat(membership.observers()).extracting(QuorumMember::nodeId).containsExactlyInAnyOrder(2, 3);
+            assertThat(membership.observers())
+                    .extracting(QuorumMember::nodeId)
+                    .containsExactlyInAnyOrder(2, 3);
         }
     }
 

@@ -163,7 +163,8 @@ final class Clients implements AutoCloseable {
         await(subject, Duration.ofMillis(20), condition);
     }
 
-    static void await(String subject, Duration interval, Callable<Boolean> condition) throws Exception {
+    static void await(String subject, Duration interval, Callable<Boolean> condition)
+            throws Exception {
         long startNs = System.nanoTime();
         var timeout = new TimeoutException("timed out waiting for " + subject);
         ExecutionException lastError = null;

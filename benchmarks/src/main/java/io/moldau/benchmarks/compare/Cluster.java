@@ -46,7 +46,10 @@ final class Cluster implements AutoCloseable {
         this.home = Files.createDirectories(home);
         this.processes =
                 ClusterProcess.of(
-                        options.moldau, home, size + Math.max(ScaleOutWorkload.ADDED_NODES, options.growth.addedNodes()), FreePorts::next);
+                        options.moldau,
+                        home,
+                        size + Math.max(ScaleOutWorkload.ADDED_NODES, options.growth.addedNodes()),
+                        FreePorts::next);
         this.commands = new NodeCommands(type, options, home, processes, isBesideLoad);
         Runtime.getRuntime().addShutdownHook(shutdownHook);
     }

@@ -63,7 +63,11 @@ public final class Compare implements Callable<Integer> {
         if (options.steady) {
             return runSteady(directory, parameters);
         }
-        var results = options.growth.isSelected() ? new GrowthRunner(options, directory).runAll() : new WorkloadRunner(options, directory, options.selectedWorkloads()).runAll();
+        var results =
+                options.growth.isSelected()
+                        ? new GrowthRunner(options, directory).runAll()
+                        : new WorkloadRunner(options, directory, options.selectedWorkloads())
+                                .runAll();
         System.out.print(
                 switch (options.format) {
                     case TABLE -> Report.table(results);

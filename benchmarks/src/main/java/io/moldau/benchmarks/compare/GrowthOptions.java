@@ -17,20 +17,41 @@ final class GrowthOptions {
     private static final int NODES_HEAP_MB = 384;
     private static final int TOPICS_HEAP_MB = 3072;
 
-    @Option(names = "--grow-nodes", split = ",", paramLabel = "N", showDefaultValue = Visibility.NEVER,
-            description = "Instead of the workloads, grows a cluster to each of these numbers of nodes.")
+    @Option(
+            names = "--grow-nodes",
+            split = ",",
+            paramLabel = "N",
+            showDefaultValue = Visibility.NEVER,
+            description =
+                    "Instead of the workloads, grows a cluster to each of these numbers of nodes.")
     List<Integer> nodes = new ArrayList<>();
 
-    @Option(names = "--grow-topics", split = ",", paramLabel = "N", showDefaultValue = Visibility.NEVER,
-            description = "Instead of the workloads, grows three nodes to each of these numbers of topics.")
+    @Option(
+            names = "--grow-topics",
+            split = ",",
+            paramLabel = "N",
+            showDefaultValue = Visibility.NEVER,
+            description =
+                    "Instead of the workloads, grows three nodes to each of these numbers of topics.")
     List<Integer> topics = new ArrayList<>();
 
-    @Option(names = "--one-by-one", paramLabel = "N",
-            description = "With --grow-topics, how many of the first and of the last topics are created one by one.")
+    @Option(
+            names = "--one-by-one",
+            paramLabel = "N",
+            description =
+                    "With --grow-topics, how many of the first and of the last topics are created one by one.")
     int oneByOne = 1000;
 
-    @Option(names = "--heap", paramLabel = "MB", showDefaultValue = Visibility.NEVER,
-            description = "The maximum heap of each node of a growing cluster: by default " + NODES_HEAP_MB + " with --grow-nodes, and " + TOPICS_HEAP_MB + " with --grow-topics.")
+    @Option(
+            names = "--heap",
+            paramLabel = "MB",
+            showDefaultValue = Visibility.NEVER,
+            description =
+                    "The maximum heap of each node of a growing cluster: by default "
+                            + NODES_HEAP_MB
+                            + " with --grow-nodes, and "
+                            + TOPICS_HEAP_MB
+                            + " with --grow-topics.")
     Optional<Integer> heapMb = Optional.empty();
 
     boolean isSelected() {
@@ -58,8 +79,11 @@ final class GrowthOptions {
 
     /// @throws IllegalArgumentException if a value is out of range or two options conflict
     void validate() {
-        Options.require(nodes.isEmpty() || topics.isEmpty(), "--grow-nodes and --grow-topics need separate runs");
-        Options.require(isSelected() || heapMb.isEmpty(), "--heap needs --grow-nodes or --grow-topics");
+        Options.require(
+                nodes.isEmpty() || topics.isEmpty(),
+                "--grow-nodes and --grow-topics need separate runs");
+        Options.require(
+                isSelected() || heapMb.isEmpty(), "--heap needs --grow-nodes or --grow-topics");
         Options.requireRange("--heap", effectiveHeapMb(), 128, 65_536);
         Options.requireRange("--one-by-one", oneByOne, 1, 100_000);
         int min = INITIAL_NODES;
@@ -70,12 +94,23 @@ final class GrowthOptions {
         min = warmupTopics() + 2 * oneByOne;
         for (int count : topics) {
             Options.requireRange(
-                    "with --one-by-one " + oneByOne + ", the next value of --grow-topics", count, min, 1_000_000);
+                    "with --one-by-one " + oneByOne + ", the next value of --grow-topics",
+                    count,
+                    min,
+                    1_000_000);
             min = count + oneByOne;
         }
     }
 
     Map<String, Object> describe() {
-        return Map.of("nodes", nodes, "topics", topics, "oneByOne", oneByOne, "heapMb", effectiveHeapMb());
+        return Map.of(
+                "nodes",
+                nodes,
+                "topics",
+                topics,
+                "oneByOne",
+                oneByOne,
+                "heapMb",
+                effectiveHeapMb());
     }
 }

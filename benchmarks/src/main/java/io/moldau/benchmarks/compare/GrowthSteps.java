@@ -36,7 +36,10 @@ final class GrowthSteps {
         long startNs = System.nanoTime();
         var sends =
                 partitions.stream()
-                        .map(to -> producer.send(new ProducerRecord<>(to.topic(), to.partition(), null, VALUE)))
+                        .map(to ->
+                                producer.send(
+                                        new ProducerRecord<>(
+                                                to.topic(), to.partition(), null, VALUE)))
                         .toList();
         for (var send : sends) {
             send.get();
@@ -45,7 +48,8 @@ final class GrowthSteps {
     }
 
     /// Measures the cluster without requests, and returns the cores that all nodes use.
-    static double measureIdle(Options options, Cluster cluster, int nodes, ObjDoubleConsumer<String> metrics)
+    static double measureIdle(
+            Options options, Cluster cluster, int nodes, ObjDoubleConsumer<String> metrics)
             throws InterruptedException {
         Thread.sleep(Duration.ofSeconds(options.warmupSeconds));
         double cpuSeconds = cluster.cpuSeconds();
@@ -54,7 +58,8 @@ final class GrowthSteps {
         double cores = (cluster.cpuSeconds() - cpuSeconds) / Measurement.secondsSince(startNs);
         metrics.accept("idle_cpu_percent_per_node", 100 * cores / nodes);
         var stats = cluster.stats();
-        metrics.accept("max_threads", stats.stream().mapToInt(ProcessStats::threads).max().orElseThrow());
+        metrics.accept(
+                "max_threads", stats.stream().mapToInt(ProcessStats::threads).max().orElseThrow());
         long rssBytes = stats.stream().mapToLong(ProcessStats::residentBytes).max().orElseThrow();
         metrics.accept("max_rss_mib", rssBytes / (double) (1 << 20));
         return cores;

@@ -118,7 +118,9 @@ final class NodeCommands {
 
     Map<String, String> environment() {
         var jvmOptions = options.brokerJvmOptions();
-        return jvmOptions.isEmpty() ? Map.of() : BrokerProcess.jvmEnvironment(jvmOptions.toArray(String[]::new));
+        return jvmOptions.isEmpty()
+                ? Map.of()
+                : BrokerProcess.jvmEnvironment(jvmOptions.toArray(String[]::new));
     }
 
     private List<String> kafkaJava(List<String> jvmOptions, String... arguments) {
@@ -170,9 +172,7 @@ final class NodeCommands {
                 var replication = options.tls ? ",INTERNAL://" + secondAddresses.get(id - 1) : "";
                 var controller = isBrokerOnly(id) ? "" : ",CONTROLLER://" + quorumAddress(id);
                 settings.put("process.roles", isBrokerOnly(id) ? "broker" : "broker,controller");
-                settings.put(
-                        "listeners",
-                        clientListener + replication + controller);
+                settings.put("listeners", clientListener + replication + controller);
                 settings.put("controller.listener.names", "CONTROLLER");
                 if (options.tls) {
                     var protocol = options.tlsReplication ? "SSL" : "PLAINTEXT";

@@ -65,12 +65,15 @@ final class NodeGrowth implements GrowthRunner.Growth {
         }
     }
 
-    private void measureCommits(TopicPartition partition, double idleCores, ObjDoubleConsumer<String> metrics)
+    private void measureCommits(
+            TopicPartition partition, double idleCores, ObjDoubleConsumer<String> metrics)
             throws Exception {
         var consumers = new ArrayList<KafkaConsumer<byte[], byte[]>>();
         for (int group = 0; group < GROUPS; group++) {
             var consumer =
-                    clients.consumer(List.of(), Map.of("group.id", "g" + group, "enable.auto.commit", false));
+                    clients.consumer(
+                            List.of(),
+                            Map.of("group.id", "g" + group, "enable.auto.commit", false));
             consumers.add(consumer);
             consumer.commitSync(Map.of(partition, new OffsetAndMetadata(0)), COMMIT_TIMEOUT);
         }
@@ -93,7 +96,8 @@ final class NodeGrowth implements GrowthRunner.Growth {
         var latencies = new Latencies();
         long endNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds);
         var groups = new ArrayList<Callable<Long>>();
-        consumers.forEach(consumer -> groups.add(() -> commitUntil(endNs, consumer, partition, latencies)));
+        consumers.forEach(
+                consumer -> groups.add(() -> commitUntil(endNs, consumer, partition, latencies)));
         try (var threads = Executors.newFixedThreadPool(GROUPS)) {
             for (var group : threads.invokeAll(groups)) {
                 group.get();
@@ -104,7 +108,10 @@ final class NodeGrowth implements GrowthRunner.Growth {
 
     /// The intervals are random, so that the groups do not commit in step. Returns the last offset.
     private static long commitUntil(
-            long endNs, KafkaConsumer<byte[], byte[]> consumer, TopicPartition partition, Latencies latencies)
+            long endNs,
+            KafkaConsumer<byte[], byte[]> consumer,
+            TopicPartition partition,
+            Latencies latencies)
             throws InterruptedException {
         var random = ThreadLocalRandom.current();
         long offset = 0;

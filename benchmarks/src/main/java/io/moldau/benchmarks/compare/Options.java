@@ -1,6 +1,5 @@
 package io.moldau.benchmarks.compare;
 
-import picocli.CommandLine.Mixin;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -12,6 +11,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import picocli.CommandLine;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /// The command-line options of the comparison.
@@ -223,7 +223,9 @@ final class Options {
     void validate() {
         growth.validate();
         if (growth.isSelected()) {
-            require(workloads.isEmpty() && !steady, "a growing cluster excludes --workloads and --steady");
+            require(
+                    workloads.isEmpty() && !steady,
+                    "a growing cluster excludes --workloads and --steady");
             nodes = GrowthOptions.INITIAL_NODES;
         }
         require(nodes == 1 || nodes == 3, "--nodes must be 1 or 3");

@@ -71,8 +71,10 @@ final class TopicGrowth implements GrowthRunner.Growth {
             cluster.stop(killed % NODES + 1);
             metrics.accept("stop_s", Measurement.secondsSince(startNs));
             metrics.accept("restart_s", restart());
-            // Last, because the full collection may pause the node for longer than its session lasts.
-            double addedMib = liveHeapMib(controller) - emptyHeapMib.getOrDefault(controller, Double.NaN);
+            // Last, because the full collection may pause the node for longer than its session
+            // lasts.
+            double addedMib =
+                    liveHeapMib(controller) - emptyHeapMib.getOrDefault(controller, Double.NaN);
             metrics.accept("heap_bytes_per_partition", addedMib * (1 << 20) / size);
         }
     }
@@ -113,7 +115,8 @@ final class TopicGrowth implements GrowthRunner.Growth {
         double seconds = Measurement.secondsSince(startNs);
         metrics.accept("create_s", seconds);
         metrics.accept("create_ms_per_topic", seconds * 1000 / count);
-        metrics.accept("create_cpu_ms_per_topic", (cluster.cpuSeconds() - cpuSeconds) * 1000 / count);
+        metrics.accept(
+                "create_cpu_ms_per_topic", (cluster.cpuSeconds() - cpuSeconds) * 1000 / count);
     }
 
     /// A producer fetches the metadata of a topic at its first use, and waits for it. Concurrent
@@ -121,22 +124,27 @@ final class TopicGrowth implements GrowthRunner.Growth {
     private void fetchMetadata(KafkaProducer<byte[], byte[]> producer) throws Exception {
         var calls = new ArrayList<Callable<Object>>();
         topics.forEach(topic -> calls.add(() -> producer.partitionsFor(topic)));
-        try (var threads = Executors.newFixedThreadPool(TOPICS_PER_DESCRIBE, Thread.ofVirtual().factory())) {
+        try (var threads =
+                Executors.newFixedThreadPool(TOPICS_PER_DESCRIBE, Thread.ofVirtual().factory())) {
             for (var call : threads.invokeAll(calls)) {
                 call.get();
             }
         }
     }
 
-    private void measureWrite(String name, KafkaProducer<byte[], byte[]> producer, ObjDoubleConsumer<String> metrics)
+    private void measureWrite(
+            String name, KafkaProducer<byte[], byte[]> producer, ObjDoubleConsumer<String> metrics)
             throws Exception {
         double cpuSeconds = cluster.cpuSeconds();
         metrics.accept(name + "_s", writeAll(producer));
-        metrics.accept(name + "_cpu_us_per_topic", (cluster.cpuSeconds() - cpuSeconds) * 1e6 / topics.size());
+        metrics.accept(
+                name + "_cpu_us_per_topic",
+                (cluster.cpuSeconds() - cpuSeconds) * 1e6 / topics.size());
     }
 
     private double writeAll(KafkaProducer<byte[], byte[]> producer) throws Exception {
-        return GrowthSteps.writeAll(producer, topics.stream().map(topic -> new TopicPartition(topic, 0)).toList());
+        return GrowthSteps.writeAll(
+                producer, topics.stream().map(topic -> new TopicPartition(topic, 0)).toList());
     }
 
     /// Starts the stopped node, and returns the seconds until all replicas are in sync.
@@ -151,14 +159,23 @@ final class TopicGrowth implements GrowthRunner.Growth {
     private void awaitInSync() throws Exception {
         var shuffled = new ArrayList<>(topics);
         Collections.shuffle(shuffled);
-        for (int from = 0, step = SAMPLED_TOPICS; from < shuffled.size(); from += step, step = TOPICS_PER_DESCRIBE) {
+        for (int from = 0, step = SAMPLED_TOPICS;
+                from < shuffled.size();
+                from += step, step = TOPICS_PER_DESCRIBE) {
             var some = shuffled.subList(from, Math.min(shuffled.size(), from + step));
             Clients.await(
                     "all replicas to be in sync",
                     GrowthSteps.POLL_INTERVAL,
                     () ->
-                            clients.admin().describeTopics(some).allTopicNames().get().values().stream()
-                                    .allMatch(topic -> topic.partitions().getFirst().isr().size() == NODES));
+                            clients
+                                    .admin()
+                                    .describeTopics(some)
+                                    .allTopicNames()
+                                    .get()
+                                    .values()
+                                    .stream()
+                                    .allMatch(topic ->
+                                            topic.partitions().getFirst().isr().size() == NODES));
         }
     }
 }

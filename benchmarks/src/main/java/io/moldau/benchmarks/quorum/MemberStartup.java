@@ -6,7 +6,6 @@ import io.moldau.peer.PeerServer;
 import io.moldau.quorum.MetadataQuorum;
 import io.moldau.quorum.QuorumConfig;
 import io.moldau.quorum.QuorumIdentity;
-import io.moldau.quorum.QuorumMember;
 import io.moldau.quorum.bootstrap.AdmissionRequest;
 import io.moldau.quorum.bootstrap.BootstrapRules;
 import io.moldau.quorum.bootstrap.ClusterBootstrap;
@@ -27,7 +26,6 @@ import io.moldau.quorum.bootstrap.StoredMembership.NodeMembership;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
@@ -76,7 +74,8 @@ final class MemberStartup {
     /// Returns when the member has caught up.
     MetadataQuorum start(DirectoryHistory history) {
         int storedMembers = identity.voters().size() + identity.observers().size();
-        server.expectNodes(() -> caughtUp.isDone() ? caughtUp.join().image().nodes().size() : storedMembers);
+        server.expectNodes(
+                () -> caughtUp.isDone() ? caughtUp.join().image().nodes().size() : storedMembers);
         var stored = StoredMembership.of(directory, directoryId());
         if (stored.membership().isPresent()) {
             var membership = stored.membership().get();
@@ -127,8 +126,7 @@ final class MemberStartup {
                         .withPeers(server, channels)
                         .withAddress(self.address());
         var quorum =
-                MetadataQuorum.start(
-                        config, opened -> startMonitors(opened, membership, service));
+                MetadataQuorum.start(config, opened -> startMonitors(opened, membership, service));
         caughtUp.complete(quorum);
         quorum.onFailure(onFailure);
         service.open(
@@ -138,9 +136,7 @@ final class MemberStartup {
     }
 
     private void startMonitors(
-            MetadataQuorum quorum,
-            NodeMembership membership,
-            MembershipService service) {
+            MetadataQuorum quorum, NodeMembership membership, MembershipService service) {
         var admission = new AdmissionRequest(directoryId(), onFailure);
         admission.start(
                 membership.initialMembership(),

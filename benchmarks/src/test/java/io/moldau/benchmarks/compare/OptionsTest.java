@@ -57,7 +57,8 @@ class OptionsTest {
         assertThat(parse("--grow-nodes=3,12").nodes).isEqualTo(3);
         assertThat(parse("--grow-nodes=3,12").brokerJvmOptions()).contains("-Xmx384m");
         assertThat(parse("--grow-topics=2500").brokerJvmOptions()).contains("-Xmx3072m");
-        assertThat(parse("--grow-topics=2500", "--heap=512").brokerJvmOptions()).contains("-Xmx512m");
+        assertThat(parse("--grow-topics=2500", "--heap=512").brokerJvmOptions())
+                .contains("-Xmx512m");
         assertThat(parse("--workloads=produce").brokerJvmOptions()).isEmpty();
     }
 
@@ -65,8 +66,10 @@ class OptionsTest {
     void invalidGrowthIsRejected() {
         assertThatThrownBy(() -> parse("--grow-nodes=12,3")).hasMessageContaining("between 13");
         assertThatThrownBy(() -> parse("--grow-topics=2000")).hasMessageContaining("--one-by-one");
-        assertThatThrownBy(() -> parse("--grow-nodes=3", "--grow-topics=5000")).hasMessageContaining("separate");
-        assertThatThrownBy(() -> parse("--grow-nodes=3", "--steady")).hasMessageContaining("excludes");
+        assertThatThrownBy(() -> parse("--grow-nodes=3", "--grow-topics=5000"))
+                .hasMessageContaining("separate");
+        assertThatThrownBy(() -> parse("--grow-nodes=3", "--steady"))
+                .hasMessageContaining("excludes");
         assertThatThrownBy(() -> parse("--heap=512")).hasMessageContaining("--heap needs");
     }
 

@@ -1,10 +1,10 @@
 package io.moldau.metadata.decision;
 
-import java.util.Collection;
-import io.moldau.metadata.TopicImage;
 import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.PartitionId;
 import io.moldau.metadata.PartitionImage;
+import io.moldau.metadata.TopicImage;
+import java.util.Collection;
 import java.util.HashSet;
 import java.util.Set;
 
@@ -19,7 +19,8 @@ public final class LeadershipCounts {
     }
 
     /// Like [#pendingTransfers(int, ClusterImage)], for some of the image's topics.
-    public static int pendingTransfers(int nodeId, Collection<TopicImage> topics, ClusterImage image) {
+    public static int pendingTransfers(
+            int nodeId, Collection<TopicImage> topics, ClusterImage image) {
         int count = 0;
         for (var topic : topics) {
             for (var partition : topic.partitions()) {

@@ -1,8 +1,5 @@
 package io.moldau.quorum.bootstrap;
 
-import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Supplier;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.StreamObserver;
@@ -17,15 +14,18 @@ import io.moldau.proto.membership.DiscoveryRequest;
 import io.moldau.proto.membership.JoinRequest;
 import io.moldau.proto.membership.JoinResponse;
 import io.moldau.proto.membership.MembershipGrpc;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
@@ -106,7 +106,8 @@ public final class MembershipService extends MembershipGrpc.MembershipImplBase {
                 cluster == null
                         ? retryLater("the node is still starting")
                         : cluster.members().isLeader()
-                                ? checkCluster(request, cluster).orElseGet(() -> admit(request, cluster))
+                                ? checkCluster(request, cluster)
+                                        .orElseGet(() -> admit(request, cluster))
                                 : forwardToLeader(request, cluster.members());
         responseObserver.onNext(response);
         responseObserver.onCompleted();
@@ -130,36 +131,44 @@ public final class MembershipService extends MembershipGrpc.MembershipImplBase {
     }
 
     /// Returns the response for a node that cannot join this cluster.
-    private static Optional<JoinResponse> checkCluster(JoinRequest request, ClusterContext cluster) {
+    private static Optional<JoinResponse> checkCluster(
+            JoinRequest request, ClusterContext cluster) {
         var own = cluster.initialMembership();
         var stored = MembershipCodec.from(request.getInitialMembership());
         if (own.isSeparateFrom(stored) && cluster.members().all().size() == 1) {
             // This node may have lost its disk, which must not stop the members of its former
             // cluster; see SecondClusterCheck.
-            return Optional.of(retryLater(own.separateClusterRejection("the node that it contacted")));
+            return Optional.of(
+                    retryLater(own.separateClusterRejection("the node that it contacted")));
         }
         var clusterId = own.clusterId();
         if (!request.getClusterId().isEmpty() && !request.getClusterId().equals(clusterId)) {
-            return Optional.of(rejected(
-                    "this node belongs to cluster %s, but the node that it contacted belongs to cluster %s: correct cluster.join, or give this node an empty data directory"
-                            .formatted(request.getClusterId(), clusterId)));
+            return Optional.of(
+                    rejected(
+                            "this node belongs to cluster %s, but the node that it contacted belongs to cluster %s: correct cluster.join, or give this node an empty data directory"
+                                    .formatted(request.getClusterId(), clusterId)));
         }
         if (own.isSeparateFrom(stored)) {
-            return Optional.of(rejected(own.separateClusterRejection("the node that it contacted")));
+            return Optional.of(
+                    rejected(own.separateClusterRejection("the node that it contacted")));
         }
         if (own.supersedes(stored)
                 || own.formerMembers().contains(ProtoValues.fromProto(request.getDirectoryId()))) {
             return Optional.of(rejected(own.formerMemberRejection()));
         }
         if (stored.supersedes(own)) {
-            return Optional.of(retryLater(
-                    "the node that it contacted belongs to the cluster before its recovery"));
+            return Optional.of(
+                    retryLater(
+                            "the node that it contacted belongs to the cluster before its recovery"));
         }
         int supportedLevel = Math.max(1, request.getFeatureLevel());
         if (supportedLevel < cluster.members().featureLevel()) {
-            return Optional.of(rejected(
-                    FeatureDecisions.unsupportedLevelMessage(
-                            "this node", supportedLevel, cluster.members().featureLevel())));
+            return Optional.of(
+                    rejected(
+                            FeatureDecisions.unsupportedLevelMessage(
+                                    "this node",
+                                    supportedLevel,
+                                    cluster.members().featureLevel())));
         }
         return Optional.empty();
     }
@@ -216,7 +225,8 @@ public final class MembershipService extends MembershipGrpc.MembershipImplBase {
         };
     }
 
-    private Supplier<JoinResponse> execute(NodeAdmission.Decision decision, ClusterContext cluster) {
+    private Supplier<JoinResponse> execute(
+            NodeAdmission.Decision decision, ClusterContext cluster) {
         var members = cluster.members();
         return switch (decision) {
             case NodeAdmission.Decision.AlreadyMember(var peer) -> {
@@ -225,7 +235,9 @@ public final class MembershipService extends MembershipGrpc.MembershipImplBase {
             }
             case NodeAdmission.Decision.Admit(var peer) -> {
                 admitting.put(peer.directoryId(), reservations.reserve(peer));
-                var added = members.addObserver(peer).whenComplete((_, _) -> admitting.remove(peer.directoryId()));
+                var added =
+                        members.addObserver(peer)
+                                .whenComplete((_, _) -> admitting.remove(peer.directoryId()));
                 yield () -> awaitChange(added, "admit", peer, cluster);
             }
             case NodeAdmission.Decision.Replace(var replaced, var peer) -> {

@@ -12,12 +12,12 @@ final class NodeAdmission {
     private NodeAdmission() {}
 
     /// The node that requests to join.
-    record JoiningNode(
-            Uuid directoryId, OptionalInt nodeId, HostPort address, boolean brokerOnly) {
+    record JoiningNode(Uuid directoryId, OptionalInt nodeId, HostPort address, boolean brokerOnly) {
         /// Returns true if `other` is another node with this one's node id or address.
         boolean conflictsWith(ClusterPeer other) {
             return !other.directoryId().equals(directoryId)
-                    && (other.address().equals(address) || nodeId.equals(OptionalInt.of(other.nodeId())));
+                    && (other.address().equals(address)
+                            || nodeId.equals(OptionalInt.of(other.nodeId())));
         }
     }
 

@@ -1,22 +1,22 @@
 package io.moldau.quorum.bootstrap;
 
-import java.util.ArrayList;
-import java.util.Collections;
-import java.util.Comparator;
-import java.util.Objects;
-import java.util.function.Predicate;
-import java.util.stream.Stream;
-import io.moldau.quorum.QuorumIdentity;
-import io.moldau.quorum.QuorumMember;
 import io.moldau.env.HostPort;
 import io.moldau.peer.PeerChannels;
+import io.moldau.quorum.QuorumIdentity;
+import io.moldau.quorum.QuorumMember;
 import io.moldau.quorum.bootstrap.DiscoveryResponse.MemberProgress;
+import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
 
 /// Asks the running nodes what they know of a member's progress.
@@ -40,7 +40,10 @@ public final class ProgressQuery {
         observers.sort(Comparator.comparingInt(QuorumMember::nodeId));
         int position = (int) observers.stream().takeWhile(isSelf.negate()).count();
         Collections.rotate(observers, -position);
-        int limit = self.voters().stream().anyMatch(isSelf) ? observers.size() : OBSERVERS_ASKED_BY_OBSERVER;
+        int limit =
+                self.voters().stream().anyMatch(isSelf)
+                        ? observers.size()
+                        : OBSERVERS_ASKED_BY_OBSERVER;
         return Stream.concat(
                         self.voters().stream().filter(isSelf.negate()),
                         observers.stream().filter(isSelf.negate()).limit(limit))

@@ -97,9 +97,9 @@ public final class ControllerCore {
         return effects;
     }
 
-    /// Returns true if the metadata at `index` is visible to the clients of every live node. Nodes that are
-    /// fenced, have no session or have stale metadata are ignored, because they do not direct
-    /// clients to partition leaders.
+    /// Returns true if the metadata at `index` is visible to the clients of every live node. Nodes
+    /// that are fenced, have no session or have stale metadata are ignored, because they do not
+    /// direct clients to partition leaders.
     public boolean isVisible(long index) {
         return liveness.isVisible(index, health::hasStaleMetadata);
     }

@@ -1,11 +1,11 @@
 package io.moldau.quorum.controller;
 
-import java.util.Set;
-import java.util.HashSet;
 import io.moldau.metadata.MetadataCommand;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /// The controller's in-flight commands and probes, by the id that their completion events carry.
 final class ControllerRequestTracker {

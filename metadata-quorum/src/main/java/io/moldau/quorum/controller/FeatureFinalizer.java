@@ -40,8 +40,8 @@ final class FeatureFinalizer {
             requests.submit(required, new RequireFeatureLevel(required), effects);
         }
         if (image.featureLevel() < FeatureLevel.NEWEST) {
- raise(image, nowMs, effects);
-}
+            raise(image, nowMs, effects);
+        }
     }
 
     private void raise(ClusterImage image, long nowMs, List<ControllerEffect> effects) {

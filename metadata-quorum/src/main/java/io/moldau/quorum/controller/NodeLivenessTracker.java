@@ -1,8 +1,5 @@
 package io.moldau.quorum.controller;
 
-import java.util.SequencedMap;
-import java.util.LinkedHashMap;
-import java.util.NavigableMap;
 import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.MetadataCommand;
 import io.moldau.metadata.MetadataCommand.BeginControlledShutdown;
@@ -10,7 +7,6 @@ import io.moldau.metadata.MetadataCommand.FenceNode;
 import io.moldau.metadata.MetadataCommand.UnfenceNode;
 import io.moldau.metadata.NodeImage;
 import io.moldau.metadata.Outcome;
-import io.moldau.metadata.decision.LeadershipCounts;
 import io.moldau.quorum.controller.ControllerEffect.CloseSession;
 import io.moldau.quorum.controller.ControllerEffect.Probe;
 import io.moldau.quorum.controller.ControllerEffect.Reason;
@@ -20,8 +16,11 @@ import io.moldau.quorum.controller.ControllerEvent.Reachability;
 import io.moldau.quorum.controller.ControllerEvent.SessionOpened;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
+import java.util.SequencedMap;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -258,7 +257,8 @@ final class NodeLivenessTracker {
         compensateForOwnPause(nowMs);
         var silent =
                 bySession.values().stream()
-                        .takeWhile(live -> nowMs - live.lastHeartbeatMs > settings.sessionTimeoutMs())
+                        .takeWhile(
+                                live -> nowMs - live.lastHeartbeatMs > settings.sessionTimeoutMs())
                         .filter(live -> live.nodeId() != self)
                         .toList();
         for (var live : silent) {
@@ -280,7 +280,9 @@ final class NodeLivenessTracker {
         lastTickMs = nowMs;
         if (pauseMs > settings.sessionTimeoutMs() / 2) {
             // A heartbeat that arrived after the pause needs no extension.
-            byNode.values().forEach(live -> live.lastHeartbeatMs = Math.min(nowMs, live.lastHeartbeatMs + pauseMs));
+            byNode.values()
+                    .forEach(live ->
+                            live.lastHeartbeatMs = Math.min(nowMs, live.lastHeartbeatMs + pauseMs));
             deadlines.replaceAll(
                     (_, deadline) -> new Deadline(deadline.nodeEpoch(), deadline.atMs() + pauseMs));
         }
@@ -406,7 +408,10 @@ final class NodeLivenessTracker {
         for (var part : List.of(byNode.tailMap(laggingNodeId), byNode.headMap(laggingNodeId))) {
             for (var live : part.values()) {
                 var node = live.visibleIndex < index ? image.node(live.nodeId()) : null;
-                if (node != null && !node.fenced() && hasSession(node.id()) && !isIgnored.test(node)) {
+                if (node != null
+                        && !node.fenced()
+                        && hasSession(node.id())
+                        && !isIgnored.test(node)) {
                     laggingNodeId = node.id();
                     return false;
                 }

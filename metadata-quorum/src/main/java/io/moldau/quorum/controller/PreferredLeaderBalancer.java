@@ -1,8 +1,5 @@
 package io.moldau.quorum.controller;
 
-import java.util.Deque;
-import java.util.ArrayDeque;
-import org.jspecify.annotations.Nullable;
 import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.MetadataCommand.ElectLeaders;
 import io.moldau.metadata.MetadataCommand.ElectionType;
@@ -11,13 +8,16 @@ import io.moldau.metadata.NodeImage;
 import io.moldau.metadata.PartitionId;
 import io.moldau.metadata.ReplicaHealth;
 import io.moldau.metadata.TopicImage;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.IntPredicate;
+import org.jspecify.annotations.Nullable;
 
 /// Runs preferred leader elections periodically, and once after the whole cluster has started.
 ///
@@ -122,11 +122,13 @@ final class PreferredLeaderBalancer {
     }
 
     private static boolean isInSync(@Nullable TopicImage topic, ClusterImage image) {
-        return topic == null || topic.partitions().stream()
-                .allMatch(partition -> {
-                    int preferred = partition.replicas().getFirst();
-                    return partition.isr().contains(preferred) || !isEligible(preferred, image);
-                });
+        return topic == null
+                || topic.partitions().stream()
+                        .allMatch(partition -> {
+                            int preferred = partition.replicas().getFirst();
+                            return partition.isr().contains(preferred)
+                                    || !isEligible(preferred, image);
+                        });
     }
 
     private static boolean isEligible(int nodeId, ClusterImage image) {

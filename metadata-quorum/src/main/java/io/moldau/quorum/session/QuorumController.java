@@ -1,11 +1,5 @@
 package io.moldau.quorum.session;
 
-import java.util.Set;
-import java.util.Queue;
-import java.util.PriorityQueue;
-import java.util.Comparator;
-import io.moldau.metadata.PartitionId;
-import io.moldau.quorum.controller.NodeLeaderships;
 import io.moldau.env.FailureCauses;
 import io.moldau.env.RateLimitedLogger;
 import io.moldau.env.Tasks;
@@ -15,7 +9,7 @@ import io.moldau.metadata.MetadataCommand.FenceNode;
 import io.moldau.metadata.MetadataCommand.SetImpairments;
 import io.moldau.metadata.NodeMemory;
 import io.moldau.metadata.Outcome;
-import io.moldau.metadata.decision.LeadershipCounts;
+import io.moldau.metadata.PartitionId;
 import io.moldau.peer.PeerChannels;
 import io.moldau.peer.ProbeResult;
 import io.moldau.proto.replication.Hello;
@@ -34,15 +28,19 @@ import io.moldau.quorum.controller.ControllerEvent.Heartbeat;
 import io.moldau.quorum.controller.ControllerEvent.Member;
 import io.moldau.quorum.controller.ControllerEvent.Membership;
 import io.moldau.quorum.controller.ControllerSettings;
+import io.moldau.quorum.controller.NodeLeaderships;
 import io.moldau.quorum.session.SessionHost.Handle;
 import io.moldau.quorum.session.SessionHost.HeartbeatResponse;
 import io.moldau.quorum.session.SessionHost.SessionClient;
 import io.moldau.quorum.session.SessionHost.SessionEnd;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.PriorityQueue;
+import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
@@ -90,7 +88,8 @@ public final class QuorumController implements SessionHost, AutoCloseable {
     private @Nullable FormerController formerController;
     private final Map<Long, HostedSession> sessions = new HashMap<>();
     private final MemoryReports memory = new MemoryReports();
-    private final Queue<Waiter> waiters = new PriorityQueue<>(Comparator.comparingLong(Waiter::index));
+    private final Queue<Waiter> waiters =
+            new PriorityQueue<>(Comparator.comparingLong(Waiter::index));
     private Membership membership = Membership.NONE;
     private ControllerSettings appliedSettings = ControllerSettings.DEFAULTS;
     private ClusterImage lastImage = ClusterImage.empty();
@@ -120,7 +119,8 @@ public final class QuorumController implements SessionHost, AutoCloseable {
                     appliedIndex = heartbeat.appliedIndex();
                     memory.put(
                             Objects.requireNonNullElse(
-                                    heartbeat.memory(), NodeMemory.unknown(sessionNodeId)), appliedIndex);
+                                    heartbeat.memory(), NodeMemory.unknown(sessionNodeId)),
+                            appliedIndex);
                     step(
                             new ControllerEvent.Heartbeat(
                                     sessionId,

@@ -210,7 +210,9 @@ class ClusterBootstrapTest {
 
         // then
         await().untilAsserted(() ->
-                assertThat(members.requested).extracting(ClusterPeer::nodeId).containsExactlyInAnyOrder(2, 3, 4));
+                assertThat(members.requested)
+                        .extracting(ClusterPeer::nodeId)
+                        .containsExactlyInAnyOrder(2, 3, 4));
         members.additionsAllowed.complete(null);
         await().untilAsserted(() -> assertThat(members.observers()).hasSize(3));
     }
@@ -232,7 +234,9 @@ class ClusterBootstrapTest {
                         .setReady(true);
 
         // when
-        var response = MembershipGrpc.newBlockingStub(channels.to(addressOf(first))).joinCluster(request.build());
+        var response =
+                MembershipGrpc.newBlockingStub(channels.to(addressOf(first)))
+                        .joinCluster(request.build());
 
         // then
         assertThat(response.getRetryLater()).contains("is being admitted");

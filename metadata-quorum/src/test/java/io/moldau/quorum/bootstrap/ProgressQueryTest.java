@@ -14,14 +14,21 @@ import org.junit.jupiter.api.Test;
 class ProgressQueryTest {
     private static List<QuorumMember> members(int firstId, int lastId) {
         return IntStream.rangeClosed(firstId, lastId)
-                .mapToObj(id -> new QuorumMember(id, new Uuid(1, id), new HostPort("127.0.0.1", id)))
+                .mapToObj(
+                        id -> new QuorumMember(id, new Uuid(1, id), new HostPort("127.0.0.1", id)))
                 .toList();
     }
 
     /// The nodes 1 to 3 are voters, and a node's port is its id.
     private static List<Integer> askedBy(int id, int nodes) {
         var identity =
-                new QuorumIdentity(new Uuid(1, id), "c", id, members(1, 3), members(4, nodes), OptionalLong.empty());
+                new QuorumIdentity(
+                        new Uuid(1, id),
+                        "c",
+                        id,
+                        members(1, 3),
+                        members(4, nodes),
+                        OptionalLong.empty());
         return ProgressQuery.addressesFor(identity).stream().map(HostPort::port).toList();
     }
 

@@ -383,12 +383,12 @@ class ControllerCoreTest extends ControllerFixture {
         step(new Heartbeat(sessions[1], 200, 150, false));
         step(new Heartbeat(sessions[2], 200, 170, false));
         assertThat(core.isVisible(150)).isTrue();
-assertThat(core.isVisible(151)).isFalse();
+        assertThat(core.isVisible(151)).isFalse();
 
         step(new SessionBroken(sessions[1]));
 
         assertThat(core.isVisible(170)).isTrue();
-assertThat(core.isVisible(171)).isFalse();
+        assertThat(core.isVisible(171)).isFalse();
     }
 
     @Test

@@ -24,7 +24,9 @@ class NodeLeadershipsTest {
                 image = change(image, random, step);
                 if (random.nextBoolean()) {
                     int pending = LeadershipCounts.pendingTransfers(1, image);
-                    assertThat(leaderships.pendingTransfers(image)).as("seed %s", seed).isEqualTo(pending);
+                    assertThat(leaderships.pendingTransfers(image))
+                            .as("seed %s", seed)
+                            .isEqualTo(pending);
                     assertThat(leaderships.partitions(image))
                             .as("seed %s", seed)
                             .isEqualTo(LeadershipCounts.ledBy(1, image.topics()));
@@ -44,7 +46,9 @@ class NodeLeadershipsTest {
             case 1, 2 -> MetadataMachine.decide(Images.unfence(node, image), image).image();
             case 3 -> topic == null ? image : new ImageEdit(image).remove(topic).build();
             default ->
-                    MetadataMachine.decide(Images.topic(name, step, 3, 1 + random.nextInt(2)), image).image();
+                    MetadataMachine.decide(
+                                    Images.topic(name, step, 3, 1 + random.nextInt(2)), image)
+                            .image();
         };
     }
 

@@ -20,12 +20,16 @@ class NodeLivenessTrackerTest {
     void anIndexBecomesVisibleWithTheLastHeartbeatAfterAboutOnePassOverTheNodes() {
         var image = Images.cluster(NODES);
         var effects = new ArrayList<ControllerEffect>();
-        var tracker = new NodeLivenessTracker(1, ControllerSettings.DEFAULTS, new ControllerRequestTracker());
+        var tracker =
+                new NodeLivenessTracker(
+                        1, ControllerSettings.DEFAULTS, new ControllerRequestTracker());
         tracker.onElected(image, 0, effects);
         List<Integer> reporting = new ArrayList<>();
         for (var node : image.nodes().values()) {
             tracker.onSessionOpened(
-                    new SessionOpened(node.id(), node.id(), node.incarnation(), node.nodeEpoch()), 0, effects);
+                    new SessionOpened(node.id(), node.id(), node.incarnation(), node.nodeEpoch()),
+                    0,
+                    effects);
             if (node.id() % 10 != 0) {
                 reporting.add(node.id());
             }
@@ -36,7 +40,9 @@ class NodeLivenessTrackerTest {
             var visits = new AtomicInteger();
             for (int id : reporting) {
                 tracker.onHeartbeat(new Heartbeat(id, index, index, false), 0, effects);
-                boolean isVisible = tracker.isVisible(index, node -> visits.incrementAndGet() > 0 && node.id() % 10 == 0);
+                boolean isVisible =
+                        tracker.isVisible(
+                                index, node -> visits.incrementAndGet() > 0 && node.id() % 10 == 0);
                 assertThat(isVisible).isEqualTo(id == reporting.getLast());
             }
             assertThat(visits).hasValueLessThan(2 * NODES);

@@ -243,7 +243,9 @@ final class ClusterMembership implements AutoCloseable {
         components.addLast(peers.channels());
         components.addLast(peers.server());
         link = Optional.of(peers);
-        peers.server().expectNodes(() -> quorum == null ? storedMemberCount : quorum.image().nodes().size());
+        peers.server()
+                .expectNodes(
+                        () -> quorum == null ? storedMemberCount : quorum.image().nodes().size());
     }
 
     private <T extends AutoCloseable> T addComponent(T component) {

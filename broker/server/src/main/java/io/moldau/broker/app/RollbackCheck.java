@@ -5,7 +5,6 @@ import io.moldau.peer.PeerChannels;
 import io.moldau.quorum.MetadataQuorum;
 import io.moldau.quorum.PeerGuard;
 import io.moldau.quorum.QuorumIdentity;
-import io.moldau.quorum.QuorumMember;
 import io.moldau.quorum.StoredMetadata;
 import io.moldau.quorum.bootstrap.DiscoveryResponse.MemberProgress;
 import io.moldau.quorum.bootstrap.KnownProgress;
@@ -16,7 +15,6 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -76,7 +74,8 @@ final class RollbackCheck {
         if (!known.load() && !others.isEmpty()) {
             readRegistrations(self);
         }
-        ProgressQuery.of(self.directoryId(), ProgressQuery.addressesFor(self), channels).forEach(this::check);
+        ProgressQuery.of(self.directoryId(), ProgressQuery.addressesFor(self), channels)
+                .forEach(this::check);
     }
 
     /// For the first start after an upgrade. It is too slow for every start.
