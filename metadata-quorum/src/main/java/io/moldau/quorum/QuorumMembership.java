@@ -31,6 +31,9 @@ public final class QuorumMembership {
     private static final long RETRY_MS = 50;
     private static final int ATTEMPTS = 40;
 
+    /// Ratis commits a change only when all of its new members have caught up and respond.
+    private static final int BATCH_SIZE_MAX = 16;
+
     private static final Executor EXECUTOR =
             task -> Thread.ofVirtual().name("quorum-members").start(task);
 
@@ -165,8 +168,8 @@ public final class QuorumMembership {
     /// One unreachable node fails its whole batch, so the nodes are then added one by one.
     private synchronized CompletableFuture<Void> addObserver(QuorumMember member) {
         var batch = openBatch == null || openBatch.done.isDone() ? new ObserverBatch() : openBatch;
-        openBatch = batch;
         batch.members.add(member);
+        openBatch = batch.members.size() < BATCH_SIZE_MAX ? batch : null;
         return batch.done.exceptionallyComposeAsync(
                 failure ->
                         batch.close().size() == 1
