@@ -14,7 +14,7 @@ final class OpenTransactions {
 
     /// Completed transactions, in marker order. A marker above the high watermark may still be
     /// truncated.
-    private final ArrayDeque<Ended> ended = new ArrayDeque<>();
+    private final ArrayDeque<Ended> ended = new ArrayDeque<>(0);
 
     void begin(long firstOffset) {
         open.add(firstOffset);

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 /// segment.
 final class IndexFile {
     private static final int WINDOW_BYTES = 4096;
-    private static final int PENDING_ENTRIES_INITIAL = 8;
+    private static final int PENDING_ENTRIES_INITIAL = 2;
     private static final int PENDING_ENTRIES_MAX = 128;
     private static final int UNKNOWN = -1;
     private static final int INTERPOLATIONS_MAX = 3;

@@ -9,41 +9,28 @@ import java.util.TreeMap;
 public final class NodeTraffic {
     private final Map<String, TopicTraffic> byTopic = new HashMap<>();
 
-    /// The totals of deleted topics, which keep the node's totals monotonic.
-    private TrafficStats deletedTopics = TrafficStats.NONE;
+    private final TopicTraffic total = new TopicTraffic(null);
 
     /// @param all the node's totals, including deleted topics
     public record Snapshot(TrafficStats all, Map<String, TrafficStats> byTopic) {}
 
     public synchronized TopicTraffic of(String topic) {
-        return byTopic.computeIfAbsent(topic, _ -> new TopicTraffic());
+        return byTopic.computeIfAbsent(topic, _ -> new TopicTraffic(total));
     }
 
     /// Removes the counters of a deleted topic. A new topic with the same name starts at zero.
     public synchronized void remove(String topic) {
-        var removed = byTopic.remove(topic);
-        if (removed != null) {
-            deletedTopics = deletedTopics.plus(removed.snapshot());
-        }
+        byTopic.remove(topic);
     }
 
     /// Returns the node's totals, including deleted topics.
-    public synchronized TrafficStats totals() {
-        var all = deletedTopics;
-        for (var topic : byTopic.values()) {
-            all = all.plus(topic.snapshot());
-        }
-        return all;
+    public TrafficStats totals() {
+        return total.snapshot();
     }
 
     public synchronized Snapshot snapshot() {
-        var all = deletedTopics;
         var topics = new TreeMap<String, TrafficStats>();
-        for (var topic : byTopic.entrySet()) {
-            var stats = topic.getValue().snapshot();
-            all = all.plus(stats);
-            topics.put(topic.getKey(), stats);
-        }
-        return new Snapshot(all, topics);
+        byTopic.forEach((topic, traffic) -> topics.put(topic, traffic.snapshot()));
+        return new Snapshot(totals(), topics);
     }
 }

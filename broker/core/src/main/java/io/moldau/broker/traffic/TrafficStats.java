@@ -14,18 +14,4 @@ public record TrafficStats(
         long replicationBytesIn,
         long replicationBytesOut) {
     public static final TrafficStats NONE = new TrafficStats(0, 0, 0, 0, 0, 0, 0, 0, 0, 0);
-
-    public TrafficStats plus(TrafficStats other) {
-        return new TrafficStats(
-                recordsIn + other.recordsIn,
-                bytesIn + other.bytesIn,
-                bytesOut + other.bytesOut,
-                appends + other.appends,
-                failedAppends + other.failedAppends,
-                reads + other.reads,
-                failedReads + other.failedReads,
-                bytesRejected + other.bytesRejected,
-                replicationBytesIn + other.replicationBytesIn,
-                replicationBytesOut + other.replicationBytesOut);
-    }
 }
