@@ -208,7 +208,7 @@ public final class NodeSession implements AutoCloseable {
         quorum.onLeaderChanged((_, leader, _) -> session.run(() -> session.onLeader(leader)));
         var _ =
                 session.thread.scheduleWithFixedDelay(
-                        () -> session.run(session::tick),
+                        () -> Tasks.runSafely(session::tick, LOGGER, "session step failed"),
                         HEARTBEAT_INTERVAL_MS,
                         HEARTBEAT_INTERVAL_MS,
                         TimeUnit.MILLISECONDS);

@@ -26,7 +26,11 @@ final class RemoteSessionHost implements SessionHost {
 
     @Override
     public Handle open(Hello hello, SessionClient client) {
-        var requests = SessionsGrpc.newStub(channel).session(new ResponseObserver(client));
+        // The client only submits a task, so it can run on the event loop.
+        var requests =
+                SessionsGrpc.newStub(channel)
+                        .withExecutor(Runnable::run)
+                        .session(new ResponseObserver(client));
         var first = SessionRequest.newBuilder();
         first.getHelloBuilder()
                 .setClusterId(clusterId)

@@ -103,6 +103,7 @@ final class ShardLoop extends SingleThreadIoEventLoop implements Turns {
         do {
             ioHandler().prepareToDestroy();
         } while (!confirmShutdown());
+        scheduler.close();
     }
 
     /// Returns the time at which the wait ended and the handlers of the sockets began.

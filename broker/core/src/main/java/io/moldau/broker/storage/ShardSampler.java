@@ -3,6 +3,7 @@ package io.moldau.broker.storage;
 import io.moldau.broker.shard.Shard;
 import java.lang.management.GarbageCollectorMXBean;
 import java.lang.management.ManagementFactory;
+import java.util.List;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -28,10 +29,19 @@ final class ShardSampler {
 
     /// Returns the total time for which the garbage collector has paused the process.
     static long collectingMs() {
-        return ManagementFactory.getGarbageCollectorMXBeans().stream()
-                .filter(collector -> !collector.getName().endsWith("Cycles")) // Concurrent work.
-                .mapToLong(GarbageCollectorMXBean::getCollectionTime)
-                .sum();
+        long totalMs = 0;
+        for (var collector : Collectors.PAUSING) {
+            totalMs += collector.getCollectionTime();
+        }
+        return totalMs;
+    }
+
+    /// Loaded by the first sample, and so not during the node's start.
+    private static final class Collectors {
+        static final List<GarbageCollectorMXBean> PAUSING =
+                ManagementFactory.getGarbageCollectorMXBeans().stream()
+                        .filter(collector -> !collector.getName().endsWith("Cycles"))
+                        .toList();
     }
 
     /// Accounts for the interval since the last call.

@@ -109,7 +109,7 @@ final class ClusterServices implements Subsystem, AutoCloseable {
     public void connect(ClusterMembership.PeerLink peers) {
         link = Optional.of(peers);
         var clusterId = (Supplier<String>) () -> quorum.image().clusterId();
-        peers.server().serve(new SessionService(controller, clusterId).bindService());
+        peers.server().serveOnEventLoop(new SessionService(controller, clusterId).bindService());
         maybeStartReplication();
     }
 

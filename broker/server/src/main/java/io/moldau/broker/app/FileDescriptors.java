@@ -44,6 +44,10 @@ final class FileDescriptors {
         if (!Files.isDirectory(OPEN)) {
             return fromJvm(UnixOperatingSystemMXBean::getOpenFileDescriptorCount, -1);
         }
+        long reported = OPEN.toFile().length(); // From Linux 6.2 on; 0 before.
+        if (reported > 0) {
+            return reported;
+        }
         try (var open = Files.newDirectoryStream(OPEN)) {
             long count = -1; // Excludes the descriptor of this listing.
             for (var _ : open) {
