@@ -183,6 +183,7 @@ final class FlushState {
                     ticket.endOffset,
                     logEndOffset);
             recoveryPoint = Math.max(recoveryPoint, ticket.endOffset);
+            context.offsetChanges().onChanged();
         }
         return recoveryPoint;
     }

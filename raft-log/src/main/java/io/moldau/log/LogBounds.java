@@ -5,17 +5,19 @@ import io.moldau.env.Invariant;
 /// The start offset, end offset and size of one log. The shard thread writes them and any thread
 /// may read them. The checkpoint thread sets the durable start offset.
 final class LogBounds {
+    private final OffsetChanges changes;
     private volatile long startOffset;
     private volatile long endOffset;
     private volatile long sizeBytes;
     private volatile long durableStartOffset;
 
-    LogBounds(long startOffset, long endOffset, long sizeBytes) {
+    LogBounds(long startOffset, long endOffset, long sizeBytes, OffsetChanges changes) {
         Invariant.check(
                 0 <= startOffset && startOffset <= endOffset,
                 "invalid log range: start offset %s, end offset %s",
                 startOffset,
                 endOffset);
+        this.changes = changes;
         this.startOffset = startOffset;
         this.endOffset = endOffset;
         this.sizeBytes = sizeBytes;
@@ -53,6 +55,7 @@ final class LogBounds {
                 endOffset,
                 offset);
         startOffset = offset;
+        changes.onChanged();
     }
 
     /// Resets the log to empty; the next record gets `offset`.
@@ -61,6 +64,7 @@ final class LogBounds {
         startOffset = offset;
         endOffset = offset;
         sizeBytes = newSizeBytes;
+        changes.onChanged();
     }
 
     void onAppended(long newEndOffset, int bytes) {
@@ -73,6 +77,7 @@ final class LogBounds {
         long newSize = sizeBytes + bytes;
         endOffset = newEndOffset;
         sizeBytes = newSize;
+        changes.onChanged();
     }
 
     /// Lowers the log end offset to `offset` after a truncation.
@@ -85,6 +90,7 @@ final class LogBounds {
                 offset);
         endOffset = offset;
         sizeBytes = newSizeBytes;
+        changes.onChanged();
     }
 
     void resize(long newSizeBytes) {

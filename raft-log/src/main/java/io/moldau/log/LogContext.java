@@ -26,5 +26,6 @@ record LogContext(
         Runnable syncRoot,
         Executor backgroundExecutor,
         AtomicLong flushedBytes,
+        OffsetChanges offsetChanges,
         LongConsumer onRecovered,
         Supplier<ProducerMemory> producerMemory) {}

@@ -49,6 +49,7 @@ public final class LogDirectory implements AutoCloseable {
     private final Map<TopicPartition, UncheckedIOException> syncFailures =
             new ConcurrentHashMap<>();
     private final AtomicLong flushedBytes = new AtomicLong(); // Since the last checkpoint.
+    private final OffsetChanges offsetChanges = new OffsetChanges();
     private final Map<TopicPartition, DeferredFileOps> releasedLogOps = new ConcurrentHashMap<>();
     private volatile Executor backgroundExecutor = Runnable::run;
     private volatile ProducerMemory producerMemory = ProducerMemory.unlimited();
@@ -77,6 +78,7 @@ public final class LogDirectory implements AutoCloseable {
                         partitionDirectories::sync,
                         task -> backgroundExecutor.execute(task),
                         flushedBytes,
+                        offsetChanges,
                         bytesRecovered::addAndGet,
                         () -> producerMemory);
         this.trash = new LogTrash(root, context, partitionDirectories, checkpoints);
@@ -194,6 +196,7 @@ public final class LogDirectory implements AutoCloseable {
                                 config,
                                 cleanShutdown && !abandoned.contains(partition));
                 logs.put(partition, log);
+                offsetChanges.onChanged();
             }
             return log;
         }
@@ -273,8 +276,11 @@ public final class LogDirectory implements AutoCloseable {
     /// Opens a log that was just moved here. All of its files are durable.
     PartitionLog openMoved(TopicPartition partition, Uuid topicId, LogConfig config) {
         synchronized (lockFor(partition)) {
-            return logs.computeIfAbsent(
-                    partition, _ -> opener.open(partition, topicId, config, true));
+            var log =
+                    logs.computeIfAbsent(
+                            partition, _ -> opener.open(partition, topicId, config, true));
+            offsetChanges.onChanged();
+            return log;
         }
     }
 
@@ -439,12 +445,19 @@ public final class LogDirectory implements AutoCloseable {
     }
 
     /// Writes the recovery points, log start offsets, high watermarks and compaction progress. Call
-    /// periodically, and after records were deleted or compacted.
+    /// after records were deleted or compacted.
     public synchronized void checkpoint() {
         flushedBytes.set(0);
         var removed = partitionDirectories.removedPartitions();
-        checkpoints.write(logs.values(), !removed.isEmpty());
+        offsetChanges.write(true, () -> checkpoints.write(logs.values(), !removed.isEmpty()));
         partitionDirectories.onCheckpointed(removed);
+    }
+
+    /// Like [#checkpoint()], but costs nothing if all logs have been idle. Call periodically.
+    public void checkpointIfChanged() {
+        if (offsetChanges.anySinceCheckpoint() || checkpointDue()) {
+            checkpoint();
+        }
     }
 
     /// Returns true if a checkpoint should be written before the next scheduled one: either so much
@@ -458,14 +471,17 @@ public final class LogDirectory implements AutoCloseable {
     /// Writes only the high watermarks, without fsync. They may be stale or lost, because a replica
     /// learns its high watermark again from replication.
     public synchronized void checkpointHighWatermarks() {
-        checkpoints.writeHighWatermarks(logs.values(), false);
+        if (offsetChanges.anySinceHighWatermarks()) {
+            offsetChanges.write(false, () -> checkpoints.writeHighWatermarks(logs.values(), false));
+        }
     }
 
-    /// Closes files that have not been used recently. If a log's directory has disappeared, closes
-    /// all, so that the log fails instead of writing to deleted files. Call every few seconds.
+    /// Closes files that have not been used recently. If the directory of an open file has
+    /// disappeared, closes all, so that the log fails instead of writing to deleted files. Call
+    /// every few seconds.
     public void closeIdleFiles() {
         files.closeIdle();
-        if (!partitionDirectories.existFor(List.copyOf(logs.keySet()))) {
+        if (!files.directories().stream().allMatch(disk::exists)) {
             files.close();
         }
     }

@@ -135,6 +135,12 @@ public final class LogTransactions {
         return producers.loaded() != null;
     }
 
+    /// Calls `listener` whenever the producer state is loaded or replaced, after which [#open()]
+    /// may return more transactions. It runs on the thread that uses the log, and must not use it.
+    public void setLoadListener(Runnable listener) {
+        producers.setLoadListener(listener);
+    }
+
     private ProducerStates states() {
         return producers.load(segments, bounds.endOffset(), context.clock().wallMs());
     }

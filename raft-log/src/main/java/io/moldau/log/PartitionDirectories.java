@@ -10,8 +10,6 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Collection;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
@@ -179,12 +177,6 @@ final class PartitionDirectories {
             var message = "%s was removed while the node was running".formatted(of(partition));
             throw new UncheckedIOException(message, new IOException(message));
         }
-    }
-
-    /// Returns true if each of the partitions has a directory.
-    boolean existFor(Collection<TopicPartition> partitions) {
-        var present = new HashSet<>(disk.list(root));
-        return partitions.stream().map(names::of).allMatch(present::contains);
     }
 
     /// Returns true if the directory has a topic id or a segment. A name such as `backup-2024`

@@ -60,7 +60,11 @@ public final class PartitionLog {
         this.producers = loaded.producers();
         this.recoveryLoss = new RecoveryLoss(loaded, context.checkpoint());
         this.bounds =
-                new LogBounds(loaded.logStartOffset(), loaded.logEndOffset(), segments.sizeBytes());
+                new LogBounds(
+                        loaded.logStartOffset(),
+                        loaded.logEndOffset(),
+                        segments.sizeBytes(),
+                        context.offsetChanges());
         epochs.setLogEndSupplier(bounds::endOffset);
         this.flushes =
                 new FlushState(
@@ -238,6 +242,7 @@ public final class PartitionLog {
     /// it.
     public void updateHighWatermark(long offset) {
         highWatermark = offset;
+        context.offsetChanges().onChanged();
     }
 
     /// Sets whether this replica is the only copy of its records. If so, the log continues without

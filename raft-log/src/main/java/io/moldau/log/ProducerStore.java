@@ -42,6 +42,7 @@ final class ProducerStore {
     private final Set<Long> validSnapshots = new HashSet<>();
 
     private @Nullable ProducerStates states;
+    private Runnable loadListener = () -> {};
     private boolean onlyCopy;
     private int foreignEpochEnd;
 
@@ -69,11 +70,16 @@ final class ProducerStore {
         return states;
     }
 
+    void setLoadListener(Runnable listener) {
+        loadListener = listener;
+    }
+
     private void setStates(@Nullable ProducerStates next) {
         states = next;
         if (next == null) {
             charge.set(0);
         } else {
+            loadListener.run();
             next.chargeTo(charge);
         }
     }

@@ -28,6 +28,7 @@ public final class StagedLog {
                         () -> {},
                         Runnable::run,
                         new AtomicLong(),
+                        new OffsetChanges(),
                         _ -> {},
                         ProducerMemory::unlimited);
         var directory =

@@ -15,11 +15,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Random;
 import java.util.function.LongConsumer;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.utils.Utils;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
@@ -331,6 +333,50 @@ class LogDirectoryTest {
         assertThat(root.resolve("many-0/leader-epoch-checkpoint")).hasContent("0\n1\n0 0");
         assertThat(root.resolve("many-0/partition.metadata"))
                 .hasContent("version: 0\ntopic_id: AAAAAAAAAAEAAAAAAAAAAg");
+    }
+
+    @Test
+    void periodicCheckpointsStoreEveryChangeAndThenHaveNothingToDo() {
+        var random = new Random(1);
+        try (var directory = directory(10)) {
+            var log = directory.openLog(partition(0), ID, CONFIG);
+            for (int step = 0; step < 100; step++) {
+                switch (random.nextInt(5)) {
+                    case 0 -> append(log, 3);
+                    case 1 -> log.updateHighWatermark(log.logEndOffset());
+                    case 2 -> log.flush();
+                    case 3 -> log.advanceLogStart(log.highWatermark());
+                    default ->
+                            log.truncateTo(Math.max(log.highWatermark(), log.logEndOffset() - 3));
+                }
+
+                directory.checkpointHighWatermarks();
+                assertThat(stored(OffsetCheckpoint.HIGH_WATERMARKS)).isEqualTo(log.highWatermark());
+                directory.checkpointIfChanged();
+                assertThat(stored(OffsetCheckpoint.RECOVERY_POINTS)).isEqualTo(log.recoveryPoint());
+                assertThat(stored(OffsetCheckpoint.LOG_STARTS)).isEqualTo(log.logStartOffset());
+                assertThat(directory.context.offsetChanges().anySinceCheckpoint()).isFalse();
+            }
+        }
+    }
+
+    private long stored(String checkpoint) {
+        return OffsetCheckpoint.read(Disk.system(), root.resolve(checkpoint))
+                .getOrDefault(partition(0), 0L);
+    }
+
+    @Test
+    void doesNotWriteToTheOpenFilesOfADirectoryThatHasDisappeared() throws Exception {
+        try (var directory = directory(10)) {
+            var log = directory.openLog(partition(0), ID, CONFIG);
+            append(log, 1);
+            Utils.delete(directory.pathOf(partition(0)).toFile());
+
+            directory.closeIdleFiles();
+
+            assertThatThrownBy(() -> append(log, 1)).isInstanceOf(UncheckedIOException.class);
+            directory.abandonLog(log);
+        }
     }
 
     @Test

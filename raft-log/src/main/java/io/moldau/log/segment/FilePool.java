@@ -6,7 +6,9 @@ import com.github.benmanes.caffeine.cache.RemovalCause;
 import com.github.benmanes.caffeine.cache.Ticker;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Set;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// A bounded cache of the open files of one log directory. Thread-safe.
@@ -86,6 +88,13 @@ public final class FilePool implements AutoCloseable {
     /// Closes files that have not been used recently. Call periodically.
     public void closeIdle() {
         open.cleanUp();
+    }
+
+    /// Returns the directories of the open files.
+    public Set<Path> directories() {
+        return open.asMap().keySet().stream()
+                .map(PooledFile::directory)
+                .collect(Collectors.toSet());
     }
 
     void onSyncFailure(Path directory) {

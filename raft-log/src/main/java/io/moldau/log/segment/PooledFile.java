@@ -81,6 +81,10 @@ public final class PooledFile implements ByteSource {
         return path(stateSuffix);
     }
 
+    Path directory() {
+        return directory;
+    }
+
     private Path path(String suffix) {
         return directory.resolve(SegmentNames.of(baseOffset, extension) + suffix);
     }

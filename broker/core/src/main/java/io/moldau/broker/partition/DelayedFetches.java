@@ -1,10 +1,15 @@
 package io.moldau.broker.partition;
 
+import io.moldau.broker.shard.Shard;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
 /// The delayed fetches of one partition. Confined to the partition's shard thread.
 final class DelayedFetches {
+    private static final long PURGE_INTERVAL_MS = 5_000;
+
+    private final Shard shard;
+
     /// By owner, in arrival order.
     private Map<Object, Entry> waiting = Map.of();
 
@@ -12,7 +17,13 @@ final class DelayedFetches {
     /// takes constant time on average.
     private int purgeSize;
 
+    private boolean isPurgeScheduled;
+
     private record Entry(FetchWaiter waiter, FetchItem item) {}
+
+    DelayedFetches(Shard shard) {
+        this.shard = shard;
+    }
 
     /// Adds a waiter, replacing any previous waiter with the same owner.
     void add(FetchWaiter waiter, FetchItem item) {
@@ -23,6 +34,7 @@ final class DelayedFetches {
         if (waiting.size() > purgeSize) {
             removeCompleted();
         }
+        schedulePurge();
     }
 
     private void removeCompleted() {
@@ -67,10 +79,23 @@ final class DelayedFetches {
         woken.forEach(entry -> entry.waiter().onReadable(entry.item(), Integer.MAX_VALUE));
     }
 
-    void purgeCompleted() {
+    private void schedulePurge() {
+        if (!isPurgeScheduled) {
+            isPurgeScheduled = true;
+            var _ = shard.schedule(PURGE_INTERVAL_MS, this::purge);
+        }
+    }
+
+    /// Releases the completed fetches of a partition that gets no further records or fetches.
+    private void purge() {
+        isPurgeScheduled = false;
         if (!waiting.isEmpty()) {
             removeCompleted();
-            waiting = waiting.isEmpty() ? Map.of() : waiting;
+        }
+        if (waiting.isEmpty()) {
+            waiting = Map.of();
+        } else {
+            schedulePurge();
         }
     }
 }

@@ -54,7 +54,8 @@ public final class Partition implements MovableLog {
     private final TopicTraffic traffic;
     private final Supplier<LogConfig> config;
     private final Replica replica;
-    private final DelayedFetches delayedFetches = new DelayedFetches();
+    private final DelayedFetches delayedFetches;
+    private final PartitionIndex index;
     private final TransactionAppender transactionAppender;
     private final LinkWriteCheck linkCheck;
     private final LeaderAppender appender;
@@ -68,10 +69,13 @@ public final class Partition implements MovableLog {
     private final Consumer<Partition> onMoved;
     private @Nullable AppendGate appendGate;
     private @Nullable Partition successor;
+    private boolean hasUncheckedTransactions;
+    private boolean isRemoved;
 
     Partition(
             ReplicaContext context,
             LogManager logManager,
+            PartitionIndex index,
             TopicTraffic traffic,
             Supplier<LogConfig> config,
             Supplier<ClusterImage> image,
@@ -79,6 +83,8 @@ public final class Partition implements MovableLog {
             PartitionView view,
             Consumer<Partition> onMoved) {
         this.context = context;
+        this.index = index;
+        this.delayedFetches = new DelayedFetches(context.shard());
         this.onMoved = onMoved;
         this.appendGate = context.shard().fileReader() == null ? null : new AppendGate(this);
         this.logManager = logManager;
@@ -355,6 +361,39 @@ public final class Partition implements MovableLog {
         if (replica.logHandle().isOpen() && replica.isLeader() && !linkCheck.isCopy()) {
             var _ = query(_ -> transactionAppender.endOrphans(), 0);
         }
+        var log = openLog();
+        setUncheckedTransactions(
+                log == null
+                        ? replica.logHandle().awaitedDirectory() != null
+                        : replica.isLeader() && !log.transactions().open().isEmpty());
+    }
+
+    private void setUncheckedTransactions(boolean mayHaveAny) {
+        if (mayHaveAny != hasUncheckedTransactions && !isRemoved) {
+            hasUncheckedTransactions = mayHaveAny;
+            index.withUncheckedTransactions.set(this, mayHaveAny);
+        }
+    }
+
+    /// Called for each instance of the log that this partition uses.
+    private void addToIndex(PartitionLog log) {
+        if (!isRemoved) {
+            index.compacted.set(this, config.get().compacts());
+            index.everCorrupt.set(this, isCorrupt());
+            log.transactions().setLoadListener(this::onProducersLoaded);
+            hasUncheckedTransactions = true;
+            index.withUncheckedTransactions.set(this, true);
+        }
+    }
+
+    /// Another thread has the log while it is truncated or moved.
+    private void onProducersLoaded() {
+        var _ = shard().offer(() -> setUncheckedTransactions(true));
+    }
+
+    private void removeFromIndex() {
+        isRemoved = true;
+        index.remove(this);
     }
 
     /// Returns true if this node is the leader and the log has an open transaction of `producer`.
@@ -578,6 +617,7 @@ public final class Partition implements MovableLog {
     @Override
     public void onMoved(PartitionLog moved) {
         replica.logHandle().onMoved(moved);
+        addToIndex(moved);
         onMoved.accept(this);
         if (successor == null) {
             replica.onDiskStateChanged(logManager.directoryOf(name()));
@@ -588,6 +628,7 @@ public final class Partition implements MovableLog {
     /// get a retriable error.
     void handOver(Partition next) {
         successor = next;
+        removeFromIndex();
         next.appendGate = appendGate;
         next.transactionAppender.inherit(transactionAppender);
         replica.handOver(next.replica);
@@ -604,18 +645,18 @@ public final class Partition implements MovableLog {
         return successor;
     }
 
-    void purgeCompletedFetches() {
-        delayedFetches.purgeCompleted();
-    }
-
     /// Applies changed topic configs.
     void reconfigure() {
         replica.logHandle().reconfigure();
+        if (!isRemoved) {
+            index.compacted.set(this, config.get().compacts());
+        }
     }
 
     /// Removes the files of a partition that is no longer assigned to this node. The result
     /// completes when its name can be used again.
     CompletableFuture<?> delete(LogRemoval removal) {
+        removeFromIndex();
         replica.stop();
         failDelayedRequests(notLeader());
         recordDeleter.failAll(Errors.UNKNOWN_TOPIC_OR_PARTITION);
@@ -677,6 +718,7 @@ public final class Partition implements MovableLog {
         @Override
         public void onRoleStarted() {
             if (replica.isLeader()) {
+                setUncheckedTransactions(true);
                 awaitingLeadership.appendAll(Partition.this::append);
             }
         }
@@ -701,6 +743,8 @@ public final class Partition implements MovableLog {
             appender.onBytesAppended(bytes);
             if (replica.isFollower()) {
                 traffic.receivedFromLeader(bytes);
+            } else {
+                setUncheckedTransactions(true);
             }
         }
 
@@ -724,6 +768,16 @@ public final class Partition implements MovableLog {
         @Override
         public void onFollowersChanged() {
             recordDeleter.onFollowersChanged();
+        }
+
+        @Override
+        public void onLogOpened(PartitionLog log) {
+            addToIndex(log);
+        }
+
+        @Override
+        public void onLogCorrupted() {
+            index.everCorrupt.set(Partition.this, !isRemoved);
         }
 
         @Override

@@ -44,8 +44,6 @@ public final class ReplicaManager {
     /// The leader epoch of a request that does not specify one.
     private static final int NO_EPOCH = -1;
 
-    private static final long PURGE_INTERVAL_MS = 5_000;
-
     private final int nodeId;
     private final Shards shards;
     private final LogManager logManager;
@@ -60,6 +58,7 @@ public final class ReplicaManager {
 
     private final PendingDeletions deletions;
     private final FetchesAwaitingEpoch awaitingEpoch = new FetchesAwaitingEpoch();
+    private final PartitionIndex index = new PartitionIndex();
     private final NodeTraffic traffic = new NodeTraffic();
     private volatile ReplicationPeers peers = ReplicationPeers.NONE;
     private volatile ReplicationQuotas quotas = ReplicationQuotas.NONE;
@@ -101,15 +100,6 @@ public final class ReplicaManager {
         initialImage.topics().forEach(topic -> applyTopic(topic, initialImage));
         image = initialImage;
         recovery.start(partitions);
-        for (var shard : shards.all()) {
-            shard.repeat(() -> PURGE_INTERVAL_MS, () -> purgeCompletedFetches(shard));
-        }
-    }
-
-    private void purgeCompletedFetches(Shard shard) {
-        partitions.values().stream()
-                .filter(partition -> partition.shard().equals(shard))
-                .forEach(Partition::purgeCompletedFetches);
     }
 
     /// Sets the number of threads per data directory that recover logs after an unclean shutdown.
@@ -298,6 +288,7 @@ public final class ReplicaManager {
         return new Partition(
                 context,
                 logManager,
+                index,
                 traffic.of(name.topic()),
                 () -> configOf.apply(name.topic()),
                 this::image,
@@ -538,6 +529,10 @@ public final class ReplicaManager {
 
     public Collection<Partition> all() {
         return partitions.values();
+    }
+
+    public PartitionIndex index() {
+        return index;
     }
 
     /// Returns this node's produce and fetch counters.

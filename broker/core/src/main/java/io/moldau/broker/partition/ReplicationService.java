@@ -23,7 +23,10 @@ import io.moldau.metadata.MetadataStore;
 import io.moldau.metadata.Outcome;
 import io.moldau.metadata.PartitionId;
 import io.moldau.metadata.machine.MetadataMachine;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -51,6 +54,10 @@ public final class ReplicationService implements AutoCloseable {
     private final ReplicationSender sender;
     private final ReplicationReceiver receiver;
     private final ShardDelays shardDelays;
+
+    /// The tasks of each shard's next tick. Each list is confined to its shard.
+    private final List<List<Runnable>> nextTicks;
+
     private volatile boolean closed;
 
     private ReplicationService(
@@ -64,6 +71,10 @@ public final class ReplicationService implements AutoCloseable {
         this.settings = settings;
         this.shardDelays =
                 new ShardDelays(replicaManager.shards(), replicaManager.clock(), settings.tickMs());
+        this.nextTicks =
+                Stream.<List<Runnable>>generate(ArrayList::new)
+                        .limit(replicaManager.shards().all().size())
+                        .toList();
         this.quotas = replicaManager.quotas();
         this.leaderThrottle =
                 new ReplicationThrottle(
@@ -135,14 +146,17 @@ public final class ReplicationService implements AutoCloseable {
             selectStreams();
             receiver.closeStaleStreams();
         }
-        scan.start(replicaManager.all().iterator(), partition -> tick(shard, partition), () -> {});
+        var next = nextTicks.get(shard.index());
+        if (!next.isEmpty() && !scan.isRunning()) {
+            var due = List.copyOf(next);
+            next.clear();
+            scan.start(due.iterator(), this::tickReplica, () -> {});
+        }
     }
 
-    private void tick(Shard shard, Partition partition) {
-        if (partition.shard().equals(shard)
-                && !closed
-                && partition.equals(replicaManager.partition(partition.name()))) {
-            Tasks.runSafely(partition.replica()::tick, LOGGER, "replica tick failed");
+    private void tickReplica(Runnable task) {
+        if (!closed) {
+            Tasks.runSafely(task, LOGGER, "replica tick failed");
         }
     }
 
@@ -199,6 +213,12 @@ public final class ReplicationService implements AutoCloseable {
                                         .log("request to leave the ISR failed; will retry");
                                 return null;
                             });
+        }
+
+        @Override
+        public boolean runInNextTick(Shard shard, Runnable task) {
+            shard.checkThread();
+            return nextTicks.get(shard.index()).add(task);
         }
 
         @Override

@@ -275,11 +275,19 @@ final class FollowerRole implements ReplicaRole, FollowerPartition {
         run(FollowerEvent.Tick.EVENT);
     }
 
+    @Override
+    public boolean needsTicks() {
+        return stateMachine.needsTicks();
+    }
+
     private void run(FollowerEvent event) {
         if (logHandle.isDetached()) {
             logHandle.whenAttached(() -> run(event));
         } else if (!ended) {
             logHandle.runGuarded(() -> perform(stateMachine.step(event, context.nowMs())));
+            if (needsTicks()) {
+                owner.startTicks();
+            }
         }
     }
 

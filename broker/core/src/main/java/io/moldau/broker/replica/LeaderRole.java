@@ -145,6 +145,11 @@ final class LeaderRole implements ReplicaRole {
         run(LeaderEvent.Tick.EVENT);
     }
 
+    @Override
+    public boolean needsTicks() {
+        return stateMachine.needsTicks();
+    }
+
     void onOpened(
             FollowerCursor follower, int leaderEpoch, long fetchOffset, int lastFetchedEpoch) {
         followers.removeIf(other -> other.nodeId() == follower.nodeId());
@@ -245,6 +250,7 @@ final class LeaderRole implements ReplicaRole {
     }
 
     private void run(LeaderEvent event) {
+        owner.startTicks();
         for (var effect : stateMachine.step(event, context.nowMs())) {
             perform(effect);
         }

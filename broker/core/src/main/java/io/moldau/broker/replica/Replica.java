@@ -277,7 +277,7 @@ public final class Replica {
         logHandle.runGuarded(roleManager::applyMetadata);
     }
 
-    /// Runs the periodic checks.
+    /// Runs the periodic checks now.
     public void tick() {
         roleManager.tick();
     }
@@ -338,6 +338,7 @@ public final class Replica {
 
         @Override
         public void onOpened(PartitionLog log) {
+            listener.onLogOpened(log);
             log.setOnlyCopy(roleManager.isLastCopy());
             logHandle.setForeignEpochs(view().image());
             highWatermark.onOpened(log, roleManager.role() instanceof ReplicaRole.SoleReplica);
@@ -368,6 +369,7 @@ public final class Replica {
 
         @Override
         public void onCorrupted(LogCorruption corruption, boolean truncated) {
+            listener.onLogCorrupted();
             roleManager.onLogCorrupted();
         }
 

@@ -101,6 +101,11 @@ final class ReplicaFailureHandler {
         return failed || suspectEpoch != NONE;
     }
 
+    /// Returns false if [#tick] has nothing to do until the log or its disk changes its state.
+    boolean needsTicks() {
+        return failed || isSuspect() || isDiskFull() || diskFullEpoch != NONE;
+    }
+
     private boolean isSuspect() {
         return suspectEpoch != NONE || logHandle.corruption() != null;
     }

@@ -1,5 +1,7 @@
 package io.moldau.broker.replica;
 
+import io.moldau.log.PartitionLog;
+
 /// Receives the events of a replica that affect client requests. Called on the replica's shard
 /// thread.
 public interface ReplicaListener {
@@ -33,6 +35,12 @@ public interface ReplicaListener {
     /// Called when a follower's log end offset or log start offset may have advanced, or a follower
     /// may have left the ISR or ELR.
     void onFollowersChanged();
+
+    /// Called when the log was opened, or taken over from the replica of another shard.
+    void onLogOpened(PartitionLog log);
+
+    /// Called when corruption was detected in the log.
+    void onLogCorrupted();
 
     /// Called when the log has failed, just before the role ends.
     void onLogFailed(String reason);

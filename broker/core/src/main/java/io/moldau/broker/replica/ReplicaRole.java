@@ -22,6 +22,9 @@ sealed interface ReplicaRole
     /// Runs the periodic checks.
     void tick();
 
+    /// Returns false if [#tick()] has nothing to do until the role calls [RoleOwner#startTicks()].
+    boolean needsTicks();
+
     /// Ends the role. It performs no further work.
     void stop();
 
@@ -50,6 +53,11 @@ sealed interface ReplicaRole
         @Override
         public void tick() {
             // The role manager retries the transition.
+        }
+
+        @Override
+        public boolean needsTicks() {
+            return true;
         }
 
         @Override
@@ -88,6 +96,11 @@ sealed interface ReplicaRole
         @Override
         public void tick() {
             // There are no followers to check.
+        }
+
+        @Override
+        public boolean needsTicks() {
+            return false;
         }
 
         @Override

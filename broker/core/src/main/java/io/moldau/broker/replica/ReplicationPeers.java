@@ -38,6 +38,12 @@ public interface ReplicationPeers {
 
     ReplicationSettings settings();
 
+    /// Runs `task` once, in the next periodic tick of `shard`, which must be the calling thread.
+    /// Returns false if there are no ticks.
+    default boolean runInNextTick(Shard shard, Runnable task) {
+        return false;
+    }
+
     /// See [ShardDelays#totalMs].
     default long shardDelayMs(Shard shard) {
         return 0;

@@ -29,6 +29,7 @@ final class RoleManager implements RoleOwner {
     private @Nullable PartitionView transitionView;
     private boolean stopped;
     private boolean isRoleDeferred;
+    private boolean isTickQueued;
     private long restartOffset = -1;
     private int leaderSinceEpoch;
 
@@ -127,6 +128,7 @@ final class RoleManager implements RoleOwner {
         if (stopped) {
             return;
         }
+        startTicks();
         if (logHandle.isDetached()) {
             logHandle.whenAttached(() -> logHandle.runGuarded(this::applyMetadata));
             return;
@@ -284,9 +286,35 @@ final class RoleManager implements RoleOwner {
 
     /// Called when the other nodes have become available, so that this replica can lead or follow.
     void onPeersAvailable() {
+        startTicks();
         if (role instanceof ReplicaRole.Offline) {
             logHandle.runGuarded(this::applyMetadata);
         }
+    }
+
+    @Override
+    public void startTicks() {
+        if (!isTickQueued) {
+            isTickQueued = context.peers().runInNextTick(context.shard(), this::onPeriodicTick);
+        }
+    }
+
+    private void onPeriodicTick() {
+        try {
+            if (!stopped) {
+                tick();
+            }
+        } finally {
+            isTickQueued = false;
+            if (!stopped && needsTicks()) {
+                startTicks();
+            }
+        }
+    }
+
+    private boolean needsTicks() {
+        return role.needsTicks()
+                || (!(role instanceof ReplicaRole.SoleReplica) && failureHandler.needsTicks());
     }
 
     /// Runs the periodic checks. A replica that is offline after a disk failure retries its
@@ -348,6 +376,7 @@ final class RoleManager implements RoleOwner {
         if (stopped) {
             return;
         }
+        startTicks();
         if (level == DiskSpaceLevel.CRITICAL && role instanceof FollowerRole) {
             goOffline();
         } else if (level != DiskSpaceLevel.CRITICAL && role instanceof ReplicaRole.Offline) {
@@ -358,6 +387,7 @@ final class RoleManager implements RoleOwner {
     }
 
     private void goOffline() {
+        startTicks();
         if (transitionView != null) {
             return; // The transition in progress takes the failure into account.
         }

@@ -5,6 +5,10 @@ interface RoleOwner {
     /// Returns the latest metadata, which the role may not have received yet.
     PartitionView view();
 
+    /// Runs [ReplicaRole#tick] periodically, for as long as the role
+    /// [needs][ReplicaRole#needsTicks] it.
+    void startTicks();
+
     /// Schedules a [ReplicaRole#tick] soon, so that the state machine can retry after its backoff.
     void tickSoon();
 

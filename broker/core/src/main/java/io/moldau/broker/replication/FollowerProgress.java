@@ -127,6 +127,16 @@ final class FollowerProgress {
         }
     }
 
+    /// Returns true if the passing of time cannot change the follower's membership in the ISR: it
+    /// is a member that has the whole log, or is neither a member nor connected.
+    boolean isSettled(long leaderEnd) {
+        return inIsr ? accepted && logEndOffset >= leaderEnd : !accepted;
+    }
+
+    void onCaughtUp(long nowMs) {
+        lastCaughtUpMs = nowMs;
+    }
+
     void excludeFromLag(long ms, long nowMs) {
         lastCaughtUpMs = Math.min(nowMs, lastCaughtUpMs + ms);
         markMs = Math.min(nowMs, markMs + ms);

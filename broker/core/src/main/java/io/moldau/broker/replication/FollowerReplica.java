@@ -351,6 +351,11 @@ public class FollowerReplica {
         stateSinceMs = nowMs;
     }
 
+    /// Returns false if no [Tick] can have an effect before the next other event.
+    public boolean needsTicks() {
+        return state == State.OPENING || state == State.REJECTED;
+    }
+
     /// Returns true while an open request is in flight.
     public boolean isOpening() {
         return state == State.OPENING;

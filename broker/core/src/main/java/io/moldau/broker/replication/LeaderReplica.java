@@ -49,6 +49,7 @@ public class LeaderReplica {
     private long lastDiskDelayMs;
     private long lastShardDelayMs;
     private boolean resigned;
+    private boolean isIdle;
 
     public LeaderReplica(
             int nodeId,
@@ -82,6 +83,9 @@ public class LeaderReplica {
                     ? List.of(reject(opened, Errors.NOT_LEADER_OR_FOLLOWER))
                     : NO_EFFECTS;
         }
+        if (isIdle) {
+            endIdleTime(nowMs);
+        }
         return switch (event) {
             case Appended() -> onAppended(nowMs);
             case Acknowledged acknowledged -> onAcknowledged(acknowledged, nowMs);
@@ -89,8 +93,34 @@ public class LeaderReplica {
             case FollowerDisconnected(var node, var session) -> onDisconnected(node, session);
             case MetadataChanged changed -> onMetadata(changed, nowMs);
             case IsrProposalResult(var id, var accepted) -> onProposalResult(id, accepted, nowMs);
-            case Tick() -> withHighWatermark(maybeProposeIsr(nowMs));
+            case Tick() -> onTick(nowMs);
         };
+    }
+
+    /// Returns false if no [Tick] can have an effect before the next other event.
+    public boolean needsTicks() {
+        return !isIdle && !resigned;
+    }
+
+    private List<LeaderEffect> onTick(long nowMs) {
+        var effects = withHighWatermark(maybeProposeIsr(nowMs));
+        isIdle = !isrTracker.hasOpenProposal();
+        for (var follower : followers) {
+            isIdle &= follower.isSettled(log.logEndOffset());
+        }
+        return effects;
+    }
+
+    /// The followers in the ISR were caught up until now, although no tick has recorded it.
+    private void endIdleTime(long nowMs) {
+        isIdle = false;
+        lastDiskDelayMs = log.diskDelayMs();
+        lastShardDelayMs = log.shardDelayMs();
+        for (var follower : followers) {
+            if (follower.inIsr()) {
+                follower.onCaughtUp(nowMs);
+            }
+        }
     }
 
     private List<LeaderEffect> onAppended(long nowMs) {

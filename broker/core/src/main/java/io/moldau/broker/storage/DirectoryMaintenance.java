@@ -53,7 +53,7 @@ final class DirectoryMaintenance implements AutoCloseable {
                 boolean due = logs != null && logs.checkpointDue();
                 if (due || clock.monotonicMs() - checkpointedMs >= checkpointIntervalMs) {
                     checkpointedMs = clock.monotonicMs();
-                    runStep(LogDirectory::checkpoint);
+                    runStep(LogDirectory::checkpointIfChanged);
                 } else {
                     runStep(LogDirectory::checkpointHighWatermarks);
                 }

@@ -65,7 +65,7 @@ public final class LogCleanerManager implements AutoCloseable {
     private volatile @Nullable BackgroundRate background;
     private boolean stopped;
 
-    /// @param logs a live view of this node's logs
+    /// @param logs a live view of this node's logs, which may omit those that are not compacted
     public LogCleanerManager(
             Collection<? extends ManagedLog> logs,
             LogManager logManager,

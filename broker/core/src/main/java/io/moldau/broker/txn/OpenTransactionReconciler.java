@@ -24,8 +24,8 @@ record OpenTransactionReconciler(
     /// Starts one run, which continues on the partitions' shards.
     void run() {
         var tasks = new LinkedHashMap<Shard, List<Runnable>>();
-        for (var partition : replicaManager.all()) {
-            if (partition.leadership().leader() == replicaManager.nodeId()) {
+        for (var partition : replicaManager.index().withUncheckedTransactions()) {
+            if (!partition.shard().isBlocked()) {
                 tasksOf(partition, tasks).add(partition::endOrphanedTransactions);
             }
         }

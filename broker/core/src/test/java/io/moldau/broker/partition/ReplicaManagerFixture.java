@@ -107,6 +107,11 @@ public final class ReplicaManagerFixture implements AutoCloseable {
         return id;
     }
 
+    void reconfigure(String topic, LogConfig config) {
+        configs.put(topic, config);
+        replicaManager.reconfigure(topic);
+    }
+
     /// Sets `min.insync.replicas` for the next [#createTopic] with that name.
     public void setMinIsr(String topic, int replicas) {
         minInsyncReplicas.put(topic, replicas);

@@ -9,6 +9,7 @@ import io.moldau.broker.disk.DiskSpaceLevel;
 import io.moldau.broker.disk.DiskSpaceThresholds;
 import io.moldau.broker.disk.FaultyDisk;
 import io.moldau.broker.replica.ReplicationQuotas;
+import io.moldau.broker.replication.ReplicaStateMachineFactory;
 import io.moldau.broker.replication.ReplicationSettings;
 import io.moldau.broker.replication.stream.ReplicationTransport;
 import io.moldau.broker.replication.stream.compat.MixedVersionTransport;
@@ -89,6 +90,7 @@ final class ReplicationTestCluster implements AutoCloseable {
     private LogConfig config = LogConfig.defaults();
     private volatile int minInsyncReplicas = 1;
     private int shardCount = 2;
+    private ReplicaStateMachineFactory stateMachines = ReplicaStateMachineFactory.PRODUCTION;
     private ReplicationQuotas quotas = ReplicationQuotas.NONE;
     private ClusterImage image = ClusterImage.empty();
 
@@ -134,6 +136,10 @@ final class ReplicationTestCluster implements AutoCloseable {
     /// Sets the number of shards of the nodes that start after this call.
     void setShardCount(int count) {
         shardCount = count;
+    }
+
+    void setStateMachineFactory(ReplicaStateMachineFactory factory) {
+        stateMachines = factory;
     }
 
     /// One incarnation of a node.
@@ -220,6 +226,11 @@ final class ReplicationTestCluster implements AutoCloseable {
         @Override
         public long nodeEpoch() {
             return nodeEpoch;
+        }
+
+        @Override
+        public ReplicaStateMachineFactory stateMachineFactory() {
+            return stateMachines;
         }
 
         private void register() {

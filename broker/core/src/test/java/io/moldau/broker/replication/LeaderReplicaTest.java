@@ -25,6 +25,24 @@ class LeaderReplicaTest {
     }
 
     @Test
+    void theTimeWithoutTicksIsNotLag() {
+        LeaderTranscript.with(ListLog.of(""), 1, 2)
+                .check(
+                        """
+                        > open 2
+                          accept 2 from 0
+                        > ack 2 0
+                        > wait 1000
+                        > overloaded 50000
+                        > wait 100000
+                        > lost 2
+                        > wait 30000
+                        > wait 1
+                          propose [1] in 0
+                        """);
+    }
+
+    @Test
     void aSoleInSyncReplicaCommitsImmediately() {
         LeaderTranscript.with(ListLog.of(""), 1)
                 .minIsr(1)

@@ -93,7 +93,9 @@ final class LeaderTranscript extends Transcript {
             case "rejected" -> step(new LeaderEvent.IsrProposalResult(lastProposal, false));
             case "wait" -> {
                 nowMs += arguments.nextLong();
-                step(LeaderEvent.Tick.EVENT);
+                if (leader.needsTicks()) {
+                    step(LeaderEvent.Tick.EVENT);
+                }
             }
             case "delayed" -> log.delay(arguments.nextLong());
             case "overloaded" -> log.delayShard(arguments.nextLong());

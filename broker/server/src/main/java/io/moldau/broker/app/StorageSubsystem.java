@@ -231,7 +231,7 @@ final class StorageSubsystem implements Subsystem {
         if (node.config().getBoolean(CleanerSettings.ENABLE)) {
             var cleaner =
                     new LogCleanerManager(
-                            replicaManager.all(),
+                            replicaManager.index().compacted(),
                             replicaManager.logManager(),
                             shards,
                             node.clock(),

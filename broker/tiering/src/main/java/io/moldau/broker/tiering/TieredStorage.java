@@ -14,6 +14,7 @@ import io.moldau.broker.tiering.read.ChunkCache;
 import io.moldau.broker.tiering.read.ChunkFiles;
 import io.moldau.broker.tiering.read.ChunkReader;
 import io.moldau.broker.tiering.read.StoreCalls;
+import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.MetadataStore;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -123,7 +124,21 @@ public final class TieredStorage implements AutoCloseable {
         context.slots().grant();
         service.tick();
         deleter.tick();
-        each.step(!image.tieredLogs().topics().isEmpty());
+        each.step(image);
+    }
+
+    private List<Partition> tieredPartitions(ClusterImage image) {
+        var partitions = new ArrayList<Partition>();
+        for (var id : image.tieredLogs().topics().keySet()) {
+            var topic = image.topic(id);
+            for (int i = 0; topic != null && i < topic.partitions().size(); i++) {
+                var partition = replicas.partition(new TopicPartition(topic.name(), i));
+                if (partition != null) {
+                    partitions.add(partition);
+                }
+            }
+        }
+        return partitions;
     }
 
     /// The tiered partitions of one shard that this node leads.
@@ -139,12 +154,12 @@ public final class TieredStorage implements AutoCloseable {
             this.scan = new PeriodicScan(shard, LEADERS_PER_TURN);
         }
 
-        void step(boolean hasTieredTopics) {
+        void step(ClusterImage image) {
             if (scan.isRunning()) {
                 return;
             }
             var current = new LinkedHashMap<Partition, TieredLeader>();
-            for (var partition : hasTieredTopics ? replicas.all() : List.<Partition>of()) {
+            for (var partition : tieredPartitions(image)) {
                 if (partition.shard().equals(shard) && Leadership.of(partition) != null) {
                     var leader = byPartition.get(partition);
                     current.put(

@@ -66,7 +66,7 @@ public final class NodeQueries {
     /// @param limitUsage the used fraction of the open files, connections or memory for state,
     ///   whichever is highest
     /// @param backupProblem describes the node's work for backups that keeps failing
-    /// @param corruptReplicas null from a node of version 0.3.0
+    /// @param corruptReplicas at most 1,000 of them; null from a node of version 0.3.0
     public record NodeReport(
             int connections,
             List<Disk> disks,

@@ -18,7 +18,6 @@ import io.moldau.broker.disk.DiskSpaceLevel;
 import io.moldau.broker.metrics.DiskStats;
 import io.moldau.broker.net.ConnectedClient;
 import io.moldau.broker.net.SocketServer;
-import io.moldau.broker.partition.Partition;
 import io.moldau.broker.partition.ReplicaManager;
 import io.moldau.broker.security.CertificateValidity;
 import io.moldau.broker.traffic.RequestTimes;
@@ -34,6 +33,8 @@ import org.jspecify.annotations.Nullable;
 
 /// Reports this node's disks, traffic, clients and denials.
 public final class NodeReporter {
+    private static final int CORRUPT_REPLICAS_MAX = 1_000;
+
     private final ReplicaManager replicaManager;
     private final SocketServer server;
     private final RateSampler<Counters> sampler;
@@ -48,7 +49,7 @@ public final class NodeReporter {
                 new RateSampler<>(
                         () ->
                                 new Counters(
-                                        replicaManager.traffic().snapshot().all(),
+                                        replicaManager.traffic().totals(),
                                         server.requestTimes().snapshot(),
                                         (long) replicaManager.shards().busyNanos()),
                         clock);
@@ -83,8 +84,10 @@ public final class NodeReporter {
                         : null,
                 store,
                 backupProblem,
-                replicaManager.all().stream()
-                        .filter(Partition::isCorrupt)
+                replicaManager
+                        .index()
+                        .corrupt()
+                        .limit(CORRUPT_REPLICAS_MAX)
                         .map(each ->
                                 new CorruptReplica(each.name().topic(), each.name().partition()))
                         .toList());
