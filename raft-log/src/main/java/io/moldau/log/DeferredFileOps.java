@@ -32,11 +32,6 @@ final class DeferredFileOps {
         schedule();
     }
 
-    /// Runs a read apart from the queue, so that nothing waits for it.
-    void addRead(Runnable read) {
-        backgroundExecutor.execute(read);
-    }
-
     /// Schedules the pending operations on the background executor, including one that failed
     /// earlier.
     void schedule() {

@@ -14,6 +14,7 @@ import java.util.function.Supplier;
 /// @param syncRoot fsyncs the log directory if partition directories were created in it
 /// @param checkpoint writes the directory's checkpoints; called when a recovery point decreases
 /// @param backgroundExecutor runs tasks that may block on the disk, which a shard thread should not
+/// @param scanExecutor runs reads of up to a whole segment, for which no request waits
 /// @param flushedBytes the bytes flushed since the last checkpoint
 /// @param onRecovered receives the number of segment bytes that recovery has processed
 /// @param producerMemory read when a log is opened
@@ -25,6 +26,7 @@ record LogContext(
         Runnable checkpoint,
         Runnable syncRoot,
         Executor backgroundExecutor,
+        Executor scanExecutor,
         AtomicLong flushedBytes,
         OffsetChanges offsetChanges,
         LongConsumer onRecovered,

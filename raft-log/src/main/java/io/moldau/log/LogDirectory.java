@@ -52,6 +52,7 @@ public final class LogDirectory implements AutoCloseable {
     private final OffsetChanges offsetChanges = new OffsetChanges();
     private final Map<TopicPartition, DeferredFileOps> releasedLogOps = new ConcurrentHashMap<>();
     private volatile Executor backgroundExecutor = Runnable::run;
+    private volatile Executor scanExecutor = task -> backgroundExecutor.execute(task);
     private volatile ProducerMemory producerMemory = ProducerMemory.unlimited();
     private volatile ScrubPosition scrubPosition;
     private boolean closed;
@@ -77,6 +78,7 @@ public final class LogDirectory implements AutoCloseable {
                         this::checkpoint,
                         partitionDirectories::sync,
                         task -> backgroundExecutor.execute(task),
+                        task -> scanExecutor.execute(task),
                         flushedBytes,
                         offsetChanges,
                         bytesRecovered::addAndGet,
@@ -129,6 +131,12 @@ public final class LogDirectory implements AutoCloseable {
     /// them on its own thread.
     public void setBackgroundExecutor(Executor executor) {
         backgroundExecutor = executor;
+    }
+
+    /// Sets the executor for reads of up to a whole segment, for which no request waits. By
+    /// default, they share the background executor.
+    public void setScanExecutor(Executor executor) {
+        scanExecutor = executor;
     }
 
     /// Limits the producer state of the logs that are opened from now on.

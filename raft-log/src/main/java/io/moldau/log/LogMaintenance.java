@@ -14,6 +14,7 @@ final class LogMaintenance {
     private final EpochCache epochs;
     private final ProducerStore producers;
     private final LogAppender appender;
+    final TimeIndexChecks timeIndexChecks;
 
     private LogConfig config;
     private boolean epochPruningPending;
@@ -22,12 +23,13 @@ final class LogMaintenance {
     private long expiredEnd;
     private long dueMs; // The next time that work is due; 0 if it must be recomputed.
 
-    LogMaintenance(LogBounds bounds, LoadedLog loaded, LogAppender appender) {
+    LogMaintenance(LogContext context, LogBounds bounds, LoadedLog loaded, LogAppender appender) {
         this.bounds = bounds;
         this.segments = loaded.segments();
         this.epochs = loaded.epochs();
         this.producers = loaded.producers();
         this.appender = appender;
+        this.timeIndexChecks = new TimeIndexChecks(segments, context.scanExecutor());
     }
 
     void reconfigure(LogConfig newConfig) {
@@ -76,7 +78,7 @@ final class LogMaintenance {
                 dropped = true;
             }
             // New index entries would hide the lost ones after the next start.
-            startTimeIndexCheck(segments.last());
+            timeIndexChecks.start(segments.count() - 1, segments.count());
             nextMs =
                     isCheckPending
                             ? 0
@@ -121,6 +123,7 @@ final class LogMaintenance {
     }
 
     private int countExpired(long nowMs, long highWatermark) {
+        int certain = timeIndexChecks.firstUncertain(0);
         var candidates =
                 segments.all().stream()
                         .map(segment ->
@@ -135,23 +138,9 @@ final class LogMaintenance {
         while (expired > 0 && segments.endOffset(expired - 1, bounds.endOffset()) > highWatermark) {
             expired--;
         }
-        int certain = expired;
-        for (int i = expired - 1; i >= 0; i--) {
-            if (startTimeIndexCheck(segments.get(i))) {
-                certain = i;
-            }
-        }
+        timeIndexChecks.start(certain, expired);
         isCheckPending = certain < expired;
-        return certain;
-    }
-
-    /// Returns true if the segment's largest timestamp is not certain yet.
-    private boolean startTimeIndexCheck(Segment segment) {
-        var check = segment.pendingTimeIndexCheck();
-        if (check != null) {
-            segments.deferredOps().addRead(check);
-        }
-        return check != null;
+        return Math.min(certain, expired);
     }
 
     /// Returns the end of the segments that had expired in the last run, whether or not they could

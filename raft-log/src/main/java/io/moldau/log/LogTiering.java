@@ -144,6 +144,8 @@ public record LogTiering(PartitionLog log) {
     /// that none from `offset` on are in the object store. Returns `offset` if it has expired none.
     public long expiredUpTo(long offset, long highWatermark, long nowMs) {
         int first = firstIndex(offset);
+        var checks = log.maintenance.timeIndexChecks;
+        int uncertain = checks.firstUncertain(first);
         var candidates = new ArrayList<RetentionPolicy.Candidate>();
         for (int i = first; i < log.segments.count(); i++) {
             candidates.add(
@@ -154,6 +156,8 @@ public record LogTiering(PartitionLog log) {
         while (expired > 0 && endOffset(first + expired - 1) > highWatermark) {
             expired--;
         }
+        checks.start(uncertain, first + expired);
+        expired = Math.min(expired, uncertain - first);
         return expired == 0 ? offset : Math.max(offset, endOffset(first + expired - 1));
     }
 

@@ -79,7 +79,7 @@ public final class PartitionLog {
         this.prefetcher = new LogPrefetcher(segments, bounds, context.clock());
         this.appender = new LogAppender(bounds, loaded, flushes, positions, cleaning, nowMs);
         this.truncation = new LogTruncation(context, loaded, bounds, flushes, positions, cleaning);
-        this.maintenance = new LogMaintenance(bounds, loaded, appender);
+        this.maintenance = new LogMaintenance(context, bounds, loaded, appender);
         this.transactions = new LogTransactions(segments, reader, producers, bounds, context);
         reconfigure(config);
     }

@@ -27,6 +27,7 @@ public final class StagedLog {
                         () -> {},
                         () -> {},
                         Runnable::run,
+                        Runnable::run,
                         new AtomicLong(),
                         new OffsetChanges(),
                         _ -> {},

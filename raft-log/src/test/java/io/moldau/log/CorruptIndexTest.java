@@ -383,6 +383,42 @@ class CorruptIndexTest {
         assertThat(fixture.log.logStartOffset()).isEqualTo(end);
     }
 
+    @Test
+    void theRetentionOfATieredTopicWaitsForTheRecordOfALostTimeIndexEntry() throws IOException {
+        shortenTimeIndex(2_000);
+        var scans = new ArrayList<Runnable>();
+        fixture.directory().setScanExecutor(scans::add);
+        var tiering = new LogTiering(fixture.log);
+        long end = fixture.log.logEndOffset();
+        long nowMs = fixture.clock.wallMs();
+
+        assertThat(tiering.expiredUpTo(0, end, nowMs + 1_499)).isZero();
+        assertThat(scans).hasSize(1).allSatisfy(Runnable::run);
+
+        assertThat(tiering.expiredUpTo(0, end, nowMs + 1_499)).isZero();
+        assertThat(tiering.expiredUpTo(0, end, nowMs + 1_501)).isEqualTo(end);
+    }
+
+    @Test
+    void corruptHeadersStopRetentionUnlessTheSegmentWasUploaded() throws IOException {
+        appendTimestamps();
+        roll();
+        long end = fixture.log.logEndOffset();
+        fixture.close();
+        disk.delete(file(0, SegmentNames.TIME_INDEX));
+        flip(file(0, SegmentNames.LOG), 8 * 8 + 6); // The size of the first batch.
+        fixture.open();
+        long nowMs =
+                Math.max(fixture.clock.wallMs(), disk.lastModifiedMs(file(0, SegmentNames.LOG)));
+
+        assertThatThrownBy(() -> fixture.log.maintain(nowMs + 2_000, end))
+                .isInstanceOf(CorruptLogException.class);
+
+        fixture.log.reconfigure(CONFIG.with("remote.storage.enable", "true"));
+        fixture.log.maintain(nowMs + 2_000, end);
+        assertThat(disk.exists(file(0, SegmentNames.LOG))).isFalse();
+    }
+
     /// First found by disk history 2083.
     @Test
     void recoverySyncsARebuiltIndexThatTheNextRecoveryWillTrust() {

@@ -66,6 +66,8 @@ final class ManagedDirectory {
         var logs = dir.logs();
         if (logs != null) {
             logs.setBackgroundExecutor(flusher);
+            // After a start, each log may have one; they must not take all threads from flushes.
+            logs.setScanExecutor(new ConcurrencyLimitedExecutor(flusher, 1));
         }
     }
 
