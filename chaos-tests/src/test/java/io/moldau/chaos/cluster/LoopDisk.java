@@ -9,7 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /// A small ext4 file system in a file, which can be frozen like a disk that hangs. Needs root.
-final class LoopDisk implements AutoCloseable {
+public final class LoopDisk implements AutoCloseable {
     private static final long SIZE_BYTES = 256L << 20;
 
     private final Path mountPoint;
@@ -21,7 +21,7 @@ final class LoopDisk implements AutoCloseable {
         this.file = mountPoint.resolveSibling(mountPoint.getFileName() + ".img");
     }
 
-    static LoopDisk mount(Path mountPoint) throws IOException {
+    public static LoopDisk mount(Path mountPoint) throws IOException {
         var disk = new LoopDisk(mountPoint);
         Files.createDirectories(mountPoint);
         try (var image = new RandomAccessFile(disk.file.toFile(), "rw")) {

@@ -1,3 +1,3 @@
-/// Tests that keep the documentation correct: they run the commands in README.md and
-/// docs/operate/security.md, generate docs/reference/commands.md, and check the links of all pages.
+/// Tests that keep the documentation correct: they run the commands in README.md, the tutorials and
+/// some task pages, generate docs/reference/commands.md, and check the links of all pages.
 package io.moldau.chaos.readme;

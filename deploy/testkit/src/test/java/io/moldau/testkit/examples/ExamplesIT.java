@@ -4,8 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.testing.Prerequisites;
 import io.moldau.testing.Tier;
+import io.moldau.testing.Tutorial;
 import java.io.File;
 import java.io.IOException;
+import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -14,6 +16,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -23,8 +26,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// Copies each example of docs/develop/testing.md, and the project `lifecycle-tests`, out of the
-/// checkout and runs it as a user would.
+/// Copies each example of docs/develop/testing.md and docs/start/first-application.md, and the
+/// project `lifecycle-tests`, out of the checkout and runs it as a user would.
 @Tag(Tier.FULL)
 class ExamplesIT {
     private static final String PYTHON = "/usr/bin/python3";
@@ -171,6 +174,38 @@ class ExamplesIT {
                 .contains("Tests run: 2, Failures: 0, Errors: 0, Skipped: 0");
     }
 
+    /// Only the ports, the library's version and Maven's options differ from the page.
+    @Test
+    void tutorialRunsAsWritten() throws Exception {
+        copy("shipping");
+        addMoldauToPath();
+        var address = "localhost:" + freePort();
+        environment.put("MOLDAU_BOOTSTRAP", address);
+        var start =
+                "moldau start --listen %s --override cluster.listen=localhost:%s --override admin.listen=none"
+                        .formatted(address, freePort());
+        var maven =
+                Stream.of(maven())
+                        .filter(argument -> !argument.equals("--show-version"))
+                        .collect(Collectors.joining("' '", "'", "'"));
+        var page =
+                Files.readString(Path.of("../../docs/start/first-application.md"))
+                        .replace("localhost:9092", address)
+                        .replace("\nmoldau start", "\n" + start)
+                        .replace("\nmvn", "\n" + maven);
+
+        Tutorial.run(
+                page,
+                project.resolve("logs"),
+                (output, script) -> start(output, "sh", "-ec", script));
+    }
+
+    private static int freePort() throws IOException {
+        try (var socket = new ServerSocket(0)) {
+            return socket.getLocalPort();
+        }
+    }
+
     @Test
     void pytestExampleRunsAndPassesItsChecks() throws Exception {
         Prerequisites.require(
@@ -257,13 +292,17 @@ class ExamplesIT {
 
     private Result run(String... command) throws Exception {
         var output = project.resolve("output.txt");
-        var builder = new ProcessBuilder(command).directory(project.toFile());
-        builder.environment().putAll(environment);
-        var process = builder.redirectErrorStream(true).redirectOutput(output.toFile()).start();
+        var process = start(output, command);
         if (!process.waitFor(10, TimeUnit.MINUTES)) {
             process.descendants().forEach(ProcessHandle::destroyForcibly);
             process.destroyForcibly();
         }
         return new Result(process.waitFor(), Files.readString(output));
+    }
+
+    private Process start(Path output, String... command) throws IOException {
+        var builder = new ProcessBuilder(command).directory(project.toFile());
+        builder.environment().putAll(environment);
+        return builder.redirectErrorStream(true).redirectOutput(output.toFile()).start();
     }
 }
