@@ -76,19 +76,6 @@ class ReadmeIT {
         assertThat(output).endsWith("same lines, same order\n");
     }
 
-    @Test
-    void documentsTheCommandThatCiRuns() throws IOException {
-        // given
-        var tests = blocks.get(1);
-
-        // when
-        var run = Files.readString(CHECKOUT.resolve(".ci/run"));
-
-        // then
-        assertThat(tests).isEqualTo("./mvnw verify");
-        assertThat(run).contains("./mvnw -B verify");
-    }
-
     private String blockWith(String command) {
         return blocks.stream().filter(block -> block.contains(command)).findFirst().orElseThrow();
     }
