@@ -398,6 +398,11 @@ final class PipelinedAppender extends LogAppenderBase {
         if (earlierFailures % FAILURES_PER_WARNING == 0) {
             LOG.warn("{}: follower is unreachable: {}", this, reason.getMessage());
         }
+        if (getLeaderState().isFollowerBootstrapping(getFollower())) {
+            // For a node that is being added, this only makes Ratis check for its timeout. A leader
+            // that commits entries would never do so, and would reject all later memberships.
+            getLeaderState().onFollowerSuccessAppendEntries(getFollower());
+        }
         getServer().properties().rpcSleepTime().sleep();
     }
 

@@ -9,6 +9,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.UnaryOperator;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.protocol.ClientId;
@@ -275,11 +276,13 @@ public final class QuorumMembership {
                     if (failure instanceof ReconfigurationInProgressException && attempts > 1) {
                         return backoff().thenCompose(_ -> attempt(edit, isForced, attempts - 1));
                     }
+                    var reason =
+                            failure instanceof TimeoutException
+                                    ? "it is not committed after %s ms".formatted(CHANGE_TIMEOUT_MS)
+                                    : failure.getMessage();
                     return CompletableFuture.failedFuture(
                             new QuorumUnavailableException(
-                                    "failed to change the quorum membership: "
-                                            + failure.getMessage(),
-                                    failure));
+                                    "failed to change the quorum membership: " + reason, failure));
                 });
     }
 

@@ -283,6 +283,27 @@ class QuorumMembershipTest {
     }
 
     @Test
+    @Tag(Tier.FULL)
+    void theAdditionOfAnUnreachableNodeEndsWhileEntriesAreCommitted() {
+        try (var cluster = new TestCluster(temp).bootstrap(1)) {
+            var leader = cluster.leader().quorum();
+            var failing = leader.membership().add(cluster.addNode(2).member(), false);
+
+            await().atMost(TIMEOUT)
+                    .until(() -> {
+                        leader.readBarrier().join();
+                        return failing.isDone();
+                    });
+
+            assertThatThrownBy(failing::join).hasMessageContaining("NOPROGRESS");
+            cluster.join(cluster.addNode(3), false);
+            assertThat(leader.membership().observers())
+                    .extracting(QuorumMember::nodeId)
+                    .containsExactly(3);
+        }
+    }
+
+    @Test
     void replacesAFailedVoterWithANewNode() {
         try (var cluster = new TestCluster(temp).bootstrap(3)) {
             var failed = cluster.follower();
