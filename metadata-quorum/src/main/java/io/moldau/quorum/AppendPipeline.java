@@ -188,7 +188,7 @@ final class AppendPipeline implements QuorumStream.Receiver, ObserverFeed.Observ
 
     private void onOwnBatchCommitted(long index) {
         ownIndex = Math.max(ownIndex, index);
-        step();
+        sendUpTo(link.observers().unpacedIndex());
     }
 
     @Override
@@ -316,7 +316,7 @@ final class AppendPipeline implements QuorumStream.Receiver, ObserverFeed.Observ
         return entry == null ? null : entry.toByteString();
     }
 
-    /// The feed has raised the write index for every earlier entry that is not paced.
+    /// The write index includes every entry up to the observer's own that is not paced.
     private EntryState stateOf(long index) {
         if (!isForObserver) {
             return EntryState.UNCOMMITTED;

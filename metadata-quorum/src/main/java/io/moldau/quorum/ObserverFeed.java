@@ -46,6 +46,9 @@ final class ObserverFeed {
     /// The last entry that was passed to [#onCommitted].
     private volatile long committedIndex = RaftLog.INVALID_LOG_INDEX;
 
+    /// The last of those entries that is not paced.
+    private volatile long unpacedIndex = RaftLog.INVALID_LOG_INDEX;
+
     /// The committed index at the start of the previous round.
     private volatile long dueIndex = RaftLog.INVALID_LOG_INDEX;
 
@@ -74,6 +77,7 @@ final class ObserverFeed {
             return;
         }
         if (content == null || !PacedEntries.isPaced(content)) {
+            unpacedIndex = index;
             sendToAll();
         }
         if (!isPacing.get() && isPacing.compareAndSet(false, true)) {
@@ -90,6 +94,12 @@ final class ObserverFeed {
                 observers.forEach(observer -> observer.sendUpTo(index));
             });
         }
+    }
+
+    /// Returns the last entry that an observer must write before it applies it. The event loop may
+    /// not have run [#sendToAll] for it yet.
+    long unpacedIndex() {
+        return unpacedIndex;
     }
 
     /// Returns the index up to which an observer that keeps up has the log.
@@ -158,7 +168,6 @@ final class ObserverFeed {
         encodedBytes -= encoded.pollFirstEntry().getValue().size();
     }
 
-    /// Unlike a scheduled task, this runs before the tasks that the calling thread adds later.
     private void execute(Runnable task) {
         try {
             Objects.requireNonNull(loop).execute(task);

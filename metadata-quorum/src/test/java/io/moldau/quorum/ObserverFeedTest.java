@@ -82,6 +82,15 @@ class ObserverFeedTest {
     }
 
     @Test
+    void knowsTheLastUnpacedEntryBeforeTheEventLoopHasSentIt() {
+        feed.onCommitted(0, null);
+        feed.onCommitted(1, SubmissionBatch.entry(0, List.of(batch(commit("g", 0, 1)))));
+
+        assertThat(observers).allMatch(observer -> observer.sends == 0);
+        assertThat(feed.unpacedIndex()).isZero();
+    }
+
+    @Test
     void sendsCommitsAndBarriersOncePerRoundAndNoLaterThanThat() {
         for (int ms = 0; ms < 4 * ObserverFeed.ROUND_MS; ms++) {
             commitEntry(batch(commit("g", 0, ms), commit("h", 0, ms)), batch());
