@@ -1,5 +1,5 @@
-# docs/operate/kubernetes.md in Moldau's repository explains these values. The chart creates no secret: every value that ends
-# in "secret" names an existing one in the release's namespace.
+# docs/operate/kubernetes.md and kubernetes-configure.md in Moldau's repository explain these values. The chart creates no
+# secret: every value that ends in "secret" names an existing one in the release's namespace.
 
 # The name of the StatefulSet and the prefix of all other names; by default the release's name, in a subchart with -moldau.
 # It cannot be changed.

@@ -1,6 +1,6 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<!-- Compares the start of the test kit with Spring's embedded Kafka; see docs/develop/testing.md. It is not part of the reactor,
-     because it needs Spring's versions of Kafka's jars. -->
+<!-- Compares the start of the test kit with Spring's embedded Kafka; see docs/internals/testkit-process.md. It is not part
+     of the reactor, because it needs Spring's versions of Kafka's jars. -->
 <project xmlns="http://maven.apache.org/POM/4.0.0">
   <modelVersion>4.0.0</modelVersion>
   <groupId>io.moldau.benchmarks</groupId>

@@ -21,7 +21,8 @@ import org.apache.kafka.common.requests.FetchResponse;
 import org.apache.kafka.common.requests.FindCoordinatorResponse;
 
 /// Starts the ordinary but heavy loads of the [BesideWorkloads]. All use the first node, which
-/// leads their partitions. docs/reference/benchmarks.md describes each load and its operation.
+/// leads their partitions. docs/internals/benchmark-methods.md describes each load and its
+/// operation.
 final class HeavyLoads {
     private static final int NODE = 1;
     private static final int BULK_PARTITIONS = 4;

@@ -2,7 +2,7 @@ package io.moldau.benchmarks.compare;
 
 import java.util.Locale;
 
-/// The workloads, in their default order. docs/reference/benchmarks.md describes each.
+/// The workloads, in their default order. docs/internals/benchmark-methods.md describes each.
 enum Workload {
     PRODUCE,
     PRODUCE_SMALL,
