@@ -42,6 +42,9 @@ public final class ReplicaView {
         /// Called when the log is opened, replaced or closed. Its data on disk may have changed.
         void onLogChanged(ReplicaView replica);
 
+        /// Called when the records of a newly opened log are known.
+        void onLoaded(ReplicaView replica);
+
         /// Called when the replica has truncated its log to `offset`.
         void onTruncation(ReplicaView replica, long offset);
 
@@ -227,12 +230,16 @@ public final class ReplicaView {
             observed = current;
         }
         var open = observed == null ? null : observed.openLog();
-        if (open != log) {
+        boolean isNewLog = open != log;
+        if (isNewLog) {
             observeLastCommit();
             onOpened(open);
         }
         if (log != null) {
             observeLog();
+            if (isNewLog) {
+                listener.onLoaded(this);
+            }
             observeRole();
         }
     }

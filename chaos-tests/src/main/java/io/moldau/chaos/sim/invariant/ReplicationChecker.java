@@ -84,6 +84,10 @@ public final class ReplicationChecker implements ReplicaView.Listener {
     @Override
     public void onLogChanged(ReplicaView replica) {
         model(replica).resetCheckedOffset(replica);
+    }
+
+    @Override
+    public void onLoaded(ReplicaView replica) {
         if (replica.hasCurrentTopicId()) {
             model(replica).onLoaded(replica);
         }
