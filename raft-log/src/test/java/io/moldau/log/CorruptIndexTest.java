@@ -419,6 +419,26 @@ class CorruptIndexTest {
         assertThat(disk.exists(file(0, SegmentNames.LOG))).isFalse();
     }
 
+    @Test
+    void aCorruptTimestampAfterTheLastTimeIndexEntryDoesNotDelayRetention() throws IOException {
+        // given
+        appendTimestamps();
+        roll();
+        fixture.close();
+        int batchBytes = (int) disk.size(file(0, SegmentNames.LOG)) / TIMESTAMPS.length;
+        flip(
+                file(0, SegmentNames.LOG),
+                8 * (10 * batchBytes + 36)); // Raises the largest timestamp.
+        fixture.open();
+        fixture.clock.advance(1_501);
+
+        // when
+        fixture.log.maintain(fixture.clock.wallMs(), fixture.log.logEndOffset());
+
+        // then
+        assertThat(fixture.log.logStartOffset()).isEqualTo(TIMESTAMPS.length);
+    }
+
     /// First found by disk history 2083.
     @Test
     void recoverySyncsARebuiltIndexThatTheNextRecoveryWillTrust() {

@@ -52,9 +52,13 @@ final class TimeIndexCheck implements Runnable {
         var batch = new BatchScanner(log, ScratchBuffers.forLookup(), start, end, false);
         while (batch.next()) {
             if (batch.maxTimestamp() > lastTimestampMs
-                    && BatchLayout.recordCount(batch.header(), batch.headerAt()) > 0
-                    && batch.verifyCrc()) {
-                return true;
+                    && BatchLayout.recordCount(batch.header(), batch.headerAt()) > 0) {
+                long next = batch.position() + batch.sizeBytes();
+                if (batch.verifyCrc()) {
+                    return true;
+                }
+                // A scanner does not advance beyond a corrupt batch.
+                batch = new BatchScanner(log, ScratchBuffers.forLookup(), next, end, false);
             }
         }
         return false;
