@@ -360,7 +360,8 @@ public final class ReplicaManager {
         }
     }
 
-    private void forEachPartition(@Nullable TopicImage topic, Consumer<Partition> action) {
+    /// Visits this node's replicas of a topic; none if `topic` is null.
+    public void forEachPartition(@Nullable TopicImage topic, Consumer<Partition> action) {
         for (int i = 0; topic != null && i < topic.partitions().size(); i++) {
             var partition = partitions.get(new TopicPartition(topic.name(), i));
             if (partition != null) {

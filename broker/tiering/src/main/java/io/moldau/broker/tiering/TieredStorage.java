@@ -130,13 +130,7 @@ public final class TieredStorage implements AutoCloseable {
     private List<Partition> tieredPartitions(ClusterImage image) {
         var partitions = new ArrayList<Partition>();
         for (var id : image.tieredLogs().topics().keySet()) {
-            var topic = image.topic(id);
-            for (int i = 0; topic != null && i < topic.partitions().size(); i++) {
-                var partition = replicas.partition(new TopicPartition(topic.name(), i));
-                if (partition != null) {
-                    partitions.add(partition);
-                }
-            }
+            replicas.forEachPartition(image.topic(id), partitions::add);
         }
         return partitions;
     }
