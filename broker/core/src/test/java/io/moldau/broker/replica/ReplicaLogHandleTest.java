@@ -318,7 +318,8 @@ class ReplicaLogHandleTest implements ReplicaLogHandle.Listener {
         assertThat(onShard(() -> slow.log().config().segmentBytes())).isEqualTo(12345);
     }
 
-    /// After a start, thousands of other logs can be ahead in the queue. Tiering does not wait.
+    /// After a start, thousands of other logs can be ahead in the queue. The metrics of
+    /// transactions do not wait.
     @Test
     void aRequestDoesNotWaitForTheQueuedOpenOfALogThatIsAlreadyOpen() {
         var diskTasks = new ConcurrentLinkedQueue<Runnable>();

@@ -4,6 +4,7 @@ import static io.moldau.broker.app.TieredClients.until;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.cli.CommandResult;
+import io.moldau.env.Clock;
 import io.moldau.testing.Tier;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -11,6 +12,7 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.admin.RecordsToDelete;
@@ -42,10 +44,21 @@ class TieredRestartTest {
     }
 
     private void start(Path storeRoot) throws IOException {
+        start(storeRoot, Map.of(), Clock.system());
+    }
+
+    private void start(Path storeRoot, Map<String, String> overrides, Clock clock)
+            throws IOException {
         var settings = new HashMap<>(TieredClients.settings(storeRoot));
+        settings.putAll(overrides);
         settings.put("remote.storage.sweep.interval.ms", "100");
         settings.put("topic.trash.retention.ms", "3600000");
-        node = InProcessNodes.startNode(DataFixture.settings(settings, data));
+        node =
+                InProcessNodes.startNode(
+                        DataFixture.settings(settings, data),
+                        List.of(),
+                        clock,
+                        InProcessNodes.OPTIONS);
         clients = TieredClients.of(node);
     }
 
@@ -57,6 +70,51 @@ class TieredRestartTest {
 
     private void assertRecords(int count) {
         assertThat(clients.readAll("orders")).isEqualTo(IntStream.range(0, count).boxed().toList());
+    }
+
+    /// Blocks the first thread that loads a log, which reads the time, until it is closed.
+    private static final class BlockedLoad implements Clock, AutoCloseable {
+        private final CompletableFuture<Void> reached = new CompletableFuture<>();
+        private final CompletableFuture<Void> released = new CompletableFuture<>();
+
+        @Override
+        public long wallMs() {
+            if (!reached.isDone() && isLoading() && reached.complete(null)) {
+                released.join();
+            }
+            return Clock.system().wallMs();
+        }
+
+        private static boolean isLoading() {
+            return StackWalker.getInstance()
+                    .walk(frames -> frames.anyMatch(f -> f.getClassName().endsWith(".LogLoader")));
+        }
+
+        @Override
+        public long monotonicNanos() {
+            return Clock.system().monotonicNanos();
+        }
+
+        @Override
+        public void close() {
+            released.complete(null);
+        }
+    }
+
+    @Test
+    void aLogThatIsSlowToOpenDoesNotDelayTheOtherPartitionsOfItsShard() throws Exception {
+        stop();
+        try (var load = new BlockedLoad()) {
+            start(store, Map.of("num.io.threads", "1"), load);
+            assertThat(load.reached).succeedsWithin(ThreeNodes.TIMEOUT);
+
+            DataFixture.createAndFill(node, "other", "during");
+
+            assertThat(DataFixture.consume(node, "other", 0)).hasSize(1);
+        }
+        clients.produce("orders", 25, 45);
+        clients.awaitLocalStart("orders", 40);
+        assertRecords(45);
     }
 
     @Test

@@ -64,6 +64,14 @@ final class TieredLeader {
             adopt(leadership);
             return;
         }
+        // A query would open the log on the shard thread.
+        if (!partition.replica().logHandle().isOpeningAsync()) {
+            stepLocalLog(leadership);
+        }
+        deleteObjects(leadership);
+    }
+
+    private void stepLocalLog(Leadership leadership) {
         partition.query(
                 local -> {
                     uploader.step(leadership, local);
@@ -79,7 +87,6 @@ final class TieredLeader {
                     return true;
                 },
                 false);
-        deleteObjects(leadership);
     }
 
     private void onCommitted() {
