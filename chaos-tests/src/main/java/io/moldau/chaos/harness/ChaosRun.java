@@ -186,8 +186,8 @@ public final class ChaosRun {
         }
         // Stop the nodes first, so that the report lists a node that hangs at shutdown.
         cluster.stopManagedNodes();
-        problems.addAll(threads.problems());
-        return checkAndReport(cluster, workloadConfig, progress, samples, probeOutages, result);
+        return checkAndReport(
+                cluster, threads, workloadConfig, progress, samples, probeOutages, result);
     }
 
     private LivenessCheck newLivenessCheck(ClusterControl nodes, AvailabilityProbe probe) {
@@ -355,6 +355,7 @@ public final class ChaosRun {
 
     private Result checkAndReport(
             ClusterUnderTest cluster,
+            ThreadFailures threads,
             WorkloadConfig workloadConfig,
             ProgressReporter progress,
             List<ClusterSample> samples,
@@ -365,6 +366,7 @@ public final class ChaosRun {
         var spans = progress.spans();
         var checkResult =
                 HistoryFileChecker.check(result.history(), result.metadataHistory(), spans);
+        problems.addAll(threads.takeProblems());
         problems.addAll(progress.failures());
         problems.addAll(result.problems());
         if (cluster.nodes() instanceof ManagedCluster managed) {
@@ -405,6 +407,7 @@ public final class ChaosRun {
                             config, cluster, workloadConfig, result.history(), startTime, progress);
             backups = Optional.of(restores.run(() -> stopRequested));
             problems.addAll(restores.problems());
+            problems.addAll(threads.takeProblems());
         }
         var report =
                 new RunReport(

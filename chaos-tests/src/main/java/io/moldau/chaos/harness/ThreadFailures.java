@@ -1,7 +1,11 @@
 package io.moldau.chaos.harness;
 
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -11,24 +15,25 @@ import org.jspecify.annotations.Nullable;
 final class ThreadFailures implements AutoCloseable {
     private final Thread.@Nullable UncaughtExceptionHandler previous =
             Thread.getDefaultUncaughtExceptionHandler();
-    private final List<String> problems = new CopyOnWriteArrayList<>();
+    private final BlockingQueue<String> problems = new LinkedBlockingQueue<>();
 
     ThreadFailures() {
         Thread.setDefaultUncaughtExceptionHandler(this::record);
     }
 
     private void record(Thread thread, Throwable failure) {
-        var stack = failure.getStackTrace();
+        var trace = new StringWriter();
+        failure.printStackTrace(new PrintWriter(trace));
         problems.add(
-                "the run's own thread %s failed, so its checks are missing: %s%s"
-                        .formatted(
-                                thread.getName(),
-                                failure,
-                                stack.length == 0 ? "" : " at " + stack[0]));
+                "the run's own thread %s failed, so its checks are missing: %s"
+                        .formatted(thread.getName(), trace.toString().strip()));
     }
 
-    List<String> problems() {
-        return List.copyOf(problems);
+    /// Returns the failures since the last call.
+    List<String> takeProblems() {
+        var taken = new ArrayList<String>();
+        problems.drainTo(taken);
+        return taken;
     }
 
     @Override

@@ -14,14 +14,15 @@ class ThreadFailuresTest {
             Thread.ofPlatform()
                     .name("probe")
                     .start(() -> {
-                        throw new IllegalStateException("closed");
+                        throw new IllegalStateException("closed", new Error("the cause"));
                     })
                     .join();
 
-            assertThat(failures.problems())
+            assertThat(failures.takeProblems())
                     .singleElement()
                     .asString()
-                    .contains("thread probe failed", "IllegalStateException: closed");
+                    .contains("thread probe failed", "IllegalStateException: closed", "the cause");
+            assertThat(failures.takeProblems()).isEmpty();
         }
 
         assertThat(Thread.getDefaultUncaughtExceptionHandler()).isSameAs(before);
