@@ -1,7 +1,6 @@
 package io.moldau.broker.app;
 
 import io.moldau.broker.access.HostPatternSupport;
-import io.moldau.broker.config.definition.AccessSettings;
 import io.moldau.env.FailureCauses;
 import io.moldau.metadata.MetadataCommand;
 import java.util.ArrayList;
@@ -75,10 +74,7 @@ final class SettingsReport {
     List<MetadataCommand> beforeSession(Uuid incarnation) {
         var commands = new ArrayList<>(roleChanges);
         commands.addAll(changes());
-        if (!node.config()
-                .originals()
-                .getOrDefault(AccessSettings.AUTHORIZER_CLASS_NAME.name(), "")
-                .isBlank()) {
+        if (node.config().hasAuthorizer()) {
             commands.add(HostPatternSupport.report(node.nodeId(), incarnation));
         }
         return commands;

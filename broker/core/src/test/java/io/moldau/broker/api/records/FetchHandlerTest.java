@@ -327,9 +327,10 @@ class FetchHandlerTest {
         request.topics().getFirst().partitions().getFirst().setCurrentLeaderEpoch(1);
         // The request's timer starts only when the new epoch is already queued behind it.
         var released = new CompletableFuture<Void>();
-        fixture.partition("t", 0).shard().execute(released::join);
+        var shard = fixture.partition("t", 0).shard();
+        shard.execute(released::join);
         var early = start(BY_NAME, request);
-        boolean doneImmediately = early.isDone();
+        var doneBeforeTheEpoch = CompletableFuture.supplyAsync(early::isDone, shard::execute);
 
         // when
         // A new incarnation leads in a new epoch.
@@ -341,7 +342,7 @@ class FetchHandlerTest {
         var fetched = only(join(early));
 
         // then
-        assertThat(doneImmediately).isFalse();
+        assertThat(doneBeforeTheEpoch).isCompletedWithValue(false);
         assertThat(Errors.forCode(fetched.errorCode())).isEqualTo(Errors.NONE);
         assertThat(fetched.highWatermark()).isEqualTo(1);
         release(fetched);

@@ -1,0 +1,67 @@
+package io.moldau.broker.app;
+
+import static io.moldau.broker.app.ThreeNodes.TIMEOUT;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.moldau.cli.CommandResult;
+import io.moldau.testing.Tier;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.consumer.KafkaShareConsumer;
+import org.apache.kafka.common.errors.NotLeaderOrFollowerException;
+import org.apache.kafka.common.serialization.StringDeserializer;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+@Tag(Tier.FULL)
+class ShareWithoutQuorumTest {
+    /// The time after which a metadata command fails.
+    private static final Duration COMMAND_TIMEOUT = Duration.ofSeconds(10);
+
+    @TempDir Path root;
+
+    @Test
+    void anAcknowledgementFailsBeforeItsSaveTimesOut() throws Exception {
+        try (var nodes = new ThreeNodes(root, Map.of(), id -> List.of(root.resolve("d" + id)))) {
+            var leader = nodes.get(1);
+            var bootstrap = "127.0.0.1:" + leader.listeners().getFirst().port();
+            DataFixture.createTopic(leader, new NewTopic("jobs", Map.of(0, List.of(1))));
+            DataFixture.produce(leader, "jobs", 0, "first");
+            CommandResult.of(
+                            "configs set group workers share.auto.offset.reset=earliest -b "
+                                    + bootstrap)
+                    .assertSuccess();
+            var member =
+                    new KafkaShareConsumer<>(
+                            Map.of("bootstrap.servers", bootstrap, "group.id", "workers"),
+                            new StringDeserializer(),
+                            new StringDeserializer());
+            try {
+                member.subscribe(List.of("jobs"));
+                await().pollInSameThread()
+                        .atMost(TIMEOUT)
+                        .until(() -> !member.poll(Duration.ofMillis(100)).isEmpty());
+                nodes.kill(2);
+                nodes.kill(3);
+
+                long startNanos = System.nanoTime();
+                var results = member.commitSync(TIMEOUT);
+
+                assertThat(Duration.ofNanos(System.nanoTime() - startNanos))
+                        .isLessThan(COMMAND_TIMEOUT);
+                assertThat(results.values())
+                        .singleElement()
+                        .satisfies(error ->
+                                assertThat(error)
+                                        .containsInstanceOf(NotLeaderOrFollowerException.class));
+            } finally {
+                member.close(Duration.ZERO);
+            }
+        }
+    }
+}
