@@ -7,6 +7,7 @@ import io.moldau.chaos.run.StopOnSignal;
 import io.moldau.chaos.store.S3Program;
 import io.moldau.chaos.workload.WorkloadKind;
 import io.moldau.cli.common.DurationConverter;
+import io.moldau.cli.common.ReportFormat;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.Writer;
@@ -188,15 +189,10 @@ public final class RunCommand implements Callable<Integer> {
             description =
                     "Output format: text, or json for a single result line without progress"
                             + " output.")
-    private Format format;
+    private ReportFormat format;
 
     @ArgGroup(exclusive = false, heading = "%nTo test an external cluster:%n")
     private ExternalClusterOptions external;
-
-    private enum Format {
-        TEXT,
-        JSON
-    }
 
     /// The address of an external cluster and the commands that control its nodes.
     private static final class ExternalClusterOptions {
@@ -266,7 +262,7 @@ public final class RunCommand implements Callable<Integer> {
         var config = config();
         Files.createDirectories(config.outputDirectory());
         var stdout = spec.commandLine().getOut();
-        boolean isText = format == Format.TEXT;
+        boolean isText = format == ReportFormat.TEXT;
         var chaosRun = new ChaosRun(config, isText ? stdout : new PrintWriter(Writer.nullWriter()));
         // After Ctrl-C, the active faults are reverted and the history is checked.
         try (var _ = new StopOnSignal(chaosRun::stop)) {

@@ -5,6 +5,7 @@ import io.moldau.chaos.sim.world.Scenario;
 import io.moldau.chaos.sim.world.SimFault;
 import io.moldau.chaos.sim.world.SimRandom;
 import io.moldau.cli.common.DurationConverter;
+import io.moldau.cli.common.ReportFormat;
 import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.EnumSet;
@@ -90,12 +91,7 @@ public final class SimCommand implements Callable<Integer> {
             defaultValue = "text",
             description = "Output format: text or json.",
             paramLabel = "FORMAT")
-    private Format format;
-
-    private enum Format {
-        TEXT,
-        JSON
-    }
+    private ReportFormat format;
 
     static final class FaultConverter implements ITypeConverter<SimFault> {
         @Override
@@ -120,7 +116,7 @@ public final class SimCommand implements Callable<Integer> {
     private int replay(PrintWriter out) {
         var result =
                 Simulation.run(Scenario.of(seed, excludedFaults), MutationHooks.PRODUCTION, trace);
-        var text = format == Format.JSON ? SimReport.json(result) : SimReport.text(result);
+        var text = format == ReportFormat.JSON ? SimReport.json(result) : SimReport.text(result);
         out.print(text);
         out.flush();
         return result.failed() ? FAILED : 0;
@@ -139,20 +135,20 @@ public final class SimCommand implements Callable<Integer> {
                 new SeedRunner(
                         MutationHooks.PRODUCTION, excludedFaults, requiredWorkloads, keepGoing);
         var report = new SimReport(runner, firstSeed, startNanos);
-        if (keepGoing && format == Format.TEXT) {
+        if (keepGoing && format == ReportFormat.TEXT) {
             runner.onFailure(result ->
                     out.println(
                             "seed %s failed: %s"
                                     .formatted(result.scenario().seed(), result.failure())));
         }
         var progress =
-                format == Format.TEXT
+                format == ReportFormat.TEXT
                         ? Thread.ofVirtual().start(() -> printProgress(report, out))
                         : Thread.ofVirtual().unstarted(() -> {});
         var failure = runner.run(firstSeed, total, endNanos);
         progress.interrupt();
         var smallest = failure.map(result -> SeedRunner.shrink(result, MutationHooks.PRODUCTION));
-        out.print(format == Format.JSON ? report.json(smallest) : report.text(smallest));
+        out.print(format == ReportFormat.JSON ? report.json(smallest) : report.text(smallest));
         out.flush();
         return smallest.isPresent() || runner.seeds() == 0 ? FAILED : 0;
     }

@@ -2,6 +2,7 @@ package io.moldau.chaos.soak;
 
 import io.moldau.chaos.run.StopOnSignal;
 import io.moldau.cli.common.DurationConverter;
+import io.moldau.cli.common.ReportFormat;
 import io.moldau.env.FreePorts;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -87,19 +88,14 @@ public final class SoakCommand implements Callable<Integer> {
             paramLabel = "FORMAT",
             description =
                     "Output format: text, or json for a single result line without progress output.")
-    private Format format = Format.TEXT;
-
-    private enum Format {
-        TEXT,
-        JSON
-    }
+    private ReportFormat format = ReportFormat.TEXT;
 
     @Override
     public Integer call() throws IOException, InterruptedException {
         var config = config();
         Files.createDirectories(config.outputDirectory());
         var stdout = spec.commandLine().getOut();
-        boolean isText = format == Format.TEXT;
+        boolean isText = format == ReportFormat.TEXT;
         var run = new SoakRun(config, isText ? stdout : new PrintWriter(Writer.nullWriter()));
         try (var _ = new StopOnSignal(run::stop)) {
             var report = run.run();

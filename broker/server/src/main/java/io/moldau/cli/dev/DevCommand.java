@@ -5,6 +5,7 @@ import io.moldau.broker.text.Json;
 import io.moldau.cli.common.CliException;
 import io.moldau.cli.common.ExitStatus;
 import io.moldau.cli.common.MoldauCommand;
+import io.moldau.cli.common.ReportFormat;
 import io.moldau.cli.dev.cluster.ClusterSpec;
 import io.moldau.cli.dev.cluster.LocalStore;
 import io.moldau.cli.dev.cluster.PortReservations;
@@ -39,12 +40,6 @@ import picocli.CommandLine.Option;
             "If a node exits, the others continue."
         })
 public final class DevCommand extends MoldauCommand {
-    /// The value of `--format`.
-    enum Format {
-        TEXT,
-        JSON
-    }
-
     private static final int NODES_MAX = ClusterSpec.NODES_MAX;
     private static final int REPLICAS_MAX = 3;
     private static final int CLUSTER_PORT_OFFSET = 100;
@@ -100,7 +95,7 @@ public final class DevCommand extends MoldauCommand {
             defaultValue = "text",
             description =
                     "json prints one line when the cluster is ready, and the log on standard error")
-    private Format format;
+    private ReportFormat format;
 
     @Option(
             names = "--start-node",
@@ -149,7 +144,7 @@ public final class DevCommand extends MoldauCommand {
                 startNode(id);
             }
             if (awaitReady()) {
-                print(format == Format.JSON ? Json.of(readyFields()) : banner());
+                print(format == ReportFormat.JSON ? Json.of(readyFields()) : banner());
                 supervise();
             }
             if (stopRequested) {
@@ -213,7 +208,7 @@ public final class DevCommand extends MoldauCommand {
         var cluster =
                 new ClusterSpec(
                         ports, SettingUnits.toPlain(overrides), Map.of(), ephemeral, faults);
-        var runner = new TestClusterRunner(session(), cluster, format == Format.JSON);
+        var runner = new TestClusterRunner(session(), cluster, format == ReportFormat.JSON);
         return ephemeral ? runner.runEphemeral() : runner.runIn(dataDirectory());
     }
 
@@ -347,7 +342,7 @@ public final class DevCommand extends MoldauCommand {
     }
 
     private void log(String line) {
-        if (format == Format.JSON) {
+        if (format == ReportFormat.JSON) {
             session().err().println(line);
         } else {
             print(line);
