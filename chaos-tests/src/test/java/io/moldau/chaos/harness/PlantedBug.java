@@ -85,15 +85,20 @@ record PlantedBug(
                             REPLICATION + "LeaderReplica.java",
                             "return localEnd.epoch() < lastFetchedEpoch || localEnd.endOffset() <"
                                     + " fetchOffset ? localEnd : null;",
-                            "return null;",
+                            "return fetchOffset > end ? localEnd : null;",
                             List.of("isolate", "cut", "elect"),
                             List.of("inconsistent-offsets", "lost-write"),
                             List.of()),
                     new PlantedBug(
                             "elects a live replica outside the ISR",
-                            "metadata-quorum/src/main/java/io/moldau/metadata/placement/LeaderChoice.java",
-                            "if (isr.contains(replica) && alive.test(replica)) {",
-                            "if (alive.test(replica)) {",
+                            "metadata-quorum/src/main/java/io/moldau/metadata/decision/PartitionChange.java",
+                            "return inSync.getAsInt();",
+                            """
+                            int first =
+                                    LeaderChoice.leader(replicas, replicas, this::mayLead, health::severity)
+                                            .getAsInt();
+                            return isr.contains(first) ? first : electAsOnlyIsrMember(first);
+                            """,
                             List.of("cut", "kill", "term", "fast-restart"),
                             List.of("lost-write", "inconsistent-offsets"),
                             List.of("replica.lag.time.max.ms=500")),

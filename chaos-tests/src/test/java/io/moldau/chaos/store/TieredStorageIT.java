@@ -94,9 +94,14 @@ class TieredStorageIT {
                         .ignoreExceptions()
                         .until(() -> largestReplicaBytes(monitor) <= retentionBytes + segmentBytes);
             }
-            var stored = StoredSegments.in(server, PREFIX);
+            // The local retention does not wait for the upload of the segments that it keeps.
+            var stored =
+                    await("all but the active segments are in the store")
+                            .atMost(TIMEOUT)
+                            .until(
+                                    () -> StoredSegments.in(server, PREFIX),
+                                    found -> found.bytes() > bytes - PARTITIONS * segmentBytes);
             print(stored.toString());
-            assertThat(stored.bytes()).isGreaterThan(bytes - PARTITIONS * segmentBytes);
 
             print("the Java client read %s records".formatted(readWithJava(cluster, transactions)));
             print("kcat read %s records".formatted(readWithKcat(name, cluster, transactions)));
