@@ -330,7 +330,7 @@ class FetchHandlerTest {
         var shard = fixture.partition("t", 0).shard();
         shard.execute(released::join);
         var early = start(BY_NAME, request);
-        var doneBeforeTheEpoch = CompletableFuture.supplyAsync(early::isDone, shard::execute);
+        var doneBeforeTheEpoch = CompletableFuture.supplyAsync(early::isDone, shard);
 
         // when
         // A new incarnation leads in a new epoch.
