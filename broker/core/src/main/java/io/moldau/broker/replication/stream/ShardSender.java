@@ -45,7 +45,7 @@ final class ShardSender {
         (cursor.hasLowPriority() ? lowPriority : ready).add(cursor);
         if (!scheduled && !blocked) {
             scheduled = true;
-            shard.execute(this::send);
+            shard.offer(this::send); // The streams close with the shard.
         }
     }
 

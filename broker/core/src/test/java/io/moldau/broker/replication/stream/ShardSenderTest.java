@@ -99,6 +99,16 @@ class ShardSenderTest {
     }
 
     @Test
+    void theLastTasksOfAClosingShardSendNothingAndDoNotFail() {
+        connect(2, 0);
+        shard.close();
+
+        shard.runDue();
+
+        assertThat(sentBytes).isZero();
+    }
+
+    @Test
     void anInSyncFollowerWaitsForNoTurn() {
         queueClientTurn();
         connect(2, 0);
