@@ -66,6 +66,7 @@ public final class ChaosRun {
     private final List<String> problems = new ArrayList<>();
     private final IsrRecoveryTimes recoveries = new IsrRecoveryTimes();
     private final List<FaultSpan> outages = new ArrayList<>();
+    private final UpgradeTimes upgradeTimes = new UpgradeTimes();
     private volatile boolean stopRequested;
     private volatile FaultContext faultContext;
     private int plannedFaults;
@@ -235,7 +236,11 @@ public final class ChaosRun {
                                         (ManagedCluster) nodes,
                                         config.executable(),
                                         monitor,
-                                        progress::print));
+                                        progress::print,
+                                        id -> upgradeTimes.upgraded(id, clock.nanos())));
+        if (upgrade.isPresent()) {
+            upgradeTimes.startEarlier(nodes.ids());
+        }
         long firstNanos = clock.nanos();
         long endNanos = firstNanos + config.duration().toNanos();
         while (clock.nanos() < endNanos && !stopRequested) {
@@ -331,9 +336,16 @@ public final class ChaosRun {
 
     private void checkIdleFetches(IdleFetchProbe fetches, ProgressReporter progress) {
         progress.print("%s fetches of an idle topic had a response".formatted(fetches.responses()));
-        new DeadlineChecker(progress.spans())
-                .checkFetches(fetches.lateResponses())
-                .forEach(message -> reportProblem(progress, message));
+        var checker = new DeadlineChecker(progress.spans());
+        for (var late : fetches.lateResponses()) {
+            for (var message : checker.checkFetches(List.of(late))) {
+                if (upgradeTimes.hadEarlierVersion(late.node(), late.fromNanos())) {
+                    progress.print("fault of the earlier version: " + message);
+                } else {
+                    reportProblem(progress, message);
+                }
+            }
+        }
     }
 
     private void checkStalls(WorkloadResult result, Duration allowance) {

@@ -3,7 +3,7 @@ package io.moldau.chaos.harness;
 import io.moldau.chaos.fault.FaultKind;
 import io.moldau.chaos.run.OverdueRequest;
 import io.moldau.chaos.timeline.FaultSpan;
-import io.moldau.chaos.timeline.Stall;
+import io.moldau.chaos.timeline.LateFetch;
 import io.moldau.chaos.workload.IdleFetchProbe;
 import java.time.Duration;
 import java.time.Instant;
@@ -39,17 +39,18 @@ final class DeadlineChecker {
     }
 
     /// Describes each fetch that waited for longer than the margin outside of the faults.
-    List<String> checkFetches(List<Stall> lateResponses) {
+    List<String> checkFetches(List<LateFetch> lateResponses) {
         var problems = new ArrayList<String>();
         for (var late : lateResponses) {
             if (late.nanos() - delayedNanos(late.fromNanos(), late.toNanos()) > MARGIN_NANOS) {
                 problems.add(
                         String.format(
                                 Locale.ROOT,
-                                "a fetch of idle partition %s had no response for %.1f s, from second %.1f; no fault explains it",
-                                late.key(),
+                                "a fetch of idle partition %s had no response for %.1f s, from second %.1f, on node %s; no fault explains it",
+                                late.partition(),
                                 late.nanos() / 1e9,
-                                late.fromNanos() / 1e9));
+                                late.fromNanos() / 1e9,
+                                late.node()));
             }
         }
         return problems;

@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.function.IntConsumer;
 import org.apache.kafka.clients.admin.FeatureUpdate;
 import org.apache.kafka.clients.admin.FeatureUpdate.UpgradeType;
 import org.apache.kafka.clients.admin.UpdateFeaturesOptions;
@@ -23,19 +24,23 @@ final class RollingUpgrade {
     private final Path executable;
     private final ClusterMonitor monitor;
     private final Consumer<String> progress;
+    private final IntConsumer onReplaced;
     private int upgradedNodes;
     private boolean isFinalized;
 
     /// @param executable the executable of the new version
+    /// @param onReplaced receives each node before its first start with the new version
     RollingUpgrade(
             ManagedCluster cluster,
             Path executable,
             ClusterMonitor monitor,
-            Consumer<String> progress) {
+            Consumer<String> progress,
+            IntConsumer onReplaced) {
         this.cluster = cluster;
         this.executable = executable;
         this.monitor = monitor;
         this.progress = progress;
+        this.onReplaced = onReplaced;
     }
 
     /// Performs the steps that are due. A finalization that fails is repeated by the next call.
@@ -60,6 +65,7 @@ final class RollingUpgrade {
     private void upgrade(int id) throws InterruptedException {
         cluster.stop(id);
         cluster.replaceExecutable(id, executable);
+        onReplaced.accept(id);
         cluster.start(id);
         if (!monitor.awaitInSync(IN_SYNC_TIMEOUT)) {
             throw new IllegalStateException("node %s is not in sync".formatted(id));

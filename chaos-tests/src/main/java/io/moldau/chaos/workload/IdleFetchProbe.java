@@ -1,7 +1,7 @@
 package io.moldau.chaos.workload;
 
+import io.moldau.chaos.timeline.LateFetch;
 import io.moldau.chaos.timeline.RunClock;
-import io.moldau.chaos.timeline.Stall;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -34,7 +34,7 @@ public final class IdleFetchProbe implements AutoCloseable {
     }
 
     /// Returns the fetches that waited for longer than [#MARGIN].
-    public List<Stall> lateResponses() {
+    public List<LateFetch> lateResponses() {
         return fetchers.stream().flatMap(fetcher -> fetcher.lateResponses().stream()).toList();
     }
 

@@ -1,9 +1,9 @@
 package io.moldau.chaos.workload;
 
 import io.moldau.broker.client.ClusterClient;
+import io.moldau.broker.client.RemoteMetadata.Leader;
+import io.moldau.chaos.timeline.LateFetch;
 import io.moldau.chaos.timeline.RunClock;
-import io.moldau.chaos.timeline.Stall;
-import io.moldau.env.HostPort;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.HashMap;
@@ -31,7 +31,7 @@ final class IdleFetcher implements AutoCloseable {
     private final TopicPartition partition;
     private final Duration margin;
     private final RunClock clock;
-    private final List<Stall> lateResponses = new CopyOnWriteArrayList<>();
+    private final List<LateFetch> lateResponses = new CopyOnWriteArrayList<>();
     private final Thread thread = Thread.ofPlatform().name("idle-fetcher").unstarted(this::run);
     private final AtomicLong responses = new AtomicLong();
     private volatile boolean isClosed;
@@ -57,8 +57,8 @@ final class IdleFetcher implements AutoCloseable {
         while (!isClosed) {
             try {
                 var metadata = client.metadata(List.of(partition.topic()));
-                var leader = metadata.leaderOf(partition).address();
-                client.versionsOf(leader);
+                var leader = metadata.leaderOf(partition);
+                client.versionsOf(leader.address());
                 while (fetch(leader, responses() % 2 == 0 ? 1 : 10)) {
                     responses.incrementAndGet();
                 }
@@ -70,7 +70,7 @@ final class IdleFetcher implements AutoCloseable {
     }
 
     /// Returns false if the response has an error.
-    private boolean fetch(HostPort leader, int maxWaitMs) throws IOException {
+    private boolean fetch(Leader leader, int maxWaitMs) throws IOException {
         var position =
                 new FetchPartition().setPartition(partition.partition()).setPartitionMaxBytes(1024);
         var topic = new FetchTopic().setTopic(partition.topic()).setPartitions(List.of(position));
@@ -82,7 +82,7 @@ final class IdleFetcher implements AutoCloseable {
         long fromNanos = clock.nanos();
         try {
             return client
-                    .send(leader, request, VERSION, FetchResponseData.class)
+                    .send(leader.address(), request, VERSION, FetchResponseData.class)
                     .responses()
                     .stream()
                     .flatMap(response -> response.partitions().stream())
@@ -90,7 +90,8 @@ final class IdleFetcher implements AutoCloseable {
         } finally {
             long toNanos = clock.nanos();
             if (toNanos - fromNanos > margin.toNanos()) {
-                lateResponses.add(new Stall(partition.partition(), 0, fromNanos, toNanos));
+                lateResponses.add(
+                        new LateFetch(leader.id(), partition.partition(), fromNanos, toNanos));
             }
         }
     }
@@ -100,8 +101,7 @@ final class IdleFetcher implements AutoCloseable {
         return responses.get();
     }
 
-    /// The key of each result is the partition.
-    List<Stall> lateResponses() {
+    List<LateFetch> lateResponses() {
         return List.copyOf(lateResponses);
     }
 

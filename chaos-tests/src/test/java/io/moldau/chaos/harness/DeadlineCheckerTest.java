@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.chaos.run.OverdueRequest;
 import io.moldau.chaos.timeline.FaultSpan;
-import io.moldau.chaos.timeline.Stall;
+import io.moldau.chaos.timeline.LateFetch;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
@@ -14,7 +14,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class DeadlineCheckerTest {
     private static final long SECOND = 1_000_000_000;
-    private static final List<Stall> WAIT_OF_30_S = List.of(new Stall(2, 0, 0, 30 * SECOND));
+    private static final List<LateFetch> WAIT_OF_30_S =
+            List.of(new LateFetch(1, 2, 0, 30 * SECOND));
 
     @ParameterizedTest
     @CsvSource({"disk-hang, 25, 0", "pause, 25, 0", "pause, 8, 1", "isolate, 25, 1", "kill, 25, 1"})
@@ -32,7 +33,7 @@ class DeadlineCheckerTest {
         assertThat(checker.checkFetches(WAIT_OF_30_S))
                 .singleElement()
                 .asString()
-                .contains("idle partition 2 had no response for 30.0 s");
+                .contains("idle partition 2 had no response for 30.0 s", "on node 1");
     }
 
     @ParameterizedTest

@@ -14,7 +14,7 @@ import org.apache.kafka.common.protocol.Errors;
 /// The brokers and partition leaders of a Metadata response.
 public final class RemoteMetadata {
     /// @param topicId zero if the cluster has no topic IDs
-    public record Leader(HostPort address, int epoch, Uuid topicId) {}
+    public record Leader(int id, HostPort address, int epoch, Uuid topicId) {}
 
     private final String clusterId;
     private final Map<Integer, HostPort> brokers = new HashMap<>();
@@ -35,7 +35,11 @@ public final class RemoteMetadata {
                 if (address != null) {
                     leaders.put(
                             new TopicPartition(topic.name(), partition.partitionIndex()),
-                            new Leader(address, partition.leaderEpoch(), topic.topicId()));
+                            new Leader(
+                                    partition.leaderId(),
+                                    address,
+                                    partition.leaderEpoch(),
+                                    topic.topicId()));
                 }
             }
         }
