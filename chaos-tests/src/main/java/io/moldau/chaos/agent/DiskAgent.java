@@ -39,7 +39,7 @@ public final class DiskAgent implements ClassFileTransformer {
                     STORES,
                     Set.of("getUsableSpace"),
                     FILES,
-                    Set.of("getFreeSpace"));
+                    Set.of("getFreeSpace", "getUsableSpace"));
 
     private static final ClassDesc HOOKS = ClassDesc.of(DiskHooks.class.getName());
     private static final ClassDesc PATH = ClassDesc.of("java.nio.file.Path");
@@ -66,6 +66,7 @@ public final class DiskAgent implements ClassFileTransformer {
             throws ClassNotFoundException, UnmodifiableClassException {
         instrumentation.addTransformer(this, true);
         for (var owner : METHODS.entrySet()) {
+            transformedMethods.clear(); // Two classes have a method of the same name.
             instrumentation.retransformClasses(Class.forName(owner.getKey().replace('/', '.')));
             if (!transformedMethods.containsAll(owner.getValue())) {
                 throw new IllegalStateException(
@@ -89,14 +90,16 @@ public final class DiskAgent implements ClassFileTransformer {
         var model = ClassFile.of().parse(bytes);
         var transformed =
                 ClassFile.of()
-                        .transformClass(model, (type, member) -> transform(type, member, names));
+                        .transformClass(
+                                model, (type, member) -> transform(className, type, member));
         model.methods().stream()
                 .filter(method -> method.code().isPresent() && names.contains(nameOf(method)))
                 .forEach(method -> transformedMethods.add(nameOf(method)));
         return transformed;
     }
 
-    private static void transform(ClassBuilder type, ClassElement member, Set<String> names) {
+    private static void transform(String owner, ClassBuilder type, ClassElement member) {
+        var names = METHODS.getOrDefault(owner, Set.of());
         if (!(member instanceof MethodModel method) || !names.contains(nameOf(method))) {
             type.with(member);
             return;
@@ -105,7 +108,7 @@ public final class DiskAgent implements ClassFileTransformer {
                 method,
                 (builder, element) -> {
                     if (element instanceof CodeModel code) {
-                        builder.withCode(body -> rewrite(nameOf(method), code, body));
+                        builder.withCode(body -> rewrite(owner, nameOf(method), code, body));
                     } else {
                         builder.with(element);
                     }
@@ -116,7 +119,7 @@ public final class DiskAgent implements ClassFileTransformer {
         return method.methodName().stringValue();
     }
 
-    private static void rewrite(String method, CodeModel code, CodeBuilder body) {
+    private static void rewrite(String owner, String method, CodeModel code, CodeBuilder body) {
         switch (method) {
             case "write", "pwrite", "writev", "truncate" -> callWithDescriptor(body, "beforeWrite");
             case "force" -> callWithDescriptor(body, "beforeSync");
@@ -125,21 +128,9 @@ public final class DiskAgent implements ClassFileTransformer {
                             .iload(1)
                             .invokestatic(
                                     HOOKS, "beforeOpen", MethodTypeDesc.of(CD_void, PATH, CD_int));
-            case "getUsableSpace" -> {
-                var type = ClassDesc.of("sun.nio.fs.UnixPath");
-                limitSpace(
-                        code,
-                        body,
-                        () -> body.getfield(ClassDesc.ofInternalName(STORES), "file", type));
-                return;
-            }
-            // Otherwise the difference from the usable space would look like reserved blocks.
-            case "getFreeSpace" -> {
-                var type = MethodTypeDesc.of(PATH);
-                limitSpace(
-                        code,
-                        body,
-                        () -> body.invokevirtual(ClassDesc.ofInternalName(FILES), "toPath", type));
+            // The difference between the two would otherwise look like reserved blocks.
+            case "getUsableSpace", "getFreeSpace" -> {
+                limitSpace(owner, code, body);
                 return;
             }
             default ->
@@ -158,12 +149,16 @@ public final class DiskAgent implements ClassFileTransformer {
                 .invokestatic(HOOKS, hook, MethodTypeDesc.of(CD_void, CD_int));
     }
 
-    /// @param toPath emits the code that replaces `this` on the stack with its path
-    private static void limitSpace(CodeModel code, CodeBuilder body, Runnable toPath) {
+    private static void limitSpace(String owner, CodeModel code, CodeBuilder body) {
+        var type = ClassDesc.ofInternalName(owner);
         for (var element : code) {
             if (element instanceof ReturnInstruction) {
                 body.aload(0);
-                toPath.run();
+                if (owner.equals(FILES)) {
+                    body.invokevirtual(type, "toPath", MethodTypeDesc.of(PATH));
+                } else {
+                    body.getfield(type, "file", ClassDesc.of("sun.nio.fs.UnixPath"));
+                }
                 body.invokestatic(HOOKS, "usableBytes", MethodTypeDesc.of(CD_long, CD_long, PATH));
             }
             body.with(element);

@@ -6,6 +6,7 @@ import static java.nio.file.StandardOpenOption.WRITE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.moldau.env.Disk;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -58,6 +59,7 @@ class DiskImpairerTest {
                     case "create" -> Files.createFile(disk.resolve("new"));
                     case "delete" -> Files.deleteIfExists(disk.resolve("new"));
                     case "other" -> Files.writeString(disk.resolveSibling("disk-2"), "x");
+                    case "node" -> response = Disk.system().usableBytes(disk);
                     case "free" -> response = Files.getFileStore(disk).getUsableSpace();
                     case "unallocated" -> response = disk.toFile().getFreeSpace();
                     default -> response = isAnyThreadDelayed();
@@ -123,6 +125,7 @@ class DiskImpairerTest {
     @Test
     void limitsTheFreeSpaceUntilItIsReverted() throws IOException {
         try (var _ = impairer.impair(process.pid(), disk, DiskImpairment.withUsableBytes(7))) {
+            assertThat(call("node")).isEqualTo("7");
             assertThat(call("free")).isEqualTo("7");
             assertThat(call("unallocated")).isEqualTo("7");
         }
