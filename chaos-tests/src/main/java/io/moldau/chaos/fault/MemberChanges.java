@@ -16,7 +16,7 @@ import org.apache.kafka.clients.admin.DescribeClusterOptions;
 ///
 /// Each step runs during a [TimedPartition], in which its command may be refused or time out. It is
 /// repeated until all running nodes agree on its result, and throws an `IllegalStateException` if
-/// that takes too long after the partition has ended.
+/// its [StepDeadline] passes after the partition has ended.
 final class MemberChanges {
     private static final Duration TIMEOUT = Duration.ofSeconds(90);
     private static final Duration RETRY_INTERVAL = Duration.ofMillis(500);
@@ -107,8 +107,8 @@ final class MemberChanges {
     void remove(int id) throws IOException, InterruptedException {
         Attempt drain = () -> nodes.run("drain", id);
         var failure = attemptDuringPartition("drain", id, drain);
-        for (long startNanos = System.nanoTime(); failure.isPresent(); failure = attempt(drain)) {
-            backOff("drain", id, failure, startNanos);
+        for (var deadline = newDeadline(id); failure.isPresent(); failure = attempt(drain)) {
+            backOff("drain", id, failure, deadline);
         }
         ProcessFaultInjector.stop(fault, id);
         change("remove", id, () -> nodes.run("remove", id), now -> isRemoved(id, now));
@@ -198,10 +198,8 @@ final class MemberChanges {
     private void change(String change, int id, Attempt attempt, Predicate<QuorumMembers> isDone)
             throws InterruptedException {
         var failure = attemptDuringPartition(change, id, attempt);
-        for (long startNanos = System.nanoTime();
-                !isDone.test(members());
-                failure = attempt(attempt)) {
-            backOff(change, id, failure, startNanos);
+        for (var deadline = newDeadline(id); !isDone.test(members()); failure = attempt(attempt)) {
+            backOff(change, id, failure, deadline);
         }
         counts.onCompleted(change, 1);
     }
@@ -211,10 +209,10 @@ final class MemberChanges {
             throws InterruptedException {
         var partition = new TimedPartition(fault, views, List.of(id), Duration.ZERO);
         try {
-            long startNanos = System.nanoTime();
+            var deadline = newDeadline(id);
             var failure = attempt(attempt);
             while (failure.isPresent() && !partition.hasEnded()) {
-                backOff(change, id, failure, startNanos);
+                backOff(change, id, failure, deadline);
                 failure = attempt(attempt);
             }
             return failure;
@@ -229,11 +227,15 @@ final class MemberChanges {
         return failure;
     }
 
-    private void backOff(String change, int id, Optional<String> failure, long startNanos)
+    private StepDeadline newDeadline(int id) {
+        return new StepDeadline(TIMEOUT, System::nanoTime, () -> monitor.countReplicas(id));
+    }
+
+    private void backOff(String change, int id, Optional<String> failure, StepDeadline deadline)
             throws InterruptedException {
-        if (System.nanoTime() - startNanos > TIMEOUT.toNanos()) {
+        if (deadline.hasPassed()) {
             throw new IllegalStateException(
-                    "%s of node %s did not complete within %s s: %s; %s"
+                    "%s of node %s neither completed nor moved a replica within %s s: %s; %s"
                             .formatted(
                                     change,
                                     id,

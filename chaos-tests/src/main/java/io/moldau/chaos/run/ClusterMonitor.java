@@ -16,14 +16,18 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.DescribeTopicsOptions;
+import org.apache.kafka.clients.admin.ListTopicsOptions;
 import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartitionInfo;
+import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 
 /// Queries the leaders, ISRs and controller of a cluster through an admin client. Thread-safe.
 public final class ClusterMonitor implements AutoCloseable {
     private static final long API_TIMEOUT_MS = 4_000;
+    private static final int COUNT_TIMEOUT_MS = 20_000;
 
     private final Map<String, Object> settings;
     private final Admin admin;
@@ -72,6 +76,39 @@ public final class ClusterMonitor implements AutoCloseable {
     /// Returns empty if the request fails or times out.
     public Optional<TopicDescription> describe(String topic) {
         return awaitResult(admin.describeTopics(List.of(topic)).topicNameValues().get(topic));
+    }
+
+    /// Counts a node's replicas of all topics. Returns empty if a request fails or times out.
+    public OptionalInt countReplicas(int nodeId) {
+        var list = new ListTopicsOptions().listInternal(true).timeoutMs(COUNT_TIMEOUT_MS);
+        var describe = new DescribeTopicsOptions().timeoutMs(COUNT_TIMEOUT_MS);
+        try {
+            var names = admin.listTopics(list).names().get();
+            int count = 0;
+            for (var topic : admin.describeTopics(names, describe).topicNameValues().values()) {
+                for (var partition : partitionsUnlessDeleted(topic)) {
+                    count += ids(partition.replicas()).contains(nodeId) ? 1 : 0;
+                }
+            }
+            return OptionalInt.of(count);
+        } catch (ExecutionException _) {
+            return OptionalInt.empty();
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+            return OptionalInt.empty();
+        }
+    }
+
+    private static List<TopicPartitionInfo> partitionsUnlessDeleted(
+            KafkaFuture<TopicDescription> topic) throws ExecutionException, InterruptedException {
+        try {
+            return topic.get().partitions();
+        } catch (ExecutionException e) {
+            if (e.getCause() instanceof UnknownTopicOrPartitionException) {
+                return List.of();
+            }
+            throw e;
+        }
     }
 
     /// Returns the most recent sample. It has no partitions before the first successful query.
