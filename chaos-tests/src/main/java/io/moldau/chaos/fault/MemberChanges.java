@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.function.Predicate;
 import org.apache.kafka.clients.admin.DescribeClusterOptions;
 
@@ -209,7 +210,8 @@ final class MemberChanges {
             throws InterruptedException {
         var partition = new TimedPartition(fault, views, List.of(id), Duration.ZERO);
         try {
-            var deadline = newDeadline(id);
+            // A count of the replicas could wait for the partition to end, and delay the attempts.
+            var deadline = new StepDeadline(TIMEOUT, System::nanoTime, OptionalInt::empty);
             var failure = attempt(attempt);
             while (failure.isPresent() && !partition.hasEnded()) {
                 backOff(change, id, failure, deadline);
