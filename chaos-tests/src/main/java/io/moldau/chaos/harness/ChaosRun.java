@@ -38,6 +38,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /// One fault injection run, from starting the cluster to writing the report.
@@ -337,15 +338,16 @@ public final class ChaosRun {
     private void checkIdleFetches(IdleFetchProbe fetches, ProgressReporter progress) {
         progress.print("%s fetches of an idle topic had a response".formatted(fetches.responses()));
         var checker = new DeadlineChecker(progress.spans());
-        for (var late : fetches.lateResponses()) {
-            for (var message : checker.checkFetches(List.of(late))) {
-                if (upgradeTimes.hadEarlierVersion(late.node(), late.fromNanos())) {
-                    progress.print("fault of the earlier version: " + message);
-                } else {
-                    reportProblem(progress, message);
-                }
-            }
-        }
+        var byEarlierVersion =
+                fetches.lateResponses().stream()
+                        .collect(
+                                Collectors.partitioningBy(late ->
+                                        upgradeTimes.hadEarlierVersion(
+                                                late.node(), late.fromNanos())));
+        checker.checkFetches(byEarlierVersion.get(true))
+                .forEach(message -> progress.print("fault of the earlier version: " + message));
+        checker.checkFetches(byEarlierVersion.get(false))
+                .forEach(message -> reportProblem(progress, message));
     }
 
     private void checkStalls(WorkloadResult result, Duration allowance) {
