@@ -40,9 +40,10 @@ final class InitialUserCreator implements ImageListener {
         this.users = users;
     }
 
-    /// Creates the users and waits for the result. If the cluster's feature level does not support
-    /// users yet, logs a warning and returns at once; they are created when the level is raised.
-    static void ensure(MetadataQuorum quorum, List<UserImage> users) {
+    /// Creates the missing users and waits for the result. If the cluster's feature level does not
+    /// support users yet, logs a warning and returns at once; they are created when it is raised.
+    static void ensure(MetadataQuorum quorum, List<UserImage> requested) {
+        var users = requested.stream().filter(user -> !exists(user, quorum.image())).toList();
         if (users.isEmpty()) {
             return;
         }
@@ -100,12 +101,18 @@ final class InitialUserCreator implements ImageListener {
     private CompletableFuture<?> create(UserImage user) {
         return quorum.submit(new EnsureUser(user))
                 .whenComplete((outcome, error) -> {
-                    if (error != null) {
+                    // A command whose outcome is unknown may have been applied.
+                    if (error != null && !exists(user, quorum.image())) {
                         logFailure(user, error.getMessage());
                     } else if (outcome instanceof Outcome.Rejected(_, var message)) {
                         logFailure(user, message);
                     }
                 });
+    }
+
+    private static boolean exists(UserImage requested, ClusterImage image) {
+        var user = image.user(requested.name());
+        return user != null && (user.admin() || !requested.admin());
     }
 
     private static void logFailure(UserImage user, String reason) {
