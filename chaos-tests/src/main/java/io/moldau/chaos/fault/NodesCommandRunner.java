@@ -10,7 +10,6 @@ import java.io.InputStream;
 import java.io.PrintStream;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -22,11 +21,6 @@ import java.util.concurrent.atomic.AtomicInteger;
 record NodesCommandRunner(Map<String, Object> clientSettings) {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
-    /// Unlike the run's monitor, each command has to connect and authenticate first, for which the
-    /// monitor's timeouts are too short on a busy machine.
-    private static final Map<String, String> CLIENT_TIMEOUTS =
-            Map.of("request.timeout.ms", "10000", "default.api.timeout.ms", "20000");
-
     /// Returns the last line of the command's output if it fails.
     Optional<String> run(String subcommand, int... nodeIds) throws InterruptedException {
         var line = new ArrayList<>(List.of("nodes", subcommand));
@@ -34,9 +28,7 @@ record NodesCommandRunner(Map<String, Object> clientSettings) {
             line.add(Integer.toString(id));
         }
         line.addAll(List.of("-b", String.valueOf(clientSettings.get("bootstrap.servers"))));
-        var settings = new HashMap<>(clientSettings);
-        settings.putAll(CLIENT_TIMEOUTS);
-        settings.forEach((name, value) -> line.addAll(List.of("-X", name + "=" + value)));
+        clientSettings.forEach((name, value) -> line.addAll(List.of("-X", name + "=" + value)));
         var output = new ByteArrayOutputStream();
         var stream = new PrintStream(output, true, UTF_8);
         var session = new CliSession(InputStream.nullInputStream(), stream, stream, false);

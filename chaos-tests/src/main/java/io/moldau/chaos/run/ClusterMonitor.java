@@ -55,16 +55,20 @@ public final class ClusterMonitor implements AutoCloseable {
                         "bootstrap.servers", bootstrap,
                         "client.id", "chaos-monitor",
                         "reconnect.backoff.max.ms", "200",
-                        "request.timeout.ms", "1500",
-                        "default.api.timeout.ms", Long.toString(API_TIMEOUT_MS)));
-        this.admin = Admin.create(settings);
+                        "request.timeout.ms", "10000",
+                        "default.api.timeout.ms", "20000"));
+        var polling = new HashMap<>(settings);
+        polling.put("request.timeout.ms", "1500");
+        polling.put("default.api.timeout.ms", Long.toString(API_TIMEOUT_MS));
+        this.admin = Admin.create(polling);
     }
 
     public Admin admin() {
         return admin;
     }
 
-    /// Returns the settings of the admin client, for other clients with the same permissions.
+    /// Returns the settings for another admin client with the same permissions. Its timeouts are
+    /// longer than the monitor's, because it has to connect and authenticate first.
     public Map<String, Object> clientSettings() {
         return Map.copyOf(settings);
     }
