@@ -114,12 +114,16 @@ public final class ConfigService implements ImageListener {
                 initialConfig.node(), initialConfig.staticConfig(), image);
     }
 
-    /// Returns the commands with which this node reports its static config once it is registered.
-    /// Also enables the warnings about static values that the cluster overrides.
-    public List<AlterConfigs> reportCommands() {
+    /// Warns, from now on, about static values that differ from the cluster's. Must be called after
+    /// [#bootstrapCommand] and [#minIsrCommand] have been applied.
+    public void enableWarnings() {
         warningsEnabled = true;
         warnAboutOverriddenValues();
         warnAboutMissingAuthorizer();
+    }
+
+    /// Returns the commands with which this node reports its static config once it is registered.
+    public List<AlterConfigs> reportCommands() {
         var reported = new HashMap<>(initialConfig.staticConfig());
         if (AdminSecurity.requiresCertificate(initialConfig)) {
             reported.put(CommonSettings.REQUIRES_CERTIFICATE, "true");

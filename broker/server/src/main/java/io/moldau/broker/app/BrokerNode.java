@@ -200,6 +200,7 @@ public final class BrokerNode implements AutoCloseable {
         }
         node.settings().minIsrCommand().ifPresent(command -> quorum.submit(command).join());
         report.await();
+        node.settings().enableWarnings();
         initialNodes =
                 new InitialNodes(quorum, isFirstStart ? membership.summary().nodeIds().size() : 0);
         var network = add(bindListeners(node, authentication, router, telemetry, options));
