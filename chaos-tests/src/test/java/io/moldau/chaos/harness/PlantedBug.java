@@ -22,7 +22,8 @@ import javax.tools.ToolProvider;
 /// @param source the path of the source file, relative to the repository root
 /// @param original the original fragment, which must occur exactly once, ignoring white space
 /// @param replacement the replacement
-/// @param faults the faults that expose the bug
+/// @param faults the faults that expose the bug. A node with a planted bug has no AOT cache, so a
+///   restart uses most of the time of an attempt
 /// @param expectedAnomalies the expected anomalies, of which at least one must be reported
 /// @param settings the broker settings, as `KEY=VALUE`, that are needed to expose the bug within a
 ///   minute
@@ -47,7 +48,7 @@ record PlantedBug(
                             "if (endOffset <= (acksAll ? replica.highWatermark() :"
                                     + " logHandle.ackableEndOffset())) {",
                             "if (endOffset <= logHandle.ackableEndOffset()) {",
-                            List.of("isolate", "kill"),
+                            List.of("isolate"),
                             List.of("lost-write"),
                             List.of()),
                     new PlantedBug(
@@ -85,7 +86,11 @@ record PlantedBug(
                             REPLICATION + "LeaderReplica.java",
                             "return localEnd.epoch() < lastFetchedEpoch || localEnd.endOffset() <"
                                     + " fetchOffset ? localEnd : null;",
-                            "return fetchOffset > end ? localEnd : null;",
+                            // A follower rejects a batch that begins before its log end offset.
+                            """
+                            long common = log.batchStart(Math.min(fetchOffset, end));
+                            return common < fetchOffset ? new EpochEnd(lastFetchedEpoch, common) : null;
+                            """,
                             List.of("isolate", "cut", "elect"),
                             List.of("inconsistent-offsets", "lost-write"),
                             List.of()),
@@ -99,7 +104,7 @@ record PlantedBug(
                                             .getAsInt();
                             return isr.contains(first) ? first : electAsOnlyIsrMember(first);
                             """,
-                            List.of("cut", "kill", "term", "fast-restart"),
+                            List.of("cut", "pause"),
                             List.of("lost-write", "inconsistent-offsets"),
                             List.of("replica.lag.time.max.ms=500")),
                     new PlantedBug(
