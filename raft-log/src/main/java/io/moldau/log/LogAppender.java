@@ -256,7 +256,7 @@ final class LogAppender {
             throw new CorruptLogException(
                     new LogCorruption(
                             segments.last().file().path(),
-                            0,
+                            segments.last().positionOf(from),
                             from,
                             -1,
                             "records have a leader epoch later than the leader's next batch (%s)"

@@ -109,9 +109,15 @@ public final class LogScrubber {
     /// Returns the offset to truncate to in order to remove `corruption`. Reads the batch headers
     /// of the affected segment.
     public long validEndBefore(LogCorruption corruption) {
-        for (var segment : segments.all()) {
+        for (int i = 0; i < segments.count(); i++) {
+            var segment = segments.get(i);
             if (segment.file().path().equals(corruption.file())) {
-                return segment.search().validEndBefore(corruption);
+                long validEnd = segment.search().validEndBefore(corruption);
+                var headers = segment.headerCheck(segments.endOffset(i, bounds.endOffset()));
+                var mismatch = headers.verify(0, segment.sizeBytes());
+                return mismatch == null
+                        ? validEnd
+                        : Math.min(validEnd, segment.search().validEndBefore(mismatch));
             }
         }
         return corruption.fromOffset();

@@ -1,6 +1,7 @@
 package io.moldau.log;
 
 import io.moldau.env.Invariant;
+import io.moldau.log.segment.BatchScanner;
 import io.moldau.log.segment.CorruptLogException;
 import io.moldau.log.segment.LogCorruption;
 import io.moldau.log.segment.PooledFile;
@@ -49,7 +50,8 @@ final class LogTruncation {
                 offset);
         segments.deferredOps().runPending();
         int index = segments.floor(offset);
-        int position = positionOf(offset, segments.get(index));
+        int position = positionOf(offset, index);
+        checkKeptHeaders(index, position);
         // Lower the recovery point before the files change, so that recovery validates everything
         // after the truncation point.
         flushes.onTruncation(offset);
@@ -67,29 +69,86 @@ final class LogTruncation {
         cleaning.updateChecksums();
     }
 
-    /// Returns the position of the batch that contains `offset`, or the end of the batches before
-    /// it. The CRC does not cover base offsets and a corrupt one would give a wrong position, so
-    /// each batch must start where its predecessor ends.
-    private int positionOf(long offset, Segment segment) {
-        if (cleaning.mayHaveGaps() || offset <= segment.baseOffset()) {
-            return segment.positionOf(offset);
+    /// The checksums are computed again after a truncation, which would hide a corrupt header.
+    private void checkKeptHeaders(int index, int position) {
+        var headers =
+                segments.get(index).headerCheck(segments.endOffset(index, bounds.endOffset()));
+        var corruption = position == 0 ? null : headers.verify(0, position - 1);
+        if (corruption != null) {
+            throw new CorruptLogException(corruption);
         }
-        long next = segment.search().batchBoundaryBefore(offset);
+    }
+
+    /// @throws CorruptLogException if a corrupt header hides the position of `offset`
+    void checkPositionOf(long offset) {
+        var _ = positionOf(offset, segments.floor(offset));
+    }
+
+    /// Returns the position of the batch that contains `offset`, or the end of the batches before
+    /// it. A corrupt header would give a wrong position, and the log would lack records below its
+    /// end offset. Each batch must therefore follow its predecessor, and the first removed batch
+    /// must be intact unless its predecessor ends at `offset`.
+    private int positionOf(long offset, int index) {
+        var segment = segments.get(index);
+        if (offset <= segment.baseOffset()) {
+            return 0;
+        }
+        long boundary = segment.search().batchBoundaryBefore(offset - 1);
+        if (boundary > segment.baseOffset() && boundary < offset) {
+            try {
+                return scan(index, boundary, offset);
+            } catch (CorruptLogException _) {
+                // The index may be wrong, or point into a batch that Kafka has compacted.
+            }
+        }
+        return scan(index, segment.baseOffset(), offset);
+    }
+
+    private int scan(int index, long from, long offset) {
+        var segment = segments.get(index);
+        long next = from;
         var batches = segment.batchesFrom(segment.positionOf(next));
-        long end = batches.position();
+        int end = (int) batches.position();
         while (next < offset) {
-            if (!batches.next() || batches.baseOffset() != next) {
-                var reason = "cannot locate offset " + offset;
-                throw new CorruptLogException(
-                        new LogCorruption(segment.file().path(), (int) end, next, -1, reason));
+            if (!batches.next()) {
+                if (batches.error() == null && cleaning.mayHaveGaps()) {
+                    return end;
+                }
+                throw cannotLocate(offset, segment, end, next);
+            }
+            long gap = batches.baseOffset() - next;
+            if (gap < 0 || (gap > 0 && !cleaning.mayHaveGaps())) {
+                throw cannotLocate(offset, segment, end, next);
             }
             if (batches.lastOffset() >= offset) {
-                return (int) end;
+                if (!isIntact(batches, index)) {
+                    throw cannotLocate(offset, segment, end, next);
+                }
+                return end;
             }
             next = batches.lastOffset() + 1;
-            end = batches.position() + batches.sizeBytes();
+            end = (int) batches.position() + batches.sizeBytes();
         }
-        return (int) end;
+        return end;
+    }
+
+    /// Checks the scanner's current batch, and advances the scanner.
+    private boolean isIntact(BatchScanner batches, int index) {
+        long lastOffset = batches.lastOffset();
+        long from = batches.position();
+        long to = from + batches.sizeBytes();
+        long endOffset = segments.endOffset(index, bounds.endOffset());
+        return lastOffset < endOffset
+                && batches.verifyCrc()
+                && (!batches.next() || batches.baseOffset() > lastOffset)
+                && segments.get(index).headerCheck(endOffset).verify(from, to) == null;
+    }
+
+    private static CorruptLogException cannotLocate(
+            long offset, Segment segment, int position, long fromOffset) {
+        var reason = "cannot locate offset " + offset;
+        return new CorruptLogException(
+                new LogCorruption(segment.file().path(), position, fromOffset, -1, reason));
     }
 
     /// Removes all records; the next record gets `offset`.

@@ -224,12 +224,17 @@ public final class PartitionLog {
 
     /// Returns the highest offset up to `offset` at which the log may end: not inside a batch, and
     /// not after a gap of compaction, where no follower could reach it.
+    ///
+    /// @throws CorruptLogException if a corrupt header makes the result too low
     public long truncationPoint(long offset) {
-        long start = batchStart(offset);
-        if (!cleaning.mayHaveGaps() || start <= logStartOffset() || start >= logEndOffset()) {
-            return start;
+        long point = batchStart(offset);
+        if (cleaning.mayHaveGaps() && point > logStartOffset() && point < logEndOffset()) {
+            point = Math.max(logStartOffset(), reader.previousBatchEnd(point));
         }
-        return Math.max(logStartOffset(), reader.previousBatchEnd(start));
+        if (point < offset) {
+            truncation.checkPositionOf(offset);
+        }
+        return point;
     }
 
     /// Returns the last recorded high watermark, which may come from the checkpoint, capped at the

@@ -22,7 +22,9 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Tests corruption that looks like the work of compaction.
 class CompactedCorruptionTest {
@@ -230,6 +232,96 @@ class CompactedCorruptionTest {
         assertThatThrownBy(
                         () -> fixture.log.read(DAMAGED_BATCH * STEP + 1, Long.MAX_VALUE, 1, true))
                 .isInstanceOf(CorruptLogException.class);
+    }
+
+    /// Appends the offsets 0 to 14 in five batches, and flips a bit in the header of the second.
+    private void raiseOffsetsOfSecondBatch(int headerByte, int bit) {
+        fixture.append(5, 3);
+        disk.flip(segment(0), BATCH_BYTES + headerByte, bit);
+    }
+
+    /// Bytes 6 and 7 are in the base offset, and bytes 25 and 26 are in the last offset delta.
+    @ParameterizedTest
+    @CsvSource({"6, 16", "7, 4", "25, 16", "26, 1"})
+    void aTruncationDoesNotRemoveAnEarlierBatchWhoseOffsetsAreTooHigh(int headerByte, int bit) {
+        raiseOffsetsOfSecondBatch(headerByte, bit);
+
+        assertThatThrownBy(() -> fixture.log.truncateTo(6)).isInstanceOf(CorruptLogException.class);
+        assertThat(fixture.log.sizeBytes()).isEqualTo(5L * BATCH_BYTES);
+        assertThatThrownBy(() -> fixture.log.truncationPoint(6))
+                .isInstanceOf(CorruptLogException.class);
+    }
+
+    @Test
+    void aTruncationDoesNotHideAMovedOffsetBeforeIt() throws IOException {
+        fillThreeSegments();
+        restartWith(Damage.OFFSET_MOVED_UP);
+
+        assertThatThrownBy(() -> fixture.log.truncateTo((BATCHES - 1) * STEP))
+                .isInstanceOf(CorruptLogException.class);
+    }
+
+    /// Kafka indexes a compacted batch by its last remaining record, and a flipped bit may raise an
+    /// entry.
+    @ParameterizedTest
+    @ValueSource(ints = {-1, 1 << 20})
+    void aTruncationDoesNotDependOnTheOffsetIndex(int error) throws IOException {
+        // given
+        fillThreeSegments();
+        fixture.close();
+        var name = SegmentNames.of(0, SegmentNames.OFFSET_INDEX);
+        var entries = ByteBuffer.allocate(5 * 8);
+        try (var file = disk.open(fixture.partitionDirectory().resolve(name))) {
+            file.read(entries, 0);
+            file.write(ByteBuffer.allocate(4).putInt(0, entries.getInt(3 * 8) + error), 3 * 8);
+        }
+        fixture.open();
+        int keptBatches = entries.getInt(4 * 8) / STEP + 2;
+
+        // when
+        fixture.log.truncateTo((long) keptBatches * STEP);
+
+        // then
+        assertThat(fixture.log.sizeBytes()).isEqualTo((long) keptBatches * BATCH_BYTES);
+    }
+
+    @Test
+    void aRecoveryDoesNotKeepABatchThatHasMovedOverItsSuccessor() {
+        // given
+        fixture.append(5, 3);
+        TestLogs.flush(fixture.log);
+        fixture.directory().checkpoint();
+        disk.flip(segment(0), 3 * BATCH_BYTES + 7, 4); // Its base offset 9 becomes 13.
+
+        // when
+        fixture.reopenAfterKill();
+
+        // then
+        assertThat(fixture.log.logEndOffset()).isEqualTo(9);
+        assertThat(fixture.values(0)).hasSize(9);
+    }
+
+    @Test
+    void aTruncationDoesNotRemoveAnEarlierBatchThatHasMovedWithinAGap() throws IOException {
+        fillThreeSegments();
+        restartWith(Damage.OFFSET_MOVED_UP);
+
+        assertThatThrownBy(() -> fixture.log.truncateTo(DAMAGED_BATCH * STEP + 3))
+                .isInstanceOf(CorruptLogException.class);
+    }
+
+    @Test
+    void aRepairBeginsAtTheCorruptBatchIfAReadOfALaterOffsetHasFoundIt() {
+        // given
+        raiseOffsetsOfSecondBatch(25, 16);
+        var corruption = new LogCorruption(segment(0), BATCH_BYTES, 6, -1, "wrong last offset");
+
+        // when
+        fixture.log.truncateTo(fixture.log.scrubber().validEndBefore(corruption));
+
+        // then
+        assertThat(fixture.log.logEndOffset()).isEqualTo(3);
+        assertThat(fixture.values(0)).hasSize(3);
     }
 
     /// Kafka and earlier releases delete such files when they load a log.

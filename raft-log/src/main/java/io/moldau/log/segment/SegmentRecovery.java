@@ -73,6 +73,8 @@ public final class SegmentRecovery {
         long lastBatchOffset = nextOffset; // The expected base offset of the last valid batch.
         // If the scan starts at an index entry, the expected offset of the first batch is unknown.
         boolean first = index >= 0;
+        int lastBatchPosition = start;
+        long lastBatchGap = 0;
         while (scanner.next()) {
             boolean gap = rejectsGaps && !first && scanner.baseOffset() > nextOffset;
             batchError =
@@ -83,6 +85,8 @@ public final class SegmentRecovery {
             if (batchError != null) {
                 break;
             }
+            lastBatchPosition = (int) scanner.position();
+            lastBatchGap = first ? 0 : scanner.baseOffset() - nextOffset;
             first = false;
             lastBatchOffset = nextOffset;
             nextOffset = scanner.lastOffset() + 1;
@@ -107,6 +111,16 @@ public final class SegmentRecovery {
         }
         int validBytes = (int) scanner.position();
         segment.resize(validBytes);
+        // The overlap may be caused by a base offset that has moved up, which looks like a gap.
+        if (offsetsDecrease && nextOffset - lastBatchGap <= scanner.baseOffset()) {
+            segment.truncateTo(lastBatchOffset, lastBatchPosition, indexIntervalBytes);
+            return new Result(
+                    lastBatchOffset,
+                    lastBatchPosition,
+                    fileBytes - lastBatchPosition,
+                    error,
+                    validEndOffset);
+        }
         if (fileBytes > validBytes) {
             segment.file().truncate(validBytes);
         }

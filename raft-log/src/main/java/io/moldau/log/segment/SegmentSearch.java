@@ -191,13 +191,14 @@ public final class SegmentSearch {
     }
 
     /// Returns the end offset of the records before `corruption` that can be kept. The reported
-    /// offset comes from the header of the preceding batch, which may itself be the corrupt one.
+    /// offset comes from the header of the preceding batch, which may itself be the corrupt one, or
+    /// from a read of a later offset that a corrupt header has directed to this batch.
     public long validEndBefore(LogCorruption corruption) {
         var batches = segment.batchesFrom(0);
         long next = segment.baseOffset();
-        while (batches.next() && batches.position() < corruption.position()) {
-            boolean isLast = batches.position() + batches.sizeBytes() >= corruption.position();
-            if (isLast && (batches.baseOffset() != next || !batches.verifyCrc())) {
+        while (batches.next() && batches.position() <= corruption.position()) {
+            boolean isSuspect = batches.position() + batches.sizeBytes() >= corruption.position();
+            if (isSuspect && (batches.baseOffset() != next || !batches.verifyCrc())) {
                 return Math.min(next, corruption.fromOffset());
             }
             next = batches.lastOffset() + 1;
