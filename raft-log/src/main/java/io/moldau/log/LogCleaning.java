@@ -213,7 +213,7 @@ public final class LogCleaning {
                             segment,
                             segments.endOffset(i, bounds.endOffset()),
                             segment.sizeBytes(),
-                            segment.headerCheck(segments.endOffset(i, bounds.endOffset()))));
+                            segments.headerCheck(i, bounds.endOffset())));
         }
         return sources;
     }

@@ -52,7 +52,7 @@ public record LogCut(
                                 segments.endOffset(i, end),
                                 position,
                                 segment.sizeBytes() - position,
-                                segment.headerCheck(segments.endOffset(i, end))));
+                                segments.headerCheck(i, end)));
             }
         }
         return new LogCut(

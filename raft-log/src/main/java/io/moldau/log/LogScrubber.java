@@ -113,7 +113,7 @@ public final class LogScrubber {
             var segment = segments.get(i);
             if (segment.file().path().equals(corruption.file())) {
                 long validEnd = segment.search().validEndBefore(corruption);
-                var headers = segment.headerCheck(segments.endOffset(i, bounds.endOffset()));
+                var headers = segments.headerCheck(i, bounds.endOffset());
                 var mismatch = headers.verify(0, segment.sizeBytes());
                 return mismatch == null
                         ? validEnd
@@ -171,7 +171,7 @@ public final class LogScrubber {
     /// @throws CorruptLogException if no batch of the range precedes the corruption
     @CanIgnoreReturnValue
     int checkHeaders(int index, int position, int length) {
-        var check = segments.get(index).headerCheck(segments.endOffset(index, bounds.endOffset()));
+        var check = segments.headerCheck(index, bounds.endOffset());
         var corruption = check.verify(position, (long) position + length);
         if (corruption == null) {
             return -1;

@@ -2,6 +2,7 @@ package io.moldau.log;
 
 import static io.moldau.env.Invariant.check;
 
+import io.moldau.log.segment.HeaderCheck;
 import io.moldau.log.segment.LogCorruption;
 import io.moldau.log.segment.Segment;
 import java.nio.file.Path;
@@ -83,6 +84,10 @@ final class LogSegments {
     /// Returns the exclusive end offset of the segment at `index`.
     long endOffset(int index, long logEndOffset) {
         return index + 1 < segments.size() ? segments.get(index + 1).baseOffset() : logEndOffset;
+    }
+
+    HeaderCheck headerCheck(int index, long logEndOffset) {
+        return segments.get(index).headerCheck(endOffset(index, logEndOffset));
     }
 
     long sizeBytes() {

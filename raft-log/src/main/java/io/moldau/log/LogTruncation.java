@@ -71,8 +71,7 @@ final class LogTruncation {
 
     /// The checksums are computed again after a truncation, which would hide a corrupt header.
     private void checkKeptHeaders(int index, int position) {
-        var headers =
-                segments.get(index).headerCheck(segments.endOffset(index, bounds.endOffset()));
+        var headers = segments.headerCheck(index, bounds.endOffset());
         var corruption = position == 0 ? null : headers.verify(0, position - 1);
         if (corruption != null) {
             throw new CorruptLogException(corruption);
@@ -137,11 +136,10 @@ final class LogTruncation {
         long lastOffset = batches.lastOffset();
         long from = batches.position();
         long to = from + batches.sizeBytes();
-        long endOffset = segments.endOffset(index, bounds.endOffset());
-        return lastOffset < endOffset
+        return lastOffset < segments.endOffset(index, bounds.endOffset())
                 && batches.verifyCrc()
                 && (!batches.next() || batches.baseOffset() > lastOffset)
-                && segments.get(index).headerCheck(endOffset).verify(from, to) == null;
+                && segments.headerCheck(index, bounds.endOffset()).verify(from, to) == null;
     }
 
     private static CorruptLogException cannotLocate(
