@@ -5,6 +5,7 @@ import io.moldau.env.Clock;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /// Requests that wait for a partition to reach an offset, the counterpart of Kafka's purgatory. A
@@ -16,19 +17,27 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param <R> the type of the result
 final class DelayedAcks<R> {
+    /// How often a request that is past its timeout checks whether it now waits for a follower.
+    private static final long RECHECK_NANOS = 100_000_000;
+
     private final Shard shard;
     private final Clock clock;
     private final R timeoutResult;
+    private final LongPredicate awaitsOnlyOwnStep;
 
     /// Allocated by the first request, which a follower never receives.
     private @Nullable ArrayDeque<Entry<R>> queue;
 
     private long timerDeadlineNanos = Long.MAX_VALUE;
 
-    private record Entry<R>(long endOffset, long deadlineNanos, R result, Consumer<R> callback) {}
+    private record Entry<R>(
+            long endOffset, long addedNanos, long deadlineNanos, R result, Consumer<R> callback) {}
 
     /// @param timeoutResult the result for requests that time out
-    DelayedAcks(Shard shard, Clock clock, R timeoutResult) {
+    /// @param awaitsOnlyOwnStep whether no follower keeps the partition from reaching an offset;
+    ///   see [#OWN_STEP_TIMEOUT_MS_MIN]
+    DelayedAcks(Shard shard, Clock clock, R timeoutResult, LongPredicate awaitsOnlyOwnStep) {
+        this.awaitsOnlyOwnStep = awaitsOnlyOwnStep;
         this.shard = shard;
         this.clock = clock;
         this.timeoutResult = timeoutResult;
@@ -50,14 +59,12 @@ final class DelayedAcks<R> {
     /// batch may have a lower offset than the entries ahead of it, and still completes after them.
     void add(long endOffset, int timeoutMs, R result, Consumer<R> callback) {
         shard.checkThread();
-        long deadline =
-                timeoutMs == NO_TIMEOUT
-                        ? Long.MAX_VALUE
-                        : clock.monotonicNanos() + timeoutMs * 1_000_000L;
+        long now = clock.monotonicNanos();
+        long deadline = timeoutMs == NO_TIMEOUT ? Long.MAX_VALUE : now + timeoutMs * 1_000_000L;
         if (queue == null) {
             queue = new ArrayDeque<>(0);
         }
-        queue.add(new Entry<>(endOffset, deadline, result, callback));
+        queue.add(new Entry<>(endOffset, now, deadline, result, callback));
         setTimer(deadline);
     }
 
@@ -102,11 +109,23 @@ final class DelayedAcks<R> {
             timerDeadlineNanos = Long.MAX_VALUE;
         }
         long now = clock.monotonicNanos();
-        var expired = queue.stream().filter(entry -> entry.deadlineNanos <= now).toList();
+        var expired = queue.stream().filter(entry -> nextCheckNanos(entry, now) <= now).toList();
         if (!expired.isEmpty()) {
             queue.removeAll(expired);
             expired.forEach(entry -> entry.callback.accept(timeoutResult));
         }
-        queue.stream().mapToLong(entry -> entry.deadlineNanos).min().ifPresent(this::setTimer);
+        queue.stream()
+                .mapToLong(entry -> nextCheckNanos(entry, now))
+                .min()
+                .ifPresent(this::setTimer);
+    }
+
+    /// Returns when the entry may expire next, which is not after `now` if it has expired.
+    private long nextCheckNanos(Entry<R> entry, long now) {
+        boolean isExtended =
+                entry.deadlineNanos <= now
+                        && now - entry.addedNanos < OWN_STEP_TIMEOUT_MS_MIN * 1_000_000L
+                        && awaitsOnlyOwnStep.test(entry.endOffset);
+        return isExtended ? now + RECHECK_NANOS : entry.deadlineNanos;
     }
 }

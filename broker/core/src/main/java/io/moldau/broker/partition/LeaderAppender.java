@@ -42,8 +42,11 @@ final class LeaderAppender {
         this.replica = replica;
         this.logHandle = replica.logHandle();
         this.transactions = transactions;
-        this.awaitingCommit = new DelayedAcks<>(context.shard(), context.clock(), TIMED_OUT);
-        this.awaitingFlush = new DelayedAcks<>(context.shard(), context.clock(), TIMED_OUT);
+        this.awaitingCommit =
+                new DelayedAcks<>(
+                        context.shard(), context.clock(), TIMED_OUT, this::awaitsOnlyFlush);
+        this.awaitingFlush =
+                new DelayedAcks<>(context.shard(), context.clock(), TIMED_OUT, _ -> true);
     }
 
     /// See [Partition#append]. This node must be the leader.
@@ -121,17 +124,15 @@ final class LeaderAppender {
         if (endOffset <= (acksAll ? replica.highWatermark() : logHandle.ackableEndOffset())) {
             callback.accept(result);
         } else if (acksAll) {
-            boolean awaitsOnlyFlush =
-                    timeoutMs < DelayedAcks.OWN_STEP_TIMEOUT_MS_MIN
-                            && replica.view().image().isr().size() == 1;
-            awaitingCommit.add(
-                    endOffset,
-                    awaitsOnlyFlush ? DelayedAcks.OWN_STEP_TIMEOUT_MS_MIN : timeoutMs,
-                    result,
-                    callback);
+            awaitingCommit.add(endOffset, timeoutMs, result, callback);
         } else {
             awaitingFlush.add(endOffset, DelayedAcks.NO_TIMEOUT, result, callback);
         }
+    }
+
+    private boolean awaitsOnlyFlush(long endOffset) {
+        return logHandle.ackableEndOffset() < endOffset
+                && replica.followersEndOffset() >= endOffset;
     }
 
     /// Counts bytes that were appended by a client or replicated from the leader.

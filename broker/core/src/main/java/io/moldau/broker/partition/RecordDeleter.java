@@ -39,7 +39,11 @@ public final class RecordDeleter {
         this.linkCheck = linkCheck;
         this.replica = replica;
         this.delayed =
-                new DelayedAcks<>(context.shard(), context.clock(), RecordDeletionResult.TIMED_OUT);
+                new DelayedAcks<>(
+                        context.shard(),
+                        context.clock(),
+                        RecordDeletionResult.TIMED_OUT,
+                        offset -> replica.followersLowWatermark() >= offset);
     }
 
     /// Deletes the records below `offset`, or below the high watermark if `offset` is -1. Calls
@@ -126,11 +130,7 @@ public final class RecordDeleter {
         if (result.error() != Errors.NONE || replica.lowWatermark() >= result.logStartOffset()) {
             callback.accept(result);
         } else {
-            int waitMs =
-                    replica.followersLowWatermark() >= result.logStartOffset()
-                            ? Math.max(DelayedAcks.OWN_STEP_TIMEOUT_MS_MIN, timeoutMs)
-                            : timeoutMs;
-            delayed.add(result.logStartOffset(), waitMs, result, callback);
+            delayed.add(result.logStartOffset(), timeoutMs, result, callback);
         }
     }
 

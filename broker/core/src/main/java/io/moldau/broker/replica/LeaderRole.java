@@ -212,6 +212,11 @@ final class LeaderRole implements ReplicaRole {
         return stateMachine.replicatedEndOffset();
     }
 
+    /// See [Replica#followersEndOffset].
+    long followersEndOffset() {
+        return stateMachine.followersEndOffset();
+    }
+
     /// See [Replica#lowWatermark].
     long lowWatermark() {
         return Math.min(logHandle.durableStartOffset(), followersLowWatermark());

@@ -250,6 +250,14 @@ public final class Replica {
                 : Long.MAX_VALUE;
     }
 
+    /// Returns the offset below which every follower that a commit waits for has all records, or
+    /// [Long#MAX_VALUE] if there is none.
+    public long followersEndOffset() {
+        return roleManager.currentRole() instanceof LeaderRole leader
+                ? leader.followersEndOffset()
+                : Long.MAX_VALUE;
+    }
+
     /// Returns true if the next metadata update may make this node the leader, or if the latest one
     /// did and the shard has not applied it yet.
     public boolean mayBecomeLeader() {

@@ -406,10 +406,13 @@ public class LeaderReplica {
 
     /// Returns the offset below which every replica that could succeed this leader has all records.
     private long committedOffset() {
-        if (!hasMinIsr()) {
-            return highWatermark;
-        }
-        long minimum = log.ackableEndOffset();
+        return hasMinIsr() ? Math.min(log.ackableEndOffset(), followersEndOffset()) : highWatermark;
+    }
+
+    /// Returns the offset below which every follower in the maximal ISR has all records, or
+    /// [Long#MAX_VALUE] if there is none.
+    public long followersEndOffset() {
+        long minimum = Long.MAX_VALUE;
         for (var follower : followers) {
             if (isRequiredForCommit(follower)) {
                 minimum = Math.min(minimum, follower.logEndOffset());

@@ -20,11 +20,13 @@ class DelayedAcksTest {
     private static final int LONG_MS = 60_000;
 
     private final Shards shards = Shards.start(1, "ack", Clock.system());
+    private volatile boolean awaitsOnlyOwnStep;
     private final DelayedAcks<AppendResult> queue =
             new DelayedAcks<>(
                     shards.all().getFirst(),
                     Clock.system(),
-                    new AppendResult.Rejected(Errors.REQUEST_TIMED_OUT, "late", List.of()));
+                    new AppendResult.Rejected(Errors.REQUEST_TIMED_OUT, "late", List.of()),
+                    offset -> awaitsOnlyOwnStep && offset <= 5);
     private final List<String> responses = Collections.synchronizedList(new ArrayList<>());
 
     @AfterEach
@@ -87,6 +89,23 @@ class DelayedAcksTest {
         await().atMost(Duration.ofSeconds(10))
                 .untilAsserted(() ->
                         assertThat(responses).containsExactly("7 " + Errors.REQUEST_TIMED_OUT));
+    }
+
+    @Test
+    void aRequestOutlastsItsTimeoutOnlyUntilItWaitsForAFollower() {
+        // given
+        awaitsOnlyOwnStep = true;
+        add(5, 0);
+        add(7, 20);
+        await().until(() -> !responses.isEmpty());
+        assertThat(responses).containsExactly("7 " + Errors.REQUEST_TIMED_OUT);
+
+        // when
+        awaitsOnlyOwnStep = false;
+
+        // then
+        await().atMost(Duration.ofMillis(DelayedAcks.OWN_STEP_TIMEOUT_MS_MIN - 1_000))
+                .until(() -> responses.contains("5 " + Errors.REQUEST_TIMED_OUT));
     }
 
     @Test

@@ -205,6 +205,26 @@ class ReplicationServiceTest {
     }
 
     @Test
+    void aProduceThatWaitsForAJoiningFollowerKeepsItsTimeout() {
+        // given a leader that does not learn the result of its proposal
+        var leader = cluster.start(1);
+        var follower = cluster.start(2);
+        cluster.createTopic(1, 2);
+        cluster.fence(2);
+        AppendResponses.of(leader.produce(true, "a"));
+        cluster.unfenceAndPauseMetadata(2, leader);
+        eventually(() -> assertThat(cluster.metadata().isr()).containsExactly(1, 2));
+        follower.close();
+
+        // when
+        var late = leader.produce(true, 50, "b");
+
+        // then
+        late.orTimeout(DelayedAcks.OWN_STEP_TIMEOUT_MS_MIN - 1_000, TimeUnit.MILLISECONDS).join();
+        assertThat(errorOf(late)).isEqualTo(Errors.REQUEST_TIMED_OUT);
+    }
+
+    @Test
     void underMinIsrAProduceIsRejectedBeforeTheAppend() {
         // given
         cluster.setMinIsr(2);

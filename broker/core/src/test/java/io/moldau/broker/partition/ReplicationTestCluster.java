@@ -515,6 +515,12 @@ final class ReplicationTestCluster implements AutoCloseable {
                         id, Objects.requireNonNull(image().node(id)).nodeEpoch()));
     }
 
+    /// Unfences node `id` as the last change that `paused` learns of.
+    synchronized void unfenceAndPauseMetadata(int id, Node paused) {
+        unfence(id);
+        paused.pauseMetadata();
+    }
+
     synchronized ClusterImage image() {
         return image;
     }
