@@ -58,14 +58,15 @@ final class NodeProgress {
     }
 
     /// Returns the time between two heartbeats. If the controller was paused meanwhile, only the
-    /// node's clock shows it.
+    /// node's clock shows it. The same holds if the first waited for the controller to resume.
     private long intervalMs(ProgressReport next, long resumedMs, long nowMs) {
         long arrivalMs = nowMs - lastHeartbeatMs;
         if (next.sentAtMs() == ProgressReport.UNKNOWN_TIME
                 || report.sentAtMs() == ProgressReport.UNKNOWN_TIME) {
             return arrivalMs;
         }
-        return resumedMs > lastHeartbeatMs ? next.sentAtMs() - report.sentAtMs() : arrivalMs;
+        long sentMs = next.sentAtMs() - report.sentAtMs();
+        return resumedMs > lastHeartbeatMs ? sentMs : Math.max(sentMs, arrivalMs);
     }
 
     private void updateMetadata(Heartbeat heartbeat, long highestIndex, long stepMs, long nowMs) {

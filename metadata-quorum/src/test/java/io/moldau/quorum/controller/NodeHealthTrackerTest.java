@@ -235,6 +235,21 @@ class NodeHealthTrackerTest extends ControllerFixture {
         assertThat(effectsOf(TransferLeadership.class)).isEmpty();
     }
 
+    /// The last heartbeat before each pause of a node arrives when the controller resumes, shortly
+    /// before the first one after that pause.
+    @Test
+    void impairsNothingIfAllNodesPauseShortlyAfterTheController() {
+        LongPredicate controllerRunsAt = ms -> ms % 2_000 >= 1_700;
+        nodes.forEach(node -> node.runsAt = ms -> controllerRunsAt.test(ms - STEP_MS));
+        node(1).runsAt = controllerRunsAt;
+        long lastIndex = nowMs;
+        nodes.forEach(node -> node.applies = () -> lastIndex);
+
+        run(MINUTE_MS);
+
+        assertThat(verdicts()).isEmpty();
+    }
+
     @Test
     void impairsNothingIfDisksStallAndRecoverOneAfterAnother() {
         for (var node : nodes) {
