@@ -25,7 +25,8 @@ public record ConsumerGroupImage(
     /// @param topicRegex the subscribed regular expression, or `null`
     /// @param assignor the server-side assignor that the member requested, or `null`
     /// @param epoch the member epoch; negative for a static member that has left temporarily
-    /// @param previousEpoch the previous member epoch, kept because a response may have been lost
+    /// @param previousEpoch the previous member epoch, kept because a response may have been lost;
+    ///   -1 for a classic protocol member that has yet to rejoin after an upgrade
     /// @param partitions the partitions that the member owns, including those pending revocation
     /// @param classic the metadata of a member that uses the classic protocol, otherwise `null`
     /// @param assignmentEpochs the member epoch in which each of `partitions` was assigned

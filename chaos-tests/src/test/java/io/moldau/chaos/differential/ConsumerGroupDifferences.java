@@ -65,7 +65,7 @@ final class ConsumerGroupDifferences {
                                         .get("leader")
                                         .equals(each.actualResponse().get("leader"))),
                 byDesign(
-                                "A classic member of a consumer group must rejoin only if its partitions change, and its heartbeat computes a pending target assignment. In Kafka it rejoins for every group epoch.")
+                                "A classic member of a consumer group must rejoin only if its partitions change or the upgrade interrupted a rebalance, and its heartbeat computes a pending target assignment. In Kafka it rejoins for every group epoch.")
                         .rule(
                                 "ConsumerGroupDescribe",
                                 "member_id=\\(id of [mno]\\)",

@@ -24,6 +24,8 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Online migration between the protocols, during which a group has members of both.
 class GroupMigrationTest {
@@ -78,6 +80,26 @@ class GroupMigrationTest {
                                 Optional.empty(),
                                 Optional.empty(),
                                 Optional.of(partitions),
+                                "client",
+                                "/127.0.0.1",
+                                Optional.empty()),
+                        TopicAuthorizer.ALLOW_ALL));
+    }
+
+    private ConsumerHeartbeatResult joinAsInstanceOne(String id) {
+        return resultOf(
+                groups.heartbeat(
+                        "orders",
+                        new ConsumerHeartbeat(
+                                id,
+                                ConsumerHeartbeat.JOINING,
+                                Optional.of("one"),
+                                Optional.empty(),
+                                60_000,
+                                Optional.of(List.of("t")),
+                                Optional.empty(),
+                                Optional.empty(),
+                                Optional.of(Set.of()),
                                 "client",
                                 "/127.0.0.1",
                                 Optional.empty()),
@@ -266,6 +288,32 @@ class GroupMigrationTest {
         assertThat(classic.joins().joined.leaderId()).isEqualTo(classic.id);
     }
 
+    /// The downgrade records the member's target assignment, which it has not received.
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void anUpgradeDoesNotEndTheRebalanceOfADowngrade(boolean changesCoordinator) {
+        // given a classic member that waits for the partitions of "anne"
+        joinAsInstanceOne("anne");
+        var classic = classicClient().joins();
+        assertThat(classic.partitionsOf(classic.syncs())).isEmpty();
+        new MigratingClassicMember(() -> groups, "one").joins();
+        assertThat(type()).isEqualTo("classic");
+
+        // when
+        var ofBert = assignedPartitions(joinAsInstanceOne("bert"));
+        if (changesCoordinator) {
+            store.fence(1);
+            groups = second;
+        }
+
+        // then
+        assertThat(classic.heartbeats()).isEqualTo(Errors.REBALANCE_IN_PROGRESS);
+        assertThat(classic.partitionsOf(classic.joins().syncs()))
+                .hasSize(2)
+                .doesNotContainAnyElementsOf(ofBert);
+        assertThat(classic.heartbeats()).isEqualTo(Errors.NONE);
+    }
+
     @Test
     void aMixedGroupContinuesAtTheNewCoordinator() {
         var classic = stableClassicMember();
@@ -285,24 +333,7 @@ class GroupMigrationTest {
         classic.syncs(0, 1, 2, 3);
 
         // when
-        var replacement =
-                resultOf(
-                        groups.heartbeat(
-                                "orders",
-                                new ConsumerHeartbeat(
-                                        "anne",
-                                        ConsumerHeartbeat.JOINING,
-                                        Optional.of("one"),
-                                        Optional.empty(),
-                                        60_000,
-                                        Optional.of(List.of("t")),
-                                        Optional.empty(),
-                                        Optional.empty(),
-                                        Optional.of(Set.of()),
-                                        "client",
-                                        "/127.0.0.1",
-                                        Optional.empty()),
-                                TopicAuthorizer.ALLOW_ALL));
+        var replacement = joinAsInstanceOne("anne");
 
         // then
         assertThat(assignedPartitions(replacement)).hasSize(4);

@@ -79,13 +79,14 @@ record AssignmentReconciler(
         member.pendingRevocation = pendingRevocation;
     }
 
-    /// Returns true if a classic protocol member must rejoin: it has partitions to revoke, or all
-    /// partitions that it lacks are available. A rejoin interrupts consumption, so none is
-    /// requested for only some of the partitions, and a member whose assignment is unchanged keeps
-    /// its epoch.
+    /// Returns true if a classic protocol member must rejoin: the upgrade interrupted a rebalance,
+    /// it has partitions to revoke, or all partitions that it lacks are available. A rejoin
+    /// interrupts consumption, so none is requested for only some of the partitions, and a member
+    /// whose assignment is unchanged keeps its epoch.
     boolean mustRejoin(ConsumerMember member) {
         var targetPartitions = target.assignable(member);
-        return !member.pendingRevocation.isEmpty()
+        return member.isRejoinPending()
+                || !member.pendingRevocation.isEmpty()
                 || !targetPartitions.containsAll(member.partitions)
                 || (member.partitions.size() < targetPartitions.size()
                         && targetPartitions.stream()
@@ -97,7 +98,9 @@ record AssignmentReconciler(
     /// Returns true if the member has reached its target assignment.
     boolean isReconciled(ConsumerMember member) {
         return member.isClassic()
-                ? member.pendingRevocation.isEmpty() && member.partitions.equals(target.of(member))
+                ? !member.isRejoinPending()
+                        && member.pendingRevocation.isEmpty()
+                        && member.partitions.equals(target.of(member))
                 : member.epoch == target.epoch()
                         && !member.hasUnreleasedPartitions
                         && member.pendingRevocation.isEmpty();

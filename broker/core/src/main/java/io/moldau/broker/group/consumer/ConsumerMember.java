@@ -20,6 +20,10 @@ import org.jspecify.annotations.Nullable;
 final class ConsumerMember {
     static final long NEVER = Long.MAX_VALUE;
 
+    /// The [#previousEpoch] of a classic protocol member whose group was upgraded during a
+    /// rebalance, until it rejoins. It may not have received all of its [#partitions].
+    static final int REJOIN_PENDING = -1;
+
     final String id;
     final Optional<String> instanceId;
     Optional<String> rackId = Optional.empty();
@@ -150,12 +154,14 @@ final class ConsumerMember {
                         : classic;
         boolean isChanged =
                 changesSubscriptionOrAssignor(heartbeat)
+                        || isRejoinPending()
                         || !newClassic.equals(classic)
                         || (heartbeat.rackId().isPresent() && !heartbeat.rackId().equals(rackId))
                         || (heartbeat.rebalanceTimeoutMs() >= 0
                                 && heartbeat.rebalanceTimeoutMs() != rebalanceTimeoutMs)
                         || !heartbeat.clientId().equals(clientId)
                         || !heartbeat.clientHost().equals(clientHost);
+        previousEpoch = isRejoinPending() ? epoch : previousEpoch;
         subscription = subscriptionAfter(heartbeat);
         classic = newClassic;
         assignor = isClassic() ? Optional.empty() : heartbeat.assignor().or(() -> assignor);
@@ -186,6 +192,10 @@ final class ConsumerMember {
 
     boolean hasLeftTemporarily() {
         return epoch == ConsumerHeartbeat.LEAVING_TEMPORARILY;
+    }
+
+    boolean isRejoinPending() {
+        return previousEpoch == REJOIN_PENDING;
     }
 
     boolean isClassic() {

@@ -80,6 +80,7 @@ final class GroupMigration {
                     member, ClassicSubscriptions.read(metadata(group, member)).orElseThrow());
         }
         var owners = owners(group, subscriptions, topics);
+        int previousEpoch = group.isStable() ? group.generation() : ConsumerMember.REJOIN_PENDING;
         var members = HashTreePMap.<String, ConsumerGroupImage.Member>empty();
         for (var member : group.currentMembers()) {
             var subscription = subscriptions.get(member);
@@ -97,7 +98,7 @@ final class GroupMigration {
                                     null,
                                     null,
                                     group.generation(),
-                                    group.generation(),
+                                    previousEpoch,
                                     PartitionId.copyOf(owners.get(member)),
                                     classic(member.sessionTimeoutMs(), member.protocols()),
                                     Map.of()));
