@@ -55,17 +55,30 @@ final class DelayedAcks<R> {
     /// succeed even with a timeout of 0.
     static final int OWN_STEP_TIMEOUT_MS_MIN = 5_000;
 
-    /// Passes `result` to `callback` once the partition reaches `endOffset`. A retry of an earlier
-    /// batch may have a lower offset than the entries ahead of it, and still completes after them.
+    /// Passes `result` to `callback` once the partition reaches `endOffset`.
     void add(long endOffset, int timeoutMs, R result, Consumer<R> callback) {
         shard.checkThread();
         long now = clock.monotonicNanos();
         long deadline = timeoutMs == NO_TIMEOUT ? Long.MAX_VALUE : now + timeoutMs * 1_000_000L;
+        insert(new Entry<>(endOffset, now, deadline, result, callback));
+        setTimer(deadline);
+    }
+
+    /// Only the retry of an earlier batch has a lower offset than the last entry.
+    private void insert(Entry<R> entry) {
         if (queue == null) {
             queue = new ArrayDeque<>(0);
         }
-        queue.add(new Entry<>(endOffset, now, deadline, result, callback));
-        setTimer(deadline);
+        if (queue.isEmpty() || queue.getLast().endOffset <= entry.endOffset) {
+            queue.add(entry);
+            return;
+        }
+        var later = new ArrayDeque<Entry<R>>();
+        while (!queue.isEmpty() && queue.getLast().endOffset > entry.endOffset) {
+            later.addFirst(queue.removeLast());
+        }
+        queue.add(entry);
+        queue.addAll(later);
     }
 
     /// Completes the requests at the head of the queue that wait for `offset` or less.

@@ -44,7 +44,10 @@ final class LeaderAppender {
         this.transactions = transactions;
         this.awaitingCommit =
                 new DelayedAcks<>(
-                        context.shard(), context.clock(), TIMED_OUT, this::awaitsOnlyFlush);
+                        context.shard(),
+                        context.clock(),
+                        TIMED_OUT,
+                        offset -> replica.followersEndOffset() >= offset);
         this.awaitingFlush =
                 new DelayedAcks<>(context.shard(), context.clock(), TIMED_OUT, _ -> true);
     }
@@ -128,11 +131,6 @@ final class LeaderAppender {
         } else {
             awaitingFlush.add(endOffset, DelayedAcks.NO_TIMEOUT, result, callback);
         }
-    }
-
-    private boolean awaitsOnlyFlush(long endOffset) {
-        return logHandle.ackableEndOffset() < endOffset
-                && replica.followersEndOffset() >= endOffset;
     }
 
     /// Counts bytes that were appended by a client or replicated from the leader.

@@ -68,6 +68,18 @@ class DelayedAcksTest {
     }
 
     @Test
+    void aRetryDoesNotWaitForLaterBatches() {
+        add(5, LONG_MS);
+        add(7, LONG_MS);
+        add(9, LONG_MS);
+        add(5, LONG_MS);
+
+        onShard(() -> queue.advance(7));
+
+        assertThat(responses).containsExactly("5", "5", "7");
+    }
+
+    @Test
     void timesOutOnlyExpiredRequests() {
         add(5, LONG_MS);
         add(7, 20);
