@@ -5,6 +5,7 @@ import io.moldau.chaos.sim.world.InvariantViolation;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
 
 /// Checks that one incarnation of a node responds to each request by the request's own deadline.
@@ -15,6 +16,10 @@ import org.apache.kafka.common.protocol.ApiKeys;
 public final class RequestDeadlines {
     /// Covers the syncs and reads of a healthy disk, and a fetch's wait for the object store.
     private static final long MARGIN_MS = 1_200;
+
+    /// The part of the margin for which a fetch without a delay may wait for the object store. The
+    /// node measures it with its own clock.
+    private static final long STORE_WAIT_MS = 500;
 
     private final BrokerHost node;
     private final EventScheduler scheduler;
@@ -42,7 +47,19 @@ public final class RequestDeadlines {
     ///
     /// @param waitMs the request's maximum wait time or timeout
     public <T> Consumer<T> expect(ApiKeys api, long waitMs, Consumer<T> reply) {
-        var request = new Request(api, scheduler.nowMs(), node.toSimulationMs(waitMs));
+        return expect(new Request(api, scheduler.nowMs(), node.toSimulationMs(waitMs)), reply);
+    }
+
+    /// Like [#expect(ApiKeys, long, Consumer)], for a fetch of a topic that may be tiered.
+    <T> Consumer<T> expect(FetchRequestData fetch, Consumer<T> reply) {
+        long waitMs = node.toSimulationMs(fetch.maxWaitMs());
+        if (fetch.maxWaitMs() <= 0 || fetch.minBytes() <= 0) {
+            waitMs = Math.max(waitMs, node.toSimulationMs(STORE_WAIT_MS) - STORE_WAIT_MS);
+        }
+        return expect(new Request(ApiKeys.FETCH, scheduler.nowMs(), waitMs), reply);
+    }
+
+    private <T> Consumer<T> expect(Request request, Consumer<T> reply) {
         requests.add(request);
         return response -> {
             request.hasResponse = true;

@@ -75,10 +75,7 @@ public final class SimConsumerEndpoint {
                 fetchHandler,
                 new FetchRequestData(serialized, version),
                 version,
-                deadlines.expect(
-                        ApiKeys.FETCH,
-                        request.maxWaitMs(),
-                        response -> reply.accept(withCopiedRecords(response))));
+                deadlines.expect(request, response -> reply.accept(withCopiedRecords(response))));
     }
 
     public void listOffsets(
