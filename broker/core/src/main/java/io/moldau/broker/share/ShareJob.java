@@ -32,11 +32,17 @@ public final class ShareJob {
 
     private static final int PARTITIONS_PER_TURN = 64;
 
+    private static final ShareError NO_QUORUM =
+            new ShareError(
+                    Errors.NOT_LEADER_OR_FOLLOWER,
+                    "The delivery state could not be read from the metadata quorum.");
+
     private record ShardItems(ShareShard shard, List<ShareItem> items) {}
 
     private final ShareSession session;
     private final List<ShareItem> items;
     private final ShareFetchLimits limits;
+    private final DelayedRequest.Scheduler scheduler;
     private final DelayedRequest delay;
     private final @Nullable WorkTime workTime;
     private final List<ShardItems> shards = new ArrayList<>(2);
@@ -62,6 +68,7 @@ public final class ShareJob {
         this.session = session;
         this.items = items;
         this.limits = limits;
+        this.scheduler = scheduler;
         this.delay = new DelayedRequest(scheduler, this::endPass);
         this.workTime = workTime;
         this.mayWait = limits.maxWaitMs() > 0 && limits.allowsRecords();
@@ -83,6 +90,33 @@ public final class ShareJob {
     /// Completes when the items hold their results. Never fails.
     public CompletableFuture<Void> result() {
         return result;
+    }
+
+    /// Starts when `barrier` completes. If it fails or takes longer than a save may, the job fails
+    /// instead of also waiting for saves that the quorum cannot commit.
+    void startAfter(CompletableFuture<?> barrier, Function<Partition, ShareShard> shardOf) {
+        var outcome = new CompletableFuture<Boolean>();
+        var cancelTimer =
+                scheduler.schedule(PendingSaves.WAIT_MS_MAX, () -> outcome.complete(false));
+        var _ = barrier.whenComplete((_, failure) -> outcome.complete(failure == null));
+        var _ =
+                outcome.thenAccept(isReached -> {
+                    cancelTimer.run();
+                    if (isReached) {
+                        start(shardOf);
+                    } else {
+                        failWithoutQuorum();
+                    }
+                });
+    }
+
+    private void failWithoutQuorum() {
+        for (var item : items) {
+            if (item.partition() != null) {
+                fail(item, NO_QUORUM);
+            }
+        }
+        endPass();
     }
 
     void start(Function<Partition, ShareShard> shardOf) {

@@ -100,7 +100,7 @@ public final class SharePartitionManager implements AutoCloseable {
         var job = new ShareJob(session, items, limits, scheduler, workTime);
         if (lacksState(session.groupId(), items)) {
             // The coordinator may have applied the command that creates the state before this node.
-            var _ = context.store().barrier().whenComplete((_, _) -> job.start(this::shardOf));
+            job.startAfter(context.store().barrier(), this::shardOf);
         } else {
             job.start(this::shardOf);
         }

@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeoutException;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.protocol.Errors;
@@ -40,6 +41,7 @@ public final class InMemoryMetadataStore implements MetadataStore {
     private final List<MetadataCommand> applied = new ArrayList<>();
     private final List<ImageListener> listeners = new CopyOnWriteArrayList<>();
     private final List<CompletableFuture<Outcome>> inFlight = new ArrayList<>();
+    private final List<CompletableFuture<?>> barriers = new ArrayList<>();
     private boolean holding;
     private boolean hasLeader = true;
 
@@ -163,6 +165,7 @@ public final class InMemoryMetadataStore implements MetadataStore {
     @Override
     public synchronized CompletableFuture<?> barrier() {
         var reached = new CompletableFuture<Void>();
+        barriers.add(reached);
         held.add(() -> reached.complete(null));
         if (!holding) {
             release();
@@ -205,6 +208,12 @@ public final class InMemoryMetadataStore implements MetadataStore {
     public synchronized void dropInFlight() {
         failInFlight();
         held.clear();
+    }
+
+    /// Fails the held barriers.
+    public synchronized void failBarriers() {
+        List.copyOf(barriers)
+                .forEach(future -> future.completeExceptionally(new TimeoutException()));
     }
 
     /// Applies the oldest held command, and keeps holding the others.
