@@ -35,6 +35,18 @@ public final class S3Server implements AutoCloseable {
     public static final String REGION = "eu-central-1";
     public static final String ACCESS_KEY = "test-access-key";
     public static final String SECRET_KEY = "test-secret-key";
+
+    /// S3Proxy's jar has no configuration, and Logback's default is to log at the DEBUG level.
+    private static final String S3PROXY_LOGGING =
+            """
+            <configuration>
+              <appender name="console" class="ch.qos.logback.core.ConsoleAppender">
+                <encoder><pattern>%d %level %logger{0} %msg%n</pattern></encoder>
+              </appender>
+              <root level="INFO"><appender-ref ref="console"/></root>
+            </configuration>
+            """;
+
     private static final long START_TIMEOUT_MS = 90_000;
     private static final long POLL_MS = 100;
     private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(30);
@@ -73,12 +85,14 @@ public final class S3Server implements AutoCloseable {
                             jclouds.filesystem.basedir=%s
                             """
                                     .formatted(port, ACCESS_KEY, SECRET_KEY, data));
+            var logging = Files.writeString(directory.resolve("logback.xml"), S3PROXY_LOGGING);
             var java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
             var command =
                     new ProcessBuilder(
                             java,
                             "-Xmx1g",
                             "-XX:+UseSerialGC",
+                            "-Dlogback.configurationFile=" + logging.toAbsolutePath(),
                             "-cp",
                             jars.toAbsolutePath() + "/*",
                             "org.gaul.s3proxy.Main",
@@ -181,6 +195,10 @@ public final class S3Server implements AutoCloseable {
     public synchronized S3Server withVariable(String name, String value) {
         command.environment().put(name, value);
         return this;
+    }
+
+    Path logFile() {
+        return log;
     }
 
     public int port() {
