@@ -293,7 +293,9 @@ public final class Main implements Callable<Integer>, CliSessionProvider {
 
     private static String usageMessage(ParameterException usageError) {
         var sentences = new ArrayList<String>();
-        sentences.add(usageError.getMessage().replace('\n', ' ').strip());
+        // Picocli repeats the word in its message about an option that takes KEY=VALUE.
+        var message = usageError.getMessage().replace("for option option", "for option");
+        sentences.add(message.replace('\n', ' ').strip());
         var suggestions =
                 usageError instanceof CommandLine.UnmatchedArgumentException unmatched
                         ? unmatched.getSuggestions()

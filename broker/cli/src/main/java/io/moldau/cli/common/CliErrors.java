@@ -5,6 +5,12 @@ import io.moldau.broker.records.value.CodecException;
 import io.moldau.broker.setting.InvalidSettingException;
 import io.moldau.env.FailureCauses;
 import java.io.UncheckedIOException;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.DirectoryNotEmptyException;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.FileSystemException;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.NotDirectoryException;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import org.apache.kafka.common.KafkaException;
@@ -58,6 +64,7 @@ public final class CliErrors {
             case CodecException invalid -> CliException.failure(invalid.getMessage());
             case KafkaException rejected -> CliException.failure(messageOf(rejected));
             case UncheckedIOException io -> CliException.failure(messageOf(io.getCause()));
+            case FileSystemException file -> CliException.failure(messageOf(file));
             case IllegalArgumentException invalid -> CliException.usage(messageOf(invalid));
             case Throwable other ->
                     CliException.failure(
@@ -92,10 +99,25 @@ public final class CliErrors {
     }
 
     private static String messageOf(Throwable failure) {
+        if (failure instanceof FileSystemException file && file.getReason() == null) {
+            return "%s: %s.".formatted(file.getMessage(), reasonOf(file));
+        }
         var message = failure.getMessage();
         return message == null || message.isBlank()
                 ? failure.getClass().getSimpleName() + "."
                 : withoutPeriod(message) + ".";
+    }
+
+    /// Java reports these errors by the exception's type, with only the path as the message.
+    private static String reasonOf(FileSystemException failure) {
+        return switch (failure) {
+            case AccessDeniedException _ -> "Permission denied";
+            case NoSuchFileException _ -> "No such file or directory";
+            case FileAlreadyExistsException _ -> "File exists";
+            case NotDirectoryException _ -> "Not a directory";
+            case DirectoryNotEmptyException _ -> "Directory not empty";
+            default -> failure.getClass().getSimpleName();
+        };
     }
 
     private static String withoutPeriod(String message) {

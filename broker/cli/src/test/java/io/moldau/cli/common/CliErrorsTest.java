@@ -1,0 +1,30 @@
+package io.moldau.cli.common;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchIOException;
+
+import java.io.UncheckedIOException;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class CliErrorsTest {
+    @Test
+    void aWrappedFileErrorHasItsReason() {
+        var failure = new UncheckedIOException(new AccessDeniedException("/out/nodes"));
+
+        assertThat(CliErrors.toCliException(failure)).hasMessage("/out/nodes: Permission denied.");
+    }
+
+    @Test
+    void aMissingFileIsReportedWithoutTheNameOfTheException(@TempDir Path directory) {
+        var file = directory.resolve("missing");
+
+        var failure = catchIOException(() -> Files.readString(file));
+
+        assertThat(CliErrors.toCliException(failure))
+                .hasMessage(file + ": No such file or directory.");
+    }
+}
