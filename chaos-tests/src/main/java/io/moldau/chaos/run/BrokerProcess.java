@@ -11,6 +11,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -237,12 +238,15 @@ public final class BrokerProcess implements AutoCloseable {
     /// @throws IllegalStateException if it exits or is not ready in time; the message has the end
     ///   of its log
     public void awaitServing() {
+        awaitServingUnless(() -> false);
+    }
+
+    /// Like [#awaitServing()], but also returns when the condition holds.
+    public void awaitServingUnless(BooleanSupplier isCancelled) {
         var probe = new ApiVersionsProbe("127.0.0.1", launch.port());
-        while (!probe.responds() || isStillRestoring()) {
+        while (!isCancelled.getAsBoolean() && (!probe.responds() || isStillRestoring())) {
             if (!process.isAlive()) {
-                throw new IllegalStateException(
-                        "broker exited with status %s\n%s"
-                                .formatted(process.exitValue(), logTail()));
+                throw new ExitedAtStartException(this);
             }
             if (System.nanoTime() - startNanos > START_TIMEOUT.toNanos()) {
                 kill();
@@ -339,6 +343,16 @@ public final class BrokerProcess implements AutoCloseable {
         return process.exitValue();
     }
 
+    /// Returns the exit status as text, with the cause if the status alone is misleading.
+    public String describeExit() {
+        return "status " + exitStatus() + (ranOutOfMemory() ? " (out of memory)" : "");
+    }
+
+    /// The JVM then exits with the status that a broker uses for an invalid setting.
+    boolean ranOutOfMemory() {
+        return logTail().contains("Terminating due to java.lang.OutOfMemoryError");
+    }
+
     public long pid() {
         return process.pid();
     }
@@ -393,7 +407,7 @@ public final class BrokerProcess implements AutoCloseable {
         return Map.of(JVM_OPTIONS, (inherited + " " + String.join(" ", options)).strip());
     }
 
-    private String logTail() {
+    String logTail() {
         var text = logText();
         return text.substring(Math.max(0, text.length() - 4000));
     }

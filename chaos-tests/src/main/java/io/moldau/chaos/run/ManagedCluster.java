@@ -358,8 +358,8 @@ public final class ManagedCluster implements ClusterControl {
             var node = processes.node(id);
             if (expectedRunning.getOrDefault(id, false)) {
                 messages.add(
-                        "node %s exited unexpectedly with status %s, see %s"
-                                .formatted(id, node.exitStatus(), node.log()));
+                        "node %s exited unexpectedly with %s, see %s"
+                                .formatted(id, node.describeExit(), node.log()));
             }
         }
         ParallelTasks.forEach(dead, this::start);

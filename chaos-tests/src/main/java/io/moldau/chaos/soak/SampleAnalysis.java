@@ -44,8 +44,9 @@ final class SampleAnalysis {
                 .toList();
     }
 
-    long seconds() {
-        return seconds;
+    /// Returns the totals at the last sample.
+    LoadTotals totals() {
+        return new LoadTotals(seconds, operations());
     }
 
     /// Returns true if the run was long enough to tell growth from a steady state.
@@ -54,7 +55,7 @@ final class SampleAnalysis {
                 && Math.min(early.size(), late.size()) >= Trend.RANK;
     }
 
-    Map<Activity, OperationCounts> operations() {
+    private Map<Activity, OperationCounts> operations() {
         return samples.isEmpty() ? Map.of() : samples.getLast().operations();
     }
 

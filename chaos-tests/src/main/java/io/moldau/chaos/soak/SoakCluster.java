@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
+import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.NullMarked;
 
@@ -100,12 +101,12 @@ final class SoakCluster implements AutoCloseable {
     }
 
     /// @throws IllegalStateException if a node fails to start
-    void start() {
+    void start(BooleanSupplier isCancelled) {
         for (var node : processes.nodes()) {
             node.launch();
             orphanKiller.watch(node.process());
         }
-        processes.nodes().forEach(BrokerProcess::awaitServing);
+        processes.nodes().forEach(node -> node.awaitServingUnless(isCancelled));
     }
 
     Load newLoad() {
@@ -126,22 +127,35 @@ final class SoakCluster implements AutoCloseable {
         for (int id = 1; id <= NODES; id++) {
             var node = processes.node(id);
             boolean hasExited = !node.isAlive();
+            if (!hasExited && !stopsInTime(node)) {
+                problems.add(
+                        "node %s did not stop after SIGTERM and was killed, see %s"
+                                .formatted(id, node.log()));
+            } else if (hasExited || node.exitStatus() != 0) {
+                problems.add(
+                        "node %s exited %s with %s, see %s"
+                                .formatted(
+                                        id,
+                                        hasExited ? "unexpectedly" : "after SIGTERM",
+                                        node.describeExit(),
+                                        node.log()));
+            }
             try {
                 node.close();
             } catch (IllegalStateException e) {
                 problems.add("node %s: %s".formatted(id, e.getMessage()));
             }
-            if (hasExited || node.exitStatus() != 0) {
-                problems.add(
-                        "node %s exited %s with status %s, see %s"
-                                .formatted(
-                                        id,
-                                        hasExited ? "unexpectedly" : "after SIGTERM",
-                                        node.exitStatus(),
-                                        node.log()));
-            }
         }
         return problems;
+    }
+
+    private static boolean stopsInTime(BrokerProcess node) {
+        try {
+            node.stop();
+            return true;
+        } catch (IllegalStateException _) {
+            return false;
+        }
     }
 
     /// Kills the nodes that still run.

@@ -1,5 +1,7 @@
 package io.moldau.chaos.soak;
 
+import io.moldau.chaos.run.ExitedAtStartException;
+import io.moldau.chaos.run.ManagedCluster;
 import io.moldau.chaos.run.StopOnSignal;
 import io.moldau.cli.common.DurationConverter;
 import io.moldau.cli.common.ReportFormat;
@@ -104,6 +106,12 @@ public final class SoakCommand implements Callable<Integer> {
             stdout.println(isText ? report.text() : report.json());
             stdout.flush();
             return report.exitStatus();
+        } catch (ExitedAtStartException e) {
+            if (e.hasRejectedArguments()) {
+                // The corrected command needs an empty directory.
+                ManagedCluster.delete(config.nodesDirectory());
+            }
+            throw e.toCliException();
         }
     }
 
@@ -149,9 +157,11 @@ public final class SoakCommand implements Callable<Integer> {
         if (port == null) {
             return FreePorts::next;
         }
-        if (port < 1
-                || port > PORT_MAX - PORTS + 1
-                || !IntStream.range(port, port + PORTS).allMatch(FreePorts::isFree)) {
+        int firstMax = PORT_MAX - PORTS + 1;
+        if (port < 1 || port > firstMax) {
+            throw usageError("--port must be between 1 and %s.".formatted(firstMax));
+        }
+        if (!IntStream.range(port, port + PORTS).allMatch(FreePorts::isFree)) {
             throw usageError(
                     "--port: the %s ports from %s on are not all free. Choose others."
                             .formatted(PORTS, port));

@@ -13,7 +13,8 @@ import org.jspecify.annotations.NullMarked;
 
 /// The result of a soak test, and the formats of its output.
 @NullMarked
-record SoakReport(SampleAnalysis analysis, List<String> problems, Path outputDirectory) {
+record SoakReport(
+        SampleAnalysis analysis, LoadTotals totals, List<String> problems, Path outputDirectory) {
     int exitStatus() {
         if (!problems.isEmpty()) {
             return ExitStatus.FAILURE;
@@ -45,7 +46,7 @@ record SoakReport(SampleAnalysis analysis, List<String> problems, Path outputDir
         var fields = new LinkedHashMap<String, Object>();
         fields.put("passed", exitStatus() == ExitStatus.OK);
         fields.put("conclusive", analysis.isConclusive());
-        fields.put("seconds", analysis.seconds());
+        fields.put("seconds", totals.seconds());
         fields.put("operations", operations().asObjects());
         fields.put("trends", trends().asObjects());
         fields.put("problems", problems);
@@ -55,11 +56,11 @@ record SoakReport(SampleAnalysis analysis, List<String> problems, Path outputDir
 
     private Table operations() {
         var table = new Table("operation", "planned", "completed", "failed");
-        analysis.operations()
+        totals.operations()
                 .forEach((activity, counts) ->
                         table.row(
                                 activity.label(),
-                                Math.round(activity.perSecond() * (double) analysis.seconds()),
+                                Math.round(activity.perSecond() * (double) totals.seconds()),
                                 counts.completed(),
                                 counts.failed()));
         return table;

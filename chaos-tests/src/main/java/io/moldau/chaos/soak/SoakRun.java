@@ -15,6 +15,7 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /// One soak test, from starting the nodes to stopping them.
 @NullMarked
@@ -35,7 +36,11 @@ final class SoakRun {
     private final CountDownLatch stopRequest = new CountDownLatch(1);
     private final AtomicInteger failures = new AtomicInteger();
     private final List<Sample> samples = new ArrayList<>();
+    private final List<String> problems = new ArrayList<>();
     private volatile long startNanos = System.nanoTime();
+
+    /// Includes the operations after the last sample, whose failures may explain the abort.
+    private @Nullable LoadTotals totalsAtAbort;
 
     /// @param out receives the progress output
     SoakRun(SoakConfig config, PrintWriter out) {
@@ -45,6 +50,7 @@ final class SoakRun {
 
     /// Ends the run early, which then reports on its samples so far. Thread-safe.
     void stop() {
+        print("interrupted; stopping the nodes");
         stopRequest.countDown();
     }
 
@@ -54,24 +60,36 @@ final class SoakRun {
 
     /// @throws IllegalStateException if the nodes cannot be started
     SoakReport run() throws IOException, InterruptedException {
-        var problems = new ArrayList<String>();
         try (var cluster = new SoakCluster(config)) {
-            cluster.start();
-            try (var load = cluster.newLoad()) {
-                start(load);
-                sampleUntilEnd(cluster.probes(), load);
-                dumpHeapsOfGrowingNodes(cluster.probes());
-            } catch (IOException | UncheckedIOException | IllegalStateException e) {
-                problems.add("run aborted: " + e.getMessage());
+            print("starting %s nodes".formatted(SoakCluster.NODES));
+            cluster.start(this::isStopped);
+            if (!isStopped()) {
+                runLoad(cluster);
+                problems.addAll(cluster.stop());
             }
-            problems.addAll(cluster.stop());
         }
         var analysis = new SampleAnalysis(samples);
         problems.addAll(analysis.problems());
         if (problems.isEmpty() && !config.keepData()) {
             ManagedCluster.delete(config.nodesDirectory());
         }
-        return new SoakReport(analysis, problems, config.outputDirectory());
+        var totals = totalsAtAbort != null ? totalsAtAbort : analysis.totals();
+        return new SoakReport(analysis, totals, problems, config.outputDirectory());
+    }
+
+    private void runLoad(SoakCluster cluster) throws InterruptedException {
+        try (var load = cluster.newLoad()) {
+            start(load);
+            try {
+                sampleUntilEnd(cluster.probes(), load);
+            } catch (IOException | UncheckedIOException | IllegalStateException e) {
+                totalsAtAbort = new LoadTotals(seconds(), load.counts());
+                throw e;
+            }
+            dumpHeapsOfGrowingNodes(cluster.probes());
+        } catch (IOException | UncheckedIOException | IllegalStateException e) {
+            problems.add("run aborted: " + e.getMessage());
+        }
     }
 
     private void start(Load load) throws InterruptedException {
@@ -82,8 +100,11 @@ final class SoakRun {
         }
         startNanos = System.nanoTime();
         load.start(failure -> {
-            if (failures.incrementAndGet() <= PRINTED_FAILURES_MAX) {
+            int number = failures.incrementAndGet();
+            if (number <= PRINTED_FAILURES_MAX) {
                 print("failed: " + failure);
+            } else if (number == PRINTED_FAILURES_MAX + 1) {
+                print("further failures are only counted");
             }
         });
         print(

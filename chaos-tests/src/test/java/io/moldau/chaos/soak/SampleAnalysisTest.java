@@ -39,7 +39,7 @@ class SampleAnalysisTest {
             samples.add(new Sample(time, List.of(usage(0, 0), usage), operations));
         }
         var analysis = new SampleAnalysis(samples);
-        return new SoakReport(analysis, analysis.problems(), Path.of("out"));
+        return new SoakReport(analysis, analysis.totals(), analysis.problems(), Path.of("out"));
     }
 
     private SoakReport report() {

@@ -84,6 +84,53 @@ class SoakIT {
         assertThat(out.resolve("nodes/node-1/broker-1.log")).exists();
     }
 
+    @Test
+    void reportsTheOperationsOfARunThatIsAbortedBeforeItsFirstSample() throws Exception {
+        // given
+        start("soak-early-abort");
+        await().atMost(TIMEOUT).until(() -> Files.readString(stdout).contains("load started"));
+
+        // when
+        nodes().getFirst().destroyForcibly();
+
+        // then
+        assertThat(awaitOutput()).contains("PROBLEM: run aborted");
+        assertThat(out.resolve("report.json"))
+                .content()
+                .contains("\"operation\":\"%s\"".formatted(Activity.TOPICS.label()))
+                .doesNotContain("\"seconds\":0");
+    }
+
+    @Test
+    void doesNotStartTheLoadAfterSigtermDuringTheStart() throws Exception {
+        // given
+        start("soak-stopped-early");
+        await().atMost(TIMEOUT).until(() -> nodes().size() == 3);
+        var nodes = nodes();
+
+        // when
+        run.destroy();
+
+        // then
+        assertThat(awaitOutput())
+                .contains("interrupted; stopping the nodes", "soak: inconclusive")
+                .doesNotContain("load started");
+        assertThat(nodes).noneMatch(ProcessHandle::isAlive);
+    }
+
+    @Test
+    void anInvalidSettingHasItsOwnStatusAndLeavesTheDirectoryEmpty() throws Exception {
+        start("soak-invalid-setting", "--override", "num.io.threads=abc");
+
+        awaitOutput();
+
+        assertThat(run.exitValue()).isEqualTo(3);
+        assertThat(out.resolveSibling("soak-invalid-setting.log"))
+                .content()
+                .contains("moldau: A node did not start: Invalid value abc");
+        assertThat(out).isEmptyDirectory();
+    }
+
     private void start(String name, String... options) throws IOException {
         out = Files.createDirectories(AcceptanceSupport.workDirectory()).resolve(name);
         stdout = out.resolveSibling(name + ".txt");
