@@ -1,5 +1,6 @@
 package io.moldau.benchmarks.page;
 
+import io.moldau.chaos.run.OrphanKiller;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
 import java.nio.file.Files;
@@ -30,7 +31,11 @@ record BenchmarkProcess(Path moldau, Optional<Path> s3Server) implements PageRun
                         },
                         "stop-benchmark");
         Runtime.getRuntime().addShutdownHook(shutdownHook);
-        int status = process.waitFor();
+        int status;
+        try (var orphanKiller = OrphanKiller.withSigterm()) {
+            orphanKiller.watch(process);
+            status = process.waitFor();
+        }
         try {
             Runtime.getRuntime().removeShutdownHook(shutdownHook);
         } catch (IllegalStateException _) {

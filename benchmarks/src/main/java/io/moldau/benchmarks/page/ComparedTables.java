@@ -52,6 +52,7 @@ final class ComparedTables {
     private static void commits(Load load) {
         load.higher("Commits/s", "commits_per_s")
                 .lower("Broker CPU per commit, ms", "broker_cpu_s_per_1000_commits")
+                .lower("Commit p50, ms", "commit_p50_ms")
                 .lower("Commit p99, ms", "commit_p99_ms");
     }
 

@@ -1,5 +1,6 @@
 package io.moldau.benchmarks.page;
 
+import io.moldau.benchmarks.compare.BrokerType;
 import java.util.List;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
@@ -41,19 +42,23 @@ record Headlines(Setup setup, List<Load> loads) {
                         setup.version(),
                         setup.kafka(),
                         setup.cores(),
-                        unsteadyLoads(),
+                        unsteadyLoads(BrokerType.KAFKA, "Kafka")
+                                + unsteadyLoads(BrokerType.MOLDAU, "Moldau"),
                         chart().altText(),
                         chartPath,
                         worseLoads());
     }
 
-    private String unsteadyLoads() {
-        var names = loads.stream().filter(Load::kafkaMissedSteadyState).map(Load::name).toList();
+    private String unsteadyLoads(BrokerType system, String systemName) {
+        var names =
+                loads.stream()
+                        .filter(load -> load.missedSteadyState(system))
+                        .map(Load::name)
+                        .toList();
         return names.isEmpty()
                 ? ""
-                : "\nKafka reached no steady state under these loads: "
-                        + String.join("; ", names)
-                        + ".";
+                : "\n%s reached no steady state under these loads: %s."
+                        .formatted(systemName, String.join("; ", names));
     }
 
     private String worseLoads() {
@@ -63,8 +68,9 @@ record Headlines(Setup setup, List<Load> loads) {
                         .map(Headlines::worseFigures)
                         .collect(Collectors.joining());
         return items.isEmpty()
-                ? "Moldau was worse than Kafka in none of the measured figures.\n"
-                : "These are all figures in which Moldau was worse than Kafka:\n\n" + items;
+                ? "Moldau was worse than Kafka in no figure of the benchmark page.\n"
+                : "Of the figures on the benchmark page, Moldau was worse than Kafka in these:\n\n"
+                        + items;
     }
 
     private static String worseFigures(Load load) {

@@ -80,9 +80,10 @@ final class Load {
         return isHeadline || mainFigure().moldauIsWorse();
     }
 
-    /// Returns true if the load was meant to be measured in a steady state, and Kafka was in none.
-    boolean kafkaMissedSteadyState() {
-        return output.warmup(workload, KAFKA)
+    /// Returns true if the load was meant to be measured in a steady state, and the system was in
+    /// none.
+    boolean missedSteadyState(BrokerType system) {
+        return output.warmup(workload, system)
                 .filter(warmup -> !warmup.isSteadyIn(output.rounds(workload)))
                 .isPresent();
     }

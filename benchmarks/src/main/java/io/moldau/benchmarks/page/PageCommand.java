@@ -6,13 +6,13 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
@@ -36,7 +36,7 @@ public final class PageCommand implements Callable<Integer> {
             split = ",",
             paramLabel = "NAME",
             description = "Measures only these sections, also if they have a result.")
-    private final List<String> names = new ArrayList<>();
+    @Nullable List<String> names;
 
     @Option(
             names = "--list",
@@ -87,8 +87,11 @@ public final class PageCommand implements Callable<Integer> {
         } catch (RejectedException e) {
             System.err.println("page: " + e.getMessage());
             return ExitCode.USAGE;
-        } catch (IOException | InterruptedException e) {
-            System.err.println("page: " + e);
+        } catch (InterruptedException _) {
+            System.err.println("page: interrupted; the next run repeats this section");
+            return ExitCode.SOFTWARE;
+        } catch (IOException e) {
+            System.err.println("page: " + (e.getClass() == IOException.class ? e.getMessage() : e));
             return ExitCode.SOFTWARE;
         }
     }
@@ -96,6 +99,9 @@ public final class PageCommand implements Callable<Integer> {
     private int run() throws IOException, InterruptedException {
         if (warmupFactor < 1 || warmupFactor > 100) {
             throw new RejectedException("--warmup-factor must be between 1 and 100");
+        }
+        if (names != null && names.isEmpty()) {
+            throw new RejectedException("--sections needs the name of a section; see --list");
         }
         var directory =
                 resultsPath
@@ -141,7 +147,7 @@ public final class PageCommand implements Callable<Integer> {
 
     private int measureAndWrite(PageRun run) throws IOException, InterruptedException {
         var selected =
-                names.isEmpty()
+                names == null
                         ? run.missing()
                         : names.stream().map(name -> find(run, name)).toList();
         requireS3Server(selected);

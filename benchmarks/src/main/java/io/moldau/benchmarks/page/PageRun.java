@@ -67,7 +67,10 @@ record PageRun(
     /// Continues after a section that fails, and keeps any earlier result of it.
     ///
     /// @return the sections that failed
+    /// @throws RejectedException if a stored result is from another setup, even if no section is
+    ///   selected
     List<Section> measure(List<Section> selected) throws IOException, InterruptedException {
+        requireSetup(stored(), machine.currentSetup());
         var failed = new ArrayList<Section>();
         for (var section : selected) {
             if (!measure(section)) {

@@ -1,5 +1,6 @@
 package io.moldau.benchmarks.page;
 
+import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -13,7 +14,8 @@ import org.jspecify.annotations.NullMarked;
 /// The results of the completed sections, each in `NAME.json`, and their logs in `logs/NAME`.
 @NullMarked
 record ResultsDirectory(Path path) {
-    private static final ObjectMapper JSON = new ObjectMapper();
+    private static final ObjectMapper JSON =
+            new ObjectMapper().enable(DeserializationFeature.FAIL_ON_MISSING_CREATOR_PROPERTIES);
 
     record Entry(Setup setup, List<Output> outputs) {}
 

@@ -15,6 +15,8 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class PageRunTest {
     private static final List<Section> SECTIONS =
@@ -112,6 +114,15 @@ class PageRunTest {
     }
 
     @Test
+    void completeResultsOfAnotherBuildAreRejected() throws Exception {
+        run().measure(SECTIONS);
+        setup = setup("c2", "build2", 2, false);
+
+        assertThatThrownBy(() -> run().measure(run().missing()))
+                .isInstanceOf(RejectedException.class);
+    }
+
+    @Test
     void theSameBuildOfALaterCommitContinues() throws Exception {
         run().measure(SECTIONS.subList(0, 1));
         setup = setup("c2", "build1", 2, false);
@@ -140,9 +151,10 @@ class PageRunTest {
                 .hasMessageContainingAll("c.json", "cannot be mixed");
     }
 
-    @Test
-    void aCorruptResultNamesItsFile() throws Exception {
-        Files.writeString(directory.resolve("b.json"), "{");
+    @ParameterizedTest
+    @ValueSource(strings = {"{", "{}"})
+    void aCorruptResultNamesItsFile(String content) throws Exception {
+        Files.writeString(directory.resolve("b.json"), content);
 
         assertThatThrownBy(() -> run().missing()).hasMessageContainingAll("b.json", "delete it");
     }

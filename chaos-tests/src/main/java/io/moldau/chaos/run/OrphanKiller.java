@@ -15,15 +15,24 @@ import java.util.stream.Collectors;
 /// when its input ends. Thread-safe.
 public final class OrphanKiller implements AutoCloseable {
     private static final String SCRIPT =
-            "while read -r line; do pids=$line; done; [ -z \"$pids\" ] || kill -9 $pids";
+            "while read -r line; do pids=$line; done; [ -z \"$pids\" ] || kill -s $signal $pids";
 
     private final Process shell;
     private final Set<Long> pids = new HashSet<>();
     private boolean isClosed;
 
     public OrphanKiller() {
+        this("KILL");
+    }
+
+    /// For processes that stop their own children first.
+    public static OrphanKiller withSigterm() {
+        return new OrphanKiller("TERM");
+    }
+
+    private OrphanKiller(String signal) {
         var command = new ArrayList<>(Sessions.prefix());
-        command.addAll(List.of("sh", "-c", "pids=; " + SCRIPT));
+        command.addAll(List.of("sh", "-c", "pids=; signal=%s; %s".formatted(signal, SCRIPT)));
         try {
             shell = new ProcessBuilder(command).start();
         } catch (IOException e) {
