@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.moldau.chaos.load.CommittingGroup;
+import io.moldau.chaos.load.DeliveryInRounds;
 import io.moldau.chaos.load.IdempotentProducers;
 import io.moldau.chaos.run.BrokerProcess;
 import java.time.Duration;
@@ -59,30 +60,36 @@ class FailoverIT {
     @Test
     void keepsEveryAcknowledgedRecordUnderEachFault() throws Exception {
         try (var cluster = ReplicatedTopicCluster.start("failover", PARTITIONS)) {
-            var producers =
-                    new IdempotentProducers(
-                            cluster.bootstrap(),
-                            ReplicatedTopicCluster.TOPIC,
-                            PARTITIONS,
-                            Map.<String, Object>of("request.timeout.ms", REQUEST_TIMEOUT_MS));
-            try (producers;
-                    var group =
-                            new CommittingGroup(
-                                    cluster.bootstrap(),
-                                    "bookkeeper",
-                                    ReplicatedTopicCluster.TOPIC)) {
-                producers.start(PRODUCERS);
+            var delivery =
+                    new DeliveryInRounds(
+                            cluster.bootstrap(), ReplicatedTopicCluster.TOPIC, PARTITIONS);
+            try (var group =
+                    new CommittingGroup(
+                            cluster.bootstrap(), "bookkeeper", ReplicatedTopicCluster.TOPIC)) {
                 var offsets =
                         new EmptyGroupOffsets(
                                 cluster.view().admin(), ReplicatedTopicCluster.TOPIC, PARTITIONS);
                 for (int round = 1; round <= ROUNDS; round++) {
-                    for (var fault : NodeFault.values()) {
-                        injectAndRecover(fault, cluster, producers, group, offsets);
+                    var producers = producers(cluster, round);
+                    try (producers) {
+                        producers.start(PRODUCERS);
+                        for (var fault : NodeFault.values()) {
+                            injectAndRecover(fault, cluster, producers, group, offsets);
+                        }
                     }
+                    delivery.verifyRound(producers);
                 }
             }
-            cluster.verifyDelivery(producers);
+            delivery.verifyAllRounds();
         }
+    }
+
+    private static IdempotentProducers producers(ReplicatedTopicCluster cluster, int round) {
+        return new IdempotentProducers(
+                cluster.bootstrap(),
+                ReplicatedTopicCluster.TOPIC,
+                PARTITIONS,
+                Map.of("client.id", "round-" + round, "request.timeout.ms", REQUEST_TIMEOUT_MS));
     }
 
     private static void injectAndRecover(

@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.TopicPartition;
@@ -27,6 +28,19 @@ public final class ProducedRecordReader {
     /// @param overrides additional consumer settings
     public static List<DeliveryEvent> readBack(
             String bootstrap, String topic, int partitionCount, Map<String, Object> overrides) {
+        var found = new ArrayList<DeliveryEvent>();
+        read(bootstrap, topic, partitionCount, overrides, Map.of(), found::add);
+        return found;
+    }
+
+    /// @param startOffsets by the name of the partition; the others are read from the beginning
+    static void read(
+            String bootstrap,
+            String topic,
+            int partitionCount,
+            Map<String, Object> overrides,
+            Map<String, Long> startOffsets,
+            Consumer<Found> found) {
         var settings = new HashMap<>(overrides);
         settings.put("bootstrap.servers", bootstrap);
         settings.put("auto.offset.reset", "earliest");
@@ -37,19 +51,23 @@ public final class ProducedRecordReader {
                             .mapToObj(i -> new TopicPartition(topic, i))
                             .toList();
             consumer.assign(partitions);
+            for (var partition : partitions) {
+                var offset = startOffsets.get(partition.toString());
+                if (offset != null) {
+                    consumer.seek(partition, offset);
+                }
+            }
             var endOffsets = consumer.endOffsets(partitions);
-            var found = new ArrayList<DeliveryEvent>();
             while (partitions.stream().anyMatch(tp -> consumer.position(tp) < endOffsets.get(tp))) {
                 consumer.poll(POLL)
                         .forEach(record ->
-                                found.add(
+                                found.accept(
                                         new Found(
                                                 topic + "-" + record.partition(),
                                                 record.key(),
                                                 record.value(),
                                                 record.offset())));
             }
-            return found;
         }
     }
 }
