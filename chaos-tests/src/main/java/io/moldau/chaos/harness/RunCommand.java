@@ -2,7 +2,6 @@ package io.moldau.chaos.harness;
 
 import io.moldau.chaos.fault.FaultKind;
 import io.moldau.chaos.report.ReportText;
-import io.moldau.chaos.run.ExitedAtStartException;
 import io.moldau.chaos.run.ExternalCluster.Action;
 import io.moldau.chaos.run.StopOnSignal;
 import io.moldau.chaos.store.S3Program;
@@ -275,8 +274,6 @@ public final class RunCommand implements Callable<Integer> {
             }
             stdout.flush();
             return result.report().passed() ? 0 : FAILED;
-        } catch (ExitedAtStartException e) {
-            throw e.toCliException();
         }
     }
 

@@ -349,7 +349,7 @@ public final class BrokerProcess implements AutoCloseable {
     }
 
     /// The JVM then exits with the status that a broker uses for an invalid setting.
-    boolean ranOutOfMemory() {
+    public boolean ranOutOfMemory() {
         return logTail().contains("Terminating due to java.lang.OutOfMemoryError");
     }
 
@@ -407,7 +407,7 @@ public final class BrokerProcess implements AutoCloseable {
         return Map.of(JVM_OPTIONS, (inherited + " " + String.join(" ", options)).strip());
     }
 
-    String logTail() {
+    public String logTail() {
         var text = logText();
         return text.substring(Math.max(0, text.length() - 4000));
     }

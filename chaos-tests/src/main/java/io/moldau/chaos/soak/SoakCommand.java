@@ -107,11 +107,12 @@ public final class SoakCommand implements Callable<Integer> {
             stdout.flush();
             return report.exitStatus();
         } catch (ExitedAtStartException e) {
-            if (e.hasRejectedArguments()) {
+            var failure = new StartFailure(e.broker());
+            if (failure.hasRejectedArguments()) {
                 // The corrected command needs an empty directory.
                 ManagedCluster.delete(config.nodesDirectory());
             }
-            throw e.toCliException();
+            throw failure.toCliException();
         }
     }
 

@@ -1,8 +1,10 @@
-package io.moldau.chaos.run;
+package io.moldau.chaos.soak;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
+import io.moldau.chaos.run.BrokerProcess;
+import io.moldau.chaos.run.ExitedAtStartException;
 import io.moldau.cli.common.CliException;
 import io.moldau.env.FreePorts;
 import java.nio.file.Path;
@@ -11,15 +13,15 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-class ExitedAtStartExceptionTest {
+class StartFailureTest {
     @TempDir private Path home;
 
     private CliException failureOf(String script) {
         var broker =
                 BrokerProcess.of(BrokerProcess.Launch.of(Path.of("sh"), home, FreePorts.next()));
         broker.launch(List.of("sh", "-c", script), Map.of());
-        return catchThrowableOfType(ExitedAtStartException.class, broker::awaitServing)
-                .toCliException();
+        var exit = catchThrowableOfType(ExitedAtStartException.class, broker::awaitServing);
+        return new StartFailure(exit.broker()).toCliException();
     }
 
     @Test
