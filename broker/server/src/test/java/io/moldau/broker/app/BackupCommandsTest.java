@@ -176,12 +176,16 @@ class BackupCommandsTest {
         assertFails(run(restore + "--as copy --replication-factor 2"), "cannot be placed on 2");
         assertFails(run(restore + "--as copy --from bucket"), "The URL of --from is invalid");
         assertFails(run(restore + "--as copy"), "max.topics=1");
+        assertFails(run(restore + "--as copy --dry-run"), "max.topics=1");
+        assertThat(nodes.node(1).image().topics()).hasSize(1);
+
+        run("topics delete orders").assertSuccess();
         assertThat(
                         run(restore
                                         + "--as copy --until -2h --topic-config retention.ms=1h --dry-run")
                                 .assertSuccess())
                 .contains("deletes them right after the restore", "Would restore copy");
-        assertThat(nodes.node(1).image().topics()).hasSize(1);
+        assertThat(nodes.node(1).image().topics()).isEmpty();
     }
 
     @Test
