@@ -28,10 +28,12 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.NewPartitionReassignment;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.common.ElectionType;
 import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -299,9 +301,9 @@ class ReturningNodeTest {
         assertThatThrownBy(() -> nodes.start(3)).hasMessageContaining("its log ends before offset");
     }
 
-    @Test
-    @Tag(Tier.FULL)
-    void aFollowerKeepsItsRecordsWhenTheLastLeaderReturnsWithAnEmptyDisk() throws Exception {
+    private void restartLastLeaderWithAnEmptyDisk() throws Exception {
+        await().atMost(TIMEOUT)
+                .until(() -> nodes.get(1).image().supports(FeatureLevel.REPLICA_REPAIRS));
         fill("orders", 3, 2);
         var checkpoint = logs(2).resolve("replication-offset-checkpoint");
         await().atMost(TIMEOUT)
@@ -311,8 +313,33 @@ class ReturningNodeTest {
         nodes.stop(2);
         nodes.stop(3);
         remove(logs(3));
-
         nodes.start(3);
+        await().atMost(TIMEOUT).until(() -> isUnfencedAsItself(3));
+        assertThat(partition("orders").leader()).isEqualTo(PartitionImage.NO_LEADER);
+    }
+
+    @Test
+    @Tag(Tier.FULL)
+    void waitsForTheFollowerWhenTheLastLeaderReturnsWithAnEmptyDisk() throws Exception {
+        restartLastLeaderWithAnEmptyDisk();
+
+        nodes.start(2);
+
+        await().atMost(TIMEOUT).until(() -> partition("orders").isr().size() == 2);
+        assertThat(consume(nodes.get(1), "orders", 0)).containsExactly(value("own", "orders", 0));
+        assertThat(strays(logs(2))).isEmpty();
+    }
+
+    @Test
+    @Tag(Tier.FULL)
+    void aFollowerKeepsItsRecordsAfterAnUncleanElectionOfTheEmptyDisk() throws Exception {
+        restartLastLeaderWithAnEmptyDisk();
+
+        try (var admin = admin(nodes.get(1))) {
+            admin.electLeaders(ElectionType.UNCLEAN, Set.of(new TopicPartition("orders", 0)))
+                    .all()
+                    .get();
+        }
         produce(nodes.get(1), "orders", 0, "after the loss");
         nodes.start(2);
 
