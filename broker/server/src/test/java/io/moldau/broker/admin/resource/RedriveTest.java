@@ -338,24 +338,25 @@ class RedriveTest {
 
     @Test
     void anInterruptedRedriveOfThePreviousReleaseIsFinished() throws Exception {
-        create("old", false, Map.of());
-        produce("old", 0, List.of("a", "b"));
-        rejectAll("old", 2);
+        create("previous", false, Map.of());
+        produce("previous", 0, List.of("a", "b"));
+        rejectAll("previous", 2);
         long sentAtMs = System.currentTimeMillis() - 1_000;
         try (var producer = producer()) {
-            producer.send(new ProducerRecord<>("old", 0, sentAtMs, "key", "a")).get();
+            producer.send(new ProducerRecord<>("previous", 0, sentAtMs, "key", "a")).get();
         }
         admin.alterConsumerGroupOffsets(
-                        DeadLetter.progressGroup("old"),
+                        DeadLetter.progressGroup("previous"),
                         Map.of(
-                                new TopicPartition("dlq.old", 0),
-                                new OffsetAndMetadata(0, "sending 2 " + sentAtMs + " old:0:2")))
+                                new TopicPartition("dlq.previous", 0),
+                                new OffsetAndMetadata(
+                                        0, "sending 2 " + sentAtMs + " previous:0:2")))
                 .all()
                 .get();
 
-        redriveThroughApi(1, "old");
+        redriveThroughApi(1, "previous");
 
-        assertThat(values("old", 0, 2)).containsExactly("a", "b");
+        assertThat(values("previous", 0, 2)).containsExactly("a", "b");
     }
 
     /// The quota delays the response to the first record, so that the node fails between two
