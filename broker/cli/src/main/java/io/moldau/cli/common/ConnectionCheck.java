@@ -7,10 +7,12 @@ import java.net.InetSocketAddress;
 import java.net.SocketTimeoutException;
 import java.security.NoSuchAlgorithmException;
 import java.security.cert.CertificateException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
+import java.util.concurrent.locks.LockSupport;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLException;
 import org.apache.kafka.clients.admin.AdminClientConfig;
@@ -37,6 +39,8 @@ import org.jspecify.annotations.Nullable;
 /// failure: the client has longer timeouts.
 final class ConnectionCheck {
     private static final short METADATA_VERSION = 4;
+    private static final int RETRIES_MAX = 12;
+    private static final Duration RETRY_BACKOFF = Duration.ofMillis(250);
     private static final String NOT_RUNNING =
             "A node that is still starting gives the reason at /readyz on its admin endpoint. If none is running, start one with: moldau start";
 
@@ -73,9 +77,10 @@ final class ConnectionCheck {
             try {
                 if (connectOnly) {
                     probe.connect().close();
-                } else if (probe.send(usesSasl ? apiVersions() : metadata())
-                        instanceof MetadataResponse cluster) {
-                    requireReachableBroker(probe, cluster);
+                } else if (usesSasl) {
+                    probe.send(apiVersions());
+                } else {
+                    requireReachableBroker(probe, awaitMetadata(probe));
                 }
                 return;
             } catch (UnreachableException failed) {
@@ -99,6 +104,24 @@ final class ConnectionCheck {
                                         bootstrap,
                                         unreachable,
                                         NodeDiagnosis.of(addresses).orElse(NOT_RUNNING)));
+    }
+
+    /// A new node responds only to ApiVersions until it has registered, so this retries briefly.
+    private static MetadataResponse awaitMetadata(ListenerProbe probe) throws IOException {
+        for (int retries = 0; ; retries++) {
+            try {
+                return (MetadataResponse) probe.send(metadata());
+            } catch (UnreachableException | SocketTimeoutException notClosed) {
+                throw notClosed;
+            } catch (IOException closed) {
+                if (retries == RETRIES_MAX
+                        || response(probe, apiVersions()).isEmpty()
+                        || !saslMechanisms(probe).isEmpty()) {
+                    throw closed;
+                }
+                LockSupport.parkNanos(RETRY_BACKOFF.toNanos());
+            }
+        }
     }
 
     private SSLContext sslContext() {
@@ -157,7 +180,7 @@ final class ConnectionCheck {
             return "The TLS handshake with %s failed (%s): if the listener requires a client certificate, set ssl.keystore.location to one that it trusts."
                     .formatted(probe, failure.getMessage());
         }
-        return "The server at %s did not respond to a Kafka request: it is not a listener for clients, it has reached a connection limit, or it refuses clients because a disk hangs or the cluster is being restored, which its /readyz names."
+        return "The server at %s did not respond to a Kafka request: it is not a listener for clients, it has reached a connection limit, or it refuses clients because a disk hangs or the cluster is starting or being restored, which its /readyz names."
                 .formatted(probe);
     }
 

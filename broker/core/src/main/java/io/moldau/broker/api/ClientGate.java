@@ -32,33 +32,43 @@ public final class ClientGate<Q extends ApiMessage, S extends ApiMessage>
 
     private final BooleanSupplier isStale;
     private final BooleanSupplier isRestoring;
+    private final BooleanSupplier isCreatingUsers;
 
     private ClientGate(
-            RequestHandler<Q, S> handler, BooleanSupplier isStale, BooleanSupplier isRestoring) {
+            RequestHandler<Q, S> handler,
+            BooleanSupplier isStale,
+            BooleanSupplier isRestoring,
+            BooleanSupplier isCreatingUsers) {
         super(handler);
         this.isStale = SERVED_WHILE_STALE.contains(handler.key()) ? () -> false : isStale;
         this.isRestoring = isRestoring;
+        this.isCreatingUsers = isCreatingUsers;
     }
 
     /// @param isStale whether the node cannot apply metadata, so that a response would be stale or
     ///   would never come
     /// @param isRestoring whether the cluster is being restored or bootstrapped, so that topics,
     ///   ACLs or nodes may be missing
+    /// @param isCreatingUsers whether the users that the node was started with may be missing
     public static RequestRouter wrap(
-            RequestRouter router, BooleanSupplier isStale, BooleanSupplier isRestoring) {
+            RequestRouter router,
+            BooleanSupplier isStale,
+            BooleanSupplier isRestoring,
+            BooleanSupplier isCreatingUsers) {
         return new RequestRouter(
                 router.handlers().stream()
                         .<RequestHandler<?, ?>>map(handler ->
                                 ALWAYS_SERVED.contains(handler.key())
                                         ? handler
-                                        : new ClientGate<>(handler, isStale, isRestoring))
+                                        : new ClientGate<>(
+                                                handler, isStale, isRestoring, isCreatingUsers))
                         .toList());
     }
 
     @Override
     public CompletableFuture<S> handle(RequestContext context, Q request) {
         if (request instanceof SaslAuthenticateRequestData) {
-            boolean mayLackUser = isRestoring.getAsBoolean();
+            boolean mayLackUser = isRestoring.getAsBoolean() || isCreatingUsers.getAsBoolean();
             var response = handler.handle(context, request);
             return mayLackUser ? response.thenApply(ClientGate::hideFailedLogin) : response;
         }
@@ -67,7 +77,7 @@ public final class ClientGate<Q extends ApiMessage, S extends ApiMessage>
                 : handler.handle(context, request);
     }
 
-    /// The user may not be restored yet, and clients do not retry after this error.
+    /// The user may not be restored or created yet, and clients do not retry after this error.
     private static <S> @Nullable S hideFailedLogin(@Nullable S response) {
         return response instanceof SaslAuthenticateResponseData login
                         && login.errorCode() == Errors.SASL_AUTHENTICATION_FAILED.code()

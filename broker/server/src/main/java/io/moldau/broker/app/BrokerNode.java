@@ -80,6 +80,7 @@ public final class BrokerNode implements AutoCloseable {
     private InitialNodes initialNodes;
     private boolean isFirstStart;
     private volatile boolean isRegistered;
+    private volatile boolean isCreatingUsers;
 
     private BrokerNode(BrokerConfig config, Clock clock) {
         this.config = config;
@@ -105,12 +106,14 @@ public final class BrokerNode implements AutoCloseable {
             BrokerConfig config, List<UserImage> users, Clock clock, StartOptions options) {
         DnsCache.configure();
         var node = new BrokerNode(config, clock);
+        node.isCreatingUsers = !users.isEmpty() || !config.initialUsers().isEmpty();
         try {
             node.open(options);
             if (node.isFirstStart) {
                 InitialUserCreator.seed(node.quorum, config.initialUsers());
             }
             InitialUserCreator.ensure(node.quorum, users);
+            node.isCreatingUsers = false;
             node.accessPlugins.start(node.config, node.clusterId(), node.listeners());
             return node;
         } catch (QuorumStartException e) {
@@ -281,7 +284,8 @@ public final class BrokerNode implements AutoCloseable {
                         () ->
                                 (isFirstStart && !isRegistered)
                                         || initialNodes.areAwaited()
-                                        || node.isRestoring());
+                                        || node.isRestoring(),
+                        () -> isCreatingUsers);
         options.beforeServing().run();
         var network =
                 NetworkSubsystem.bind(
