@@ -108,11 +108,12 @@ public final class SoakCommand implements Callable<Integer> {
             return report.exitStatus();
         } catch (ExitedAtStartException e) {
             var failure = new StartFailure(e.broker());
+            var exception = failure.toCliException(); // Reads the log before it is deleted.
             if (failure.hasRejectedArguments()) {
                 // The corrected command needs an empty directory.
                 ManagedCluster.delete(config.nodesDirectory());
             }
-            throw failure.toCliException();
+            throw exception;
         }
     }
 
