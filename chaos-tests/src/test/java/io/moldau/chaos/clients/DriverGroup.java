@@ -64,13 +64,13 @@ final class DriverGroup implements AutoCloseable {
                 .atMost(TIMEOUT)
                 .untilAsserted(() ->
                         assertThat(activeMembers)
+                                .allSatisfy(
+                                        member -> assertThat(member.history().failures()).isEmpty())
                                 .satisfies(members ->
                                         assertThat(assignedPartitions(members))
                                                 .isEqualTo(new TreeSet<>(partitions)))
                                 .allSatisfy(member ->
-                                        assertThat(member.history().assignment()).isNotEmpty())
-                                .allSatisfy(member ->
-                                        assertThat(member.history().failures()).isEmpty()));
+                                        assertThat(member.history().assignment()).isNotEmpty()));
     }
 
     /// Returns all assigned partitions. A partition with two owners is added again with a suffix,

@@ -17,6 +17,7 @@ import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.RebalanceInProgressException;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 
@@ -148,6 +149,7 @@ final class JavaDriver extends ClientDriver {
     private static final class Member extends Thread implements ConsumerRebalanceListener {
         private final KafkaConsumer<String, String> consumer;
         private final List<String> topics;
+        private final Map<TopicPartition, OffsetAndMetadata> uncommitted = new HashMap<>();
         private volatile boolean leaving;
 
         private Member(KafkaConsumer<String, String> consumer, List<String> topics) {
@@ -159,7 +161,7 @@ final class JavaDriver extends ClientDriver {
         public void run() {
             try (consumer) {
                 consumer.subscribe(topics, this);
-                while (!leaving) {
+                while (!leaving || !uncommitted.isEmpty()) {
                     consume();
                 }
             } catch (RuntimeException e) {
@@ -169,7 +171,6 @@ final class JavaDriver extends ClientDriver {
 
         private void consume() {
             var polled = consumer.poll(Duration.ofMillis(POLL_MS));
-            var positions = new HashMap<TopicPartition, OffsetAndMetadata>();
             for (var record : polled) {
                 var number = recordNumber(record.value());
                 emit(
@@ -179,14 +180,23 @@ final class JavaDriver extends ClientDriver {
                         record.offset(),
                         record.key(),
                         number);
-                positions.put(
+                uncommitted.put(
                         new TopicPartition(record.topic(), record.partition()),
                         new OffsetAndMetadata(record.offset() + 1));
             }
-            if (!positions.isEmpty()) {
-                consumer.commitSync(positions);
-                positions.forEach((tp, position) ->
+            try {
+                commit();
+            } catch (RebalanceInProgressException retriedAfterTheNextPoll) {
+                // A cooperative member receives records during a rebalance, but cannot commit.
+            }
+        }
+
+        private void commit() {
+            if (!uncommitted.isEmpty()) {
+                consumer.commitSync(Map.copyOf(uncommitted));
+                uncommitted.forEach((tp, position) ->
                         emit("committed", tp.topic(), tp.partition(), position.offset()));
+                uncommitted.clear();
             }
         }
 
@@ -197,6 +207,7 @@ final class JavaDriver extends ClientDriver {
 
         @Override
         public void onPartitionsRevoked(Collection<TopicPartition> revoked) {
+            commit();
             emit("revoked", format(revoked));
         }
 
