@@ -70,8 +70,9 @@ class UnresolvableNodeIT {
         nodes.forEach(BrokerProcess::awaitServing);
     }
 
-    private long unfencings() {
-        return nodes.stream()
+    /// Only the controller logs the event, and each start of a node has a new log.
+    private static long unfencingsLoggedBy(List<BrokerProcess> processes) {
+        return processes.stream()
                 .flatMap(node -> node.logText().lines())
                 .filter(line -> line.contains("node unfenced nodeId=2"))
                 .count();
@@ -81,12 +82,13 @@ class UnresolvableNodeIT {
     void theOtherNodesLogLittleAndTheNodeRejoinsAtAnotherAddress() throws IOException {
         writeHosts("127.0.0.1 n2.test\n");
         startNodes();
-        await().atMost(TIMEOUT).until(() -> unfencings() > 0);
+        await().atMost(TIMEOUT).until(() -> unfencingsLoggedBy(nodes) > 0);
 
         nodes.getLast().kill();
         writeHosts("");
 
-        for (var node : nodes.subList(0, 2)) {
+        var others = nodes.subList(0, 2);
+        for (var node : others) {
             var log =
                     await().atMost(TIMEOUT)
                             .until(
@@ -98,10 +100,10 @@ class UnresolvableNodeIT {
             assertThat(log).containsPattern(SUMMARY + " count=.*Unable to resolve host n2.test");
         }
 
-        long before = unfencings();
+        long before = unfencingsLoggedBy(others);
         Prerequisites.requireLoopback("127.0.0.2");
         writeHosts("127.0.0.2 n2.test\n");
         nodes.getLast().start();
-        await().atMost(TIMEOUT).until(() -> unfencings() > before);
+        await().atMost(TIMEOUT).until(() -> unfencingsLoggedBy(nodes) > before);
     }
 }
