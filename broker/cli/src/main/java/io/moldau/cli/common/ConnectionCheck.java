@@ -70,6 +70,15 @@ final class ConnectionCheck {
                         && (settings.get("ssl.engine.factory.class") != null
                                 || settings.get("security.providers") != null);
         var tls = usesTls && !connectOnly ? sslContext() : null;
+        findUsable(addresses, tls, connectOnly, RETRIES_MAX);
+    }
+
+    private void findUsable(
+            List<InetSocketAddress> addresses,
+            @Nullable SSLContext tls,
+            boolean connectOnly,
+            int retriesLeft) {
+        boolean mayRetry = false;
         String unreachable = "";
         String mismatch = null;
         for (var address : addresses) {
@@ -77,10 +86,9 @@ final class ConnectionCheck {
             try {
                 if (connectOnly) {
                     probe.connect().close();
-                } else if (usesSasl) {
-                    probe.send(apiVersions());
-                } else {
-                    requireReachableBroker(probe, awaitMetadata(probe));
+                } else if (probe.send(usesSasl ? apiVersions() : metadata())
+                        instanceof MetadataResponse cluster) {
+                    requireReachableBroker(probe, cluster);
                 }
                 return;
             } catch (UnreachableException failed) {
@@ -93,8 +101,17 @@ final class ConnectionCheck {
                 }
                 mismatch = notTls(probe);
             } catch (IOException failed) {
-                mismatch = cause(probe, failed);
+                if (retriesLeft > 0 && respondsOnlyToApiVersions(probe)) {
+                    mayRetry = true;
+                } else {
+                    mismatch = cause(probe, failed);
+                }
             }
+        }
+        if (mayRetry) {
+            LockSupport.parkNanos(RETRY_BACKOFF.toNanos());
+            findUsable(addresses, tls, connectOnly, retriesLeft - 1);
+            return;
         }
         throw CliException.failure(
                 mismatch != null
@@ -106,22 +123,11 @@ final class ConnectionCheck {
                                         NodeDiagnosis.of(addresses).orElse(NOT_RUNNING)));
     }
 
-    /// A new node responds only to ApiVersions until it has registered, so this retries briefly.
-    private static MetadataResponse awaitMetadata(ListenerProbe probe) throws IOException {
-        for (int retries = 0; ; retries++) {
-            try {
-                return (MetadataResponse) probe.send(metadata());
-            } catch (UnreachableException | SocketTimeoutException notClosed) {
-                throw notClosed;
-            } catch (IOException closed) {
-                if (retries == RETRIES_MAX
-                        || response(probe, apiVersions()).isEmpty()
-                        || !saslMechanisms(probe).isEmpty()) {
-                    throw closed;
-                }
-                LockSupport.parkNanos(RETRY_BACKOFF.toNanos());
-            }
-        }
+    /// A new node closes the connection after other requests until it has registered.
+    private boolean respondsOnlyToApiVersions(ListenerProbe probe) {
+        return !usesSasl
+                && response(probe, apiVersions()).isPresent()
+                && saslMechanisms(probe).isEmpty();
     }
 
     private SSLContext sslContext() {
