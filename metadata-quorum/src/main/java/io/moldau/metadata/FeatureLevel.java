@@ -106,10 +106,13 @@ public enum FeatureLevel {
     /// only at the start.
     DYNAMIC_LIMITS(13),
     /// An EndTxn that bumps the epoch is not taken for a retry of one that did not.
-    STRICT_END_RETRIES(13);
+    STRICT_END_RETRIES(13),
+
+    /// The first leader and ISR of a restored partition avoid impaired replicas.
+    IMPAIRMENTS_IN_RESTORES(14);
 
     /// The highest level that this build supports. It also supports all lower levels.
-    public static final int NEWEST = 13;
+    public static final int NEWEST = 14;
 
     /// The name under which ApiVersions reports the level.
     public static final String FEATURE_NAME = "moldau.version";

@@ -50,17 +50,23 @@ public final class TopicDecisions {
         return placed(topic, after.build());
     }
 
-    /// Accepts a topic with new partitions, whose ISRs must not wait for impaired replicas.
     private static Decision placed(TopicImage topic, ClusterImage after) {
-        var changed =
-                after.hasImpairedNodes()
-                        ? BulkPartitionUpdate.apply(topic, after, _ -> true, _ -> {})
-                        : null;
+        var changed = withoutImpairedInIsr(topic, after);
         return changed == null
                 ? accepted(after, new Outcome.TopicPlaced(topic))
                 : accepted(
                         new ImageEdit(after).put(changed).build(),
                         new Outcome.TopicPlaced(changed));
+    }
+
+    /// Removes impaired replicas from the ISRs of a topic with new partitions, so that writes do
+    /// not wait for them. Returns null if nothing changes.
+    ///
+    /// @param image has the topic's configuration
+    public static @Nullable TopicImage withoutImpairedInIsr(TopicImage topic, ClusterImage image) {
+        return image.hasImpairedNodes()
+                ? BulkPartitionUpdate.apply(topic, image, _ -> true, _ -> {})
+                : null;
     }
 
     /// Drops an automatic assignment that was computed before one of its nodes was excluded.

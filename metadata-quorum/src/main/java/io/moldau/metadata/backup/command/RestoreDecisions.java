@@ -9,6 +9,7 @@ import io.moldau.metadata.FeatureLevel;
 import io.moldau.metadata.ImageEdit;
 import io.moldau.metadata.MetadataCommand.LoadRestoredMetadata;
 import io.moldau.metadata.PartitionImage;
+import io.moldau.metadata.ReplicaHealth;
 import io.moldau.metadata.TopicImage;
 import io.moldau.metadata.decision.Decision;
 import io.moldau.metadata.decision.ImportDecisions;
@@ -26,7 +27,10 @@ import io.moldau.proto.backup.RestoreResult;
 import io.moldau.proto.backup.RestoredPartition;
 import io.moldau.proto.backup.RestoredTopic;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import org.apache.kafka.common.Uuid;
@@ -203,7 +207,28 @@ public final class RestoreDecisions {
             edit.links(Links.of(command.getLinks()));
         }
         createTopics(restore, image, edit);
-        return Decision.done(edit.build());
+        return Decision.done(withoutImpairedInIsr(restore, edit.build()));
+    }
+
+    private static ClusterImage withoutImpairedInIsr(Restore restore, ClusterImage image) {
+        if (!image.supports(FeatureLevel.IMPAIRMENTS_IN_RESTORES)) {
+            return image;
+        }
+        var edit = new ImageEdit(image);
+        restore.getTopicsList().stream()
+                .map(topic -> Objects.requireNonNull(image.topic(topic.getName())))
+                .map(topic -> TopicDecisions.withoutImpairedInIsr(topic, image))
+                .filter(Objects::nonNull)
+                .forEach(edit::put);
+        return edit.build();
+    }
+
+    private static int firstLeader(List<Integer> replicas, ClusterImage image) {
+        if (!image.supports(FeatureLevel.IMPAIRMENTS_IN_RESTORES)) {
+            return replicas.getFirst();
+        }
+        var health = new ReplicaHealth(image.nodes(), null);
+        return Collections.min(replicas, Comparator.comparingInt(health::severity));
     }
 
     private static void createTopics(Restore restore, ClusterImage image, ImageEdit edit) {
@@ -215,7 +240,7 @@ public final class RestoreDecisions {
                 var replicas = List.copyOf(partition.getReplicasList());
                 partitions.add(
                         new PartitionImage(
-                                replicas.getFirst(),
+                                firstLeader(replicas, image),
                                 topic.getLeaderEpoch(),
                                 partition.getPartitionEpoch(),
                                 replicas,

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.moldau.metadata.FeatureLevel;
 import io.moldau.metadata.ImageEdit;
 import io.moldau.metadata.Images;
+import io.moldau.metadata.Impairment;
 import io.moldau.metadata.MetadataCommand;
 import io.moldau.metadata.Outcome;
 import io.moldau.metadata.backup.Backups;
@@ -36,6 +37,8 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class BackupDecisionsTest {
     private static final long REQUEST = 77;
@@ -224,6 +227,36 @@ class BackupDecisionsTest {
         apply(publish);
 
         assertThat(state.image().partition("copy", 0).isr()).containsExactly(1, 2);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        // level, stalled node, min.insync.replicas, leader, size of the ISR
+        "14, 2, 1, 1, 1",
+        "14, 1, 1, 2, 1",
+        "14, 1, 2, 2, 2",
+        "13, 1, 1, 1, 2"
+    })
+    void aRestoredTopicAvoidsAnImpairedNodeFromLevel14(
+            int level, int stalled, String minIsr, int leader, int isrSize) {
+        state.restoreImage(
+                Images.after(new MetadataCommand.RaiseFeatureLevel("", level), Images.cluster(2)));
+        var restore = restoreOf(complete());
+        restore.getTopicsBuilder(0).putConfigs("min.insync.replicas", minIsr);
+        apply(change().setBeginRestore(restore));
+        confirm(1, Images.epoch(1, state.image()));
+        confirm(2, Images.epoch(2, state.image()));
+        state.apply(
+                new MetadataCommand.SetImpairments(
+                        stalled,
+                        Images.epoch(stalled, state.image()),
+                        List.of(Impairment.ofNode(Impairment.Cause.METADATA_STALLED))));
+
+        apply(change().setPublishTopics(PublishTopics.newBuilder().setRestoreId(3)));
+
+        var partition = state.image().partition("copy", 0);
+        assertThat(partition.leader()).isEqualTo(leader);
+        assertThat(partition.isr()).contains(leader).hasSize(isrSize);
     }
 
     @Test
