@@ -54,8 +54,8 @@ import java.util.zip.ZipInputStream;
 ///   the disk had been offline.
 /// - `level-12` (killed) has the same topics and backups as `0.3.0`, and claims in
 ///   `level-12-store`. Its metadata snapshot was written before `archive` got 15 to 19.
-/// - `level-13` (killed) has `a` and `b` in `orders`, and the finalization of that level in its
-///   metadata log.
+/// - `level-13` and `level-14` (killed) have `a` and `b` in `orders`, and the finalization of that
+///   level in their metadata log.
 public final class ReleasedData {
     static final String LEVEL_10_KEY = "the key of the released level-10 backups";
 

@@ -365,10 +365,11 @@ class ReleasedDataIT {
         }
     }
 
-    @Test
+    @ParameterizedTest
+    @ValueSource(strings = {"level-13", "level-14"})
     @Tag(Tier.FULL)
-    void opensALevel13Directory() throws Exception {
-        try (var broker = BrokerProcess.start(launchOn("level-13"))) {
+    void opensADirectoryOfALaterLevel(String name) throws Exception {
+        try (var broker = BrokerProcess.start(launchOn(name))) {
             assertThat(read(broker, ORDERS_0))
                     .extracting(ConsumerRecord::value)
                     .containsExactly("a", "b");
