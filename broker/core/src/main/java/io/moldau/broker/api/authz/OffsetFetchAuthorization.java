@@ -4,9 +4,11 @@ import static io.moldau.broker.api.authz.AuthorizationChecks.all;
 import static io.moldau.broker.api.authz.AuthorizationChecks.group;
 import static io.moldau.broker.api.authz.AuthorizationChecks.require;
 import static io.moldau.broker.api.authz.AuthorizationChecks.requireForEach;
+import static io.moldau.broker.api.authz.AuthorizationChecks.topic;
 import static org.apache.kafka.common.acl.AclOperation.DESCRIBE;
 
 import io.moldau.broker.acl.Resource;
+import io.moldau.broker.api.authz.AuthorizationChecks.ResourceResolver;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Collectors;
@@ -25,7 +27,11 @@ final class OffsetFetchAuthorization {
 
     private static final short GROUP_ERROR_VERSION = 2;
     private static final short BATCHED_VERSION = 8;
+    private static final short TOPIC_ID_VERSION = 10;
     private static final long NO_OFFSET = -1;
+
+    private static final ResourceResolver<OffsetFetchResponseTopics> TOPIC =
+            topic(each -> each.name(), each -> each.topicId(), TOPIC_ID_VERSION);
 
     private static final AuthorizationCheck<OffsetFetchRequestData, OffsetFetchResponseData>
             SINGLE_GROUP =
@@ -118,9 +124,7 @@ final class OffsetFetchAuthorization {
     /// The handler reads a newer image, in which an id that is unknown here may resolve to a topic.
     private static void authorize(
             AuthorizationContext<?, ?> context, OffsetFetchResponseTopics topic) {
-        var resource =
-                Objects.requireNonNullElse(
-                        context.topic(topic.name(), topic.topicId()), Resource.UNRESOLVED_TOPIC);
+        var resource = Objects.requireNonNull(TOPIC.resolve(context, topic));
         if (!context.authorize(DESCRIBE, resource)) {
             topic.partitions().forEach(partition -> deny(partition, resource.error()));
         }

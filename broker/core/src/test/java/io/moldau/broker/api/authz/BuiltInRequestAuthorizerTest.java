@@ -27,6 +27,12 @@ import org.apache.kafka.common.message.DeleteTopicsRequestData;
 import org.apache.kafka.common.message.DeleteTopicsRequestData.DeleteTopicState;
 import org.apache.kafka.common.message.DeleteTopicsResponseData;
 import org.apache.kafka.common.message.DeleteTopicsResponseData.DeletableTopicResult;
+import org.apache.kafka.common.message.OffsetFetchRequestData;
+import org.apache.kafka.common.message.OffsetFetchRequestData.OffsetFetchRequestGroup;
+import org.apache.kafka.common.message.OffsetFetchResponseData;
+import org.apache.kafka.common.message.OffsetFetchResponseData.OffsetFetchResponseGroup;
+import org.apache.kafka.common.message.OffsetFetchResponseData.OffsetFetchResponsePartitions;
+import org.apache.kafka.common.message.OffsetFetchResponseData.OffsetFetchResponseTopics;
 import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.message.ProduceResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -101,6 +107,28 @@ class BuiltInRequestAuthorizerTest {
         }
     }
 
+    /// Responds with one partition of a topic that has the zero id.
+    private static final class FetchingHandler
+            implements RequestHandler<OffsetFetchRequestData, OffsetFetchResponseData> {
+        @Override
+        public CompletableFuture<OffsetFetchResponseData> handle(
+                RequestContext context, OffsetFetchRequestData request) {
+            var topic = new OffsetFetchResponseTopics();
+            topic.partitions().add(new OffsetFetchResponsePartitions());
+            var group = new OffsetFetchResponseGroup().setGroupId("g");
+            group.topics().add(topic);
+            var response = new OffsetFetchResponseData();
+            response.groups().add(group);
+            return CompletableFuture.completedFuture(response);
+        }
+
+        @Override
+        public OffsetFetchResponseData errorResponse(
+                OffsetFetchRequestData request, Errors error, String message) {
+            throw new AssertionError("The request was rejected with " + error);
+        }
+    }
+
     private DeleteTopicsResponseData delete(String allowed, DeleteTopicState... topics) {
         return delete(AclOperation.DELETE, allowed, topics);
     }
@@ -143,7 +171,10 @@ class BuiltInRequestAuthorizerTest {
         @SuppressWarnings("unchecked")
         var authorizingHandler =
                 (RequestHandler<Q, S>) requestAuthorizer.wrap(List.of(handler)).getFirst();
-        return authorizingHandler.handle(connection.context(handler.key(), 6), request).join();
+        int version = handler instanceof FetchingHandler ? 10 : 6;
+        return authorizingHandler
+                .handle(connection.context(handler.key(), version), request)
+                .join();
     }
 
     private static DeleteTopicState unknownId() {
@@ -170,6 +201,19 @@ class BuiltInRequestAuthorizerTest {
         assertThat(handler.received).isEmpty();
         assertThat(response.responses().stream().map(DeletableTopicResult::errorCode))
                 .containsExactly(expected.code());
+    }
+
+    @Test
+    void theZeroIdInAnOffsetFetchIsAnUnknownId() {
+        var denial = acl(ResourceType.TOPIC, "*", AclOperation.DESCRIBE, AclPermissionType.DENY);
+        var request = new OffsetFetchRequestData();
+        request.groups().add(new OffsetFetchRequestGroup().setGroupId("g"));
+
+        var response = authorize(Acls.EMPTY.plus(denial), new FetchingHandler(), request);
+
+        var topic = response.groups().getFirst().topics().getFirst();
+        assertThat(topic.partitions().getFirst().errorCode())
+                .isEqualTo(Errors.UNKNOWN_TOPIC_ID.code());
     }
 
     @Test
