@@ -368,15 +368,15 @@ class GroupMigrationTest {
                                         Optional.empty(),
                                         60_000,
                                         Optional.of(List.of("t")),
+                                        Optional.of("(nonsense"),
                                         Optional.empty(),
-                                        Optional.of("nonsense"),
                                         Optional.of(Set.of()),
                                         "client",
                                         "/127.0.0.1",
                                         Optional.empty()),
                                 TopicAuthorizer.ALLOW_ALL));
 
-        assertThat(rejected.error()).isEqualTo(Errors.UNSUPPORTED_ASSIGNOR);
+        assertThat(rejected.error()).isEqualTo(Errors.INVALID_REGULAR_EXPRESSION);
         assertThat(type()).isEqualTo("classic");
         assertThat(classic.heartbeats()).isEqualTo(Errors.NONE);
     }

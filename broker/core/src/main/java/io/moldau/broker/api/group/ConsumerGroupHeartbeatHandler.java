@@ -49,13 +49,22 @@ public record ConsumerGroupHeartbeatHandler(
             return CompletableFuture.completedFuture(unavailableResponse(request));
         }
         var validationError = validate(context.apiVersion(), request);
-        return validationError.isPresent()
-                ? reject(request, Errors.INVALID_REQUEST, validationError.get())
-                : groups.heartbeat(
-                                request.groupId(),
-                                heartbeat(context, request),
-                                authorizers.apply(context))
-                        .thenApply(ConsumerGroupHeartbeatHandler::response);
+        if (validationError.isPresent()) {
+            return reject(request, Errors.INVALID_REQUEST, validationError.get());
+        }
+        var assignors = groups.settings().consumers().assignors();
+        if (request.serverAssignor() != null && !assignors.contains(request.serverAssignor())) {
+            return reject(
+                    request,
+                    Errors.UNSUPPORTED_ASSIGNOR,
+                    "Assignor '%s' is not supported; the supported assignors are %s."
+                            .formatted(
+                                    request.serverAssignor(),
+                                    String.join(" and ", assignors.names())));
+        }
+        return groups.heartbeat(
+                        request.groupId(), heartbeat(context, request), authorizers.apply(context))
+                .thenApply(ConsumerGroupHeartbeatHandler::response);
     }
 
     private ConsumerGroupHeartbeatResponseData unavailableResponse(

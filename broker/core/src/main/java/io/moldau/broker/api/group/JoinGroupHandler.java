@@ -43,10 +43,11 @@ public record JoinGroupHandler(GroupCoordinator groups)
     public CompletableFuture<JoinGroupResponseData> handle(
             RequestContext context, JoinGroupRequestData request) {
         short version = context.apiVersion();
-        if (request.groupId().isEmpty()) {
+        var error = validate(request);
+        if (error != Errors.NONE) {
             var rejection =
                     new JoinGroupResponseData()
-                            .setErrorCode(Errors.INVALID_GROUP_ID.code())
+                            .setErrorCode(error.code())
                             .setMemberId(request.memberId());
             return CompletableFuture.completedFuture(
                     rejection.setProtocolName(noProtocol(version)));
@@ -61,6 +62,16 @@ public record JoinGroupHandler(GroupCoordinator groups)
                     }
                     return response(joined, version);
                 });
+    }
+
+    /// These errors do not depend on the group, so every node returns them.
+    private Errors validate(JoinGroupRequestData request) {
+        if (request.groupId().isEmpty()) {
+            return Errors.INVALID_GROUP_ID;
+        }
+        return groups.settings().classic().allowsSessionTimeout(request.sessionTimeoutMs())
+                ? Errors.NONE
+                : Errors.INVALID_SESSION_TIMEOUT;
     }
 
     /// Logs the reason, because the response has no field for an error message.

@@ -56,6 +56,10 @@ public record OffsetCommitHandler(
             }
             return CompletableFuture.completedFuture(commits.response());
         }
+        var misdirected = commits.misdirected(groups, request.groupId());
+        if (misdirected.isPresent()) {
+            return CompletableFuture.completedFuture(misdirected.get());
+        }
         long nowMs = clock.wallMs();
         long expireMs = request.retentionTimeMs() < 0 ? -1 : nowMs + request.retentionTimeMs();
         return groups.commit(

@@ -1,5 +1,6 @@
 package io.moldau.broker.api.group;
 
+import io.moldau.broker.group.GroupCoordinator;
 import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.Outcome;
 import io.moldau.metadata.PartitionCommit;
@@ -25,6 +26,7 @@ public final class ParsedOffsetCommit {
     private final int metadataMaxChars;
     private final List<TopicCommits> valid;
     private final OffsetCommitResponseData response = new OffsetCommitResponseData();
+    private boolean hasInvalid;
 
     private ParsedOffsetCommit(int topics, boolean byId, int metadataMaxChars) {
         this.byId = byId;
@@ -85,6 +87,8 @@ public final class ParsedOffsetCommit {
                                 partition.committedOffset(),
                                 partition.committedLeaderEpoch(),
                                 metadata(partition)));
+            } else {
+                hasInvalid = true;
             }
             partitionResponses.add(
                     new OffsetCommitResponsePartition()
@@ -126,6 +130,16 @@ public final class ParsedOffsetCommit {
             case Outcome.Accepted _ -> {}
         }
         return response;
+    }
+
+    /// Returns the response of a node that is not the coordinator, if the request has invalid
+    /// offsets. These keep their own errors, which the coordinator's exception would replace.
+    public Optional<OffsetCommitResponseData> misdirected(GroupCoordinator groups, String groupId) {
+        if (!hasInvalid || groups.coordinates(groupId)) {
+            return Optional.empty();
+        }
+        response.topics().forEach(topic -> fail(topic, Errors.NOT_COORDINATOR));
+        return Optional.of(response);
     }
 
     /// Fails the topics that were deleted before the command was applied.

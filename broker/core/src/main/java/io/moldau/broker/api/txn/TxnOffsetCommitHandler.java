@@ -84,6 +84,10 @@ public record TxnOffsetCommitHandler(
             var rejected = new Outcome.Rejected(Errors.INVALID_GROUP_ID, "The group id is empty.");
             return CompletableFuture.completedFuture(toTxnResponse(commits.complete(rejected)));
         }
+        var misdirected = commits.misdirected(groups, request.groupId());
+        if (misdirected.isPresent()) {
+            return CompletableFuture.completedFuture(toTxnResponse(misdirected.get()));
+        }
         var offsets =
                 new CommitOffsets(
                         request.groupId(),

@@ -35,9 +35,7 @@ public final class ClassicGroupEntry extends GroupEntry implements ClassicReques
 
     @Override
     public void onClassicRequest(GroupEvent request) {
-        if (request instanceof GroupEvent.Join join
-                && join.memberId().isEmpty()
-                && settings.get().allowsSessionTimeout(join.sessionTimeoutMs())) {
+        if (request instanceof GroupEvent.Join join && join.memberId().isEmpty()) {
             retain();
         }
         step(request);

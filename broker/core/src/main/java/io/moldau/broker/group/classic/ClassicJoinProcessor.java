@@ -43,17 +43,13 @@ final class ClassicJoinProcessor {
     }
 
     private Errors validateJoin(Join join) {
-        var settings = group.settings();
-        if (!settings.allowsSessionTimeout(join.sessionTimeoutMs())) {
-            return Errors.INVALID_SESSION_TIMEOUT;
-        }
         if (group.phase() instanceof ClassicGroupPhase.Dead) {
             return Errors.COORDINATOR_NOT_AVAILABLE;
         }
         if (!supportsProtocols(join)) {
             return Errors.INCONSISTENT_GROUP_PROTOCOL;
         }
-        if (payloadBytes(join) > settings.maxBytes()) {
+        if (payloadBytes(join) > group.settings().maxBytes()) {
             return Errors.MESSAGE_TOO_LARGE;
         }
         return isFull(join) ? Errors.GROUP_MAX_SIZE_REACHED : Errors.NONE;

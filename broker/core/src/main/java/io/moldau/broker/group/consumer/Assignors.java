@@ -35,7 +35,7 @@ public record Assignors(List<String> names) {
         return resolved.isEmpty() ? ALL : new Assignors(resolved);
     }
 
-    boolean contains(String name) {
+    public boolean contains(String name) {
         return names.contains(name);
     }
 

@@ -2,7 +2,6 @@ package io.moldau.broker.group.consumer;
 
 import io.moldau.broker.group.classic.Caller;
 import io.moldau.broker.group.classic.ClassicAssignments;
-import io.moldau.broker.group.classic.ClassicGroupSettings;
 import io.moldau.broker.group.classic.ClassicSubscriptions;
 import io.moldau.broker.group.classic.GroupEvent;
 import io.moldau.broker.group.classic.GroupResponse;
@@ -25,7 +24,6 @@ import org.apache.kafka.common.protocol.Errors;
 /// member owns.
 record ClassicMemberProcessor(
         ConsumerGroup group,
-        Supplier<ClassicGroupSettings> classicSettings,
         Supplier<ConsumerGroupSettings> consumerSettings,
         Supplier<TopicsSnapshot> topics,
         Responder responder) {
@@ -56,7 +54,7 @@ record ClassicMemberProcessor(
                         : ClassicSubscriptions.read(join.protocols().getFirst().metadata());
         var error = validateJoin(join, subscription);
         if (error != Errors.NONE) {
-            responder.respond(join.caller(), Set.of(), rejected(join, error));
+            responder.respond(join.caller(), Set.of(), JoinGroupResult.rejected(error, ""));
             return;
         }
         boolean isNew = join.memberId().isEmpty();
@@ -78,20 +76,11 @@ record ClassicMemberProcessor(
                 Set.of(memberId),
                 result.error() == Errors.NONE
                         ? joinResult(join, memberId, result.memberEpoch())
-                        : rejected(join, result.error()));
-    }
-
-    /// Kafka returns the member id only with an error that does not depend on the group.
-    private static JoinGroupResult rejected(GroupEvent.Join join, Errors error) {
-        return JoinGroupResult.rejected(
-                error, error == Errors.INVALID_SESSION_TIMEOUT ? join.memberId() : "");
+                        : JoinGroupResult.rejected(result.error(), ""));
     }
 
     private Errors validateJoin(
             GroupEvent.Join join, Optional<ConsumerProtocolSubscription> subscription) {
-        if (!classicSettings.get().allowsSessionTimeout(join.sessionTimeoutMs())) {
-            return Errors.INVALID_SESSION_TIMEOUT;
-        }
         if (group.isEmpty()) { // It will be a classic group shortly.
             return Errors.COORDINATOR_NOT_AVAILABLE;
         }

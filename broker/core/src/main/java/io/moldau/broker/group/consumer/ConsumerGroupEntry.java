@@ -42,12 +42,7 @@ final class ConsumerGroupEntry extends HeartbeatGroupEntry implements ClassicReq
         this.adapter = new ConsumerGroupAdapter(group);
         this.type = type;
         this.classicMembers =
-                new ClassicMemberProcessor(
-                        group,
-                        type.classicType()::settings,
-                        this::settings,
-                        type::topics,
-                        this::respond);
+                new ClassicMemberProcessor(group, this::settings, type::topics, this::respond);
     }
 
     @Override

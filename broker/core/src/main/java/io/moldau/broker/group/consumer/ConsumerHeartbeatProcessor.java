@@ -40,7 +40,7 @@ final class ConsumerHeartbeatProcessor {
             @Nullable ResolvedRegex resolved,
             TopicsSnapshot topics,
             long nowMs) {
-        var rejection = validateAssignorAndRegex(heartbeat);
+        var rejection = validateRegex(heartbeat);
         if (rejection.isPresent()) {
             return rejection.get();
         }
@@ -115,23 +115,11 @@ final class ConsumerHeartbeatProcessor {
                     "The member epoch is %s, but the request has epoch %s; the member must rejoin."
                             .formatted(member.epoch, heartbeat.memberEpoch()));
         }
-        return validateAssignorAndRegex(heartbeat)
+        return validateRegex(heartbeat)
                 .orElseGet(() -> updateAndReconcile(member, heartbeat, resolved, topics, nowMs));
     }
 
-    private Optional<ConsumerHeartbeatResult> validateAssignorAndRegex(
-            ConsumerHeartbeat heartbeat) {
-        if (heartbeat.assignor().isPresent()
-                && !state.settings.assignors().contains(heartbeat.assignor().get())) {
-            return Optional.of(
-                    ConsumerHeartbeatResult.rejected(
-                            Errors.UNSUPPORTED_ASSIGNOR,
-                            "Assignor '%s' is not supported; the supported assignors are %s."
-                                    .formatted(
-                                            heartbeat.assignor().get(),
-                                            String.join(
-                                                    " and ", state.settings.assignors().names()))));
-        }
+    private Optional<ConsumerHeartbeatResult> validateRegex(ConsumerHeartbeat heartbeat) {
         try {
             heartbeat.topicRegex().ifPresent(ClientRegex::compile);
             return Optional.empty();

@@ -13,8 +13,11 @@ import io.moldau.broker.api.RequestHandler;
 import io.moldau.broker.group.GroupCoordinator;
 import io.moldau.broker.group.GroupCoordinatorSettings;
 import io.moldau.broker.group.InMemoryMetadataStore;
+import io.moldau.broker.group.TopicAuthorizer;
 import io.moldau.broker.shard.Shards;
 import io.moldau.env.Clock;
+import io.moldau.metadata.FeatureLevel;
+import io.moldau.metadata.MetadataCommand.RaiseFeatureLevel;
 import io.moldau.metadata.TopicImage;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -22,6 +25,7 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.DeleteGroupsRequestData;
 import org.apache.kafka.common.message.DescribeGroupsRequestData;
 import org.apache.kafka.common.message.FindCoordinatorRequestData;
@@ -58,6 +62,8 @@ import org.apache.kafka.common.utils.Utils;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /// Tests the group APIs at every version. Each response is also serialized at its version, because
 /// a field that the version does not support fails only then.
@@ -342,6 +348,36 @@ class GroupHandlersTest {
         }
     }
 
+    @ParameterizedTest
+    @CsvSource({"5999, true", "1800001, true", "5999, false"})
+    void everyNodeRejectsASessionTimeoutOutOfBounds(int sessionMs, boolean isCoordinator) {
+        if (!isCoordinator) {
+            store.withNode(2).fence(1);
+        }
+
+        var joined = call(join(), 9, joinRequest("orders", "anne", sessionMs));
+
+        assertThat(joined.errorCode()).isEqualTo(Errors.INVALID_SESSION_TIMEOUT.code());
+        assertThat(joined.memberId()).isEqualTo("anne");
+    }
+
+    @Test
+    void everyNodeRejectsAnUnknownAssignor() {
+        store.apply(new RaiseFeatureLevel("", FeatureLevel.NEWEST));
+        store.withNode(2).fence(1);
+        var handler =
+                new ConsumerGroupHeartbeatHandler(groups, true, _ -> TopicAuthorizer.ALLOW_ALL);
+        var request =
+                new ConsumerGroupHeartbeatRequestData()
+                        .setGroupId("orders")
+                        .setMemberId("anne")
+                        .setMemberEpoch(1)
+                        .setServerAssignor("nonsense");
+
+        assertThat(call(handler, 1, request).errorCode())
+                .isEqualTo(Errors.UNSUPPORTED_ASSIGNOR.code());
+    }
+
     @Test
     void joinGroupErrorsCanBeSerializedAtEveryVersion() {
         for (int version = 0; version <= 9; version++) {
@@ -481,6 +517,20 @@ class GroupHandlersTest {
                         .filter(p -> p.errorCode() == Errors.UNKNOWN_TOPIC_OR_PARTITION.code());
         assertThat(errors).hasSize(3);
         assertThat(store.offsets().get("simple", "t", 0).offset()).isEqualTo(1);
+    }
+
+    @Test
+    void anInvalidPartitionKeepsItsErrorOnANodeThatIsNotTheCoordinator() {
+        store.withNode(2).fence(1);
+        var request = new OffsetCommitRequestData().setGroupId("simple");
+        request.setTopics(
+                List.of(commitTopic("t", Map.of(0, 1L)), commitTopic("nowhere", Map.of(0, 1L))));
+
+        var committed = call(commit(), 9, request);
+
+        assertThat(committed.topics())
+                .extracting(topic -> Errors.forCode(topic.partitions().getFirst().errorCode()))
+                .containsExactly(Errors.NOT_COORDINATOR, Errors.UNKNOWN_TOPIC_OR_PARTITION);
     }
 
     @Test

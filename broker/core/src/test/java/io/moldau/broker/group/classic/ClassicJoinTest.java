@@ -111,23 +111,6 @@ class ClassicJoinTest {
         }
 
         @Test
-        void aSessionTimeoutOutOfBoundsIsRejected() {
-            // given
-            var tooShort = fixture.client("hasty");
-            tooShort.sessionMs = 5_999;
-            var tooLong = fixture.client("slow");
-            tooLong.sessionMs = 1_800_001;
-
-            // when
-            tooShort.sendJoin();
-            tooLong.sendJoin();
-
-            // then
-            assertThat(tooShort.join.error()).isEqualTo(Errors.INVALID_SESSION_TIMEOUT);
-            assertThat(tooLong.join.error()).isEqualTo(Errors.INVALID_SESSION_TIMEOUT);
-        }
-
-        @Test
         void aMemberWithoutACommonProtocolIsRejected() {
             // given
             fixture.stable(fixture.client("a").withProtocols("range"));
