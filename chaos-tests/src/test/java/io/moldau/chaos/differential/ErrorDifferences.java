@@ -78,18 +78,6 @@ final class ErrorDifferences {
                                 "OFFSET_METADATA_TOO_LARGE")
                         .when(DifferenceConditions::hasOversizedMetadata)
                         .inCase("The offset's metadata is also too large.")
-                        .rule("OffsetCommit", ERROR, "UNKNOWN_TOPIC_.*", "NOT_COORDINATOR")
-                        .when(DifferenceConditions::isKafkasErrorForAnotherPartition)
-                        .inCase(
-                                "The topic is unknown, and the node is not the group's coordinator.")
-                        .rule(
-                                "ConsumerGroupHeartbeat",
-                                ERROR,
-                                "UNSUPPORTED_ASSIGNOR",
-                                "GROUP_ID_NOT_FOUND|UNKNOWN_MEMBER_ID|FENCED_MEMBER_EPOCH")
-                        .when(OtherErrors::includeActual)
-                        .inCase(
-                                "The assignor is unknown, and the group, the member or its epoch is also invalid.")
                         .rule(
                                 "Fetch",
                                 "topic=,",

@@ -191,7 +191,21 @@ final class IntendedDifferences {
                             .when(fact("(token)")),
                     safer(
                                     "Deleting a topic needs DELETE on that topic. Kafka also accepts DELETE on the cluster, which with `allow.everyone.if.no.acl.found` lets every client delete a topic whose ACLs deny it.")
-                            .withoutRule("DeleteTopics"),
+                            .rule("DeleteTopics", ERROR, "NONE", "TOPIC_AUTHORIZATION_FAILED")
+                            .when(OtherErrors::includeActual)
+                            .thenDiverges()
+                            .inCase("The client has DELETE on the cluster, but not on the topic.")
+                            .rule(
+                                    "DeleteTopics",
+                                    ERROR,
+                                    "UNKNOWN_TOPIC_OR_PARTITION",
+                                    "TOPIC_AUTHORIZATION_FAILED")
+                            .when(fact("(may not describe)"))
+                            .inCase(
+                                    "The client has DELETE on the cluster, but may not describe the missing topic."),
+                    byDesign(
+                                    "If a request reassigns a partition twice, the second change applies to the result of the first. Kafka derives both from the earlier state, so the leader epoch can differ.")
+                            .withoutRule("AlterPartitionReassignments"),
                     safer(
                                     "One request may change a user's credentials for both SCRAM mechanisms, so that a password changes atomically. Kafka rejects that as a duplicate.")
                             .rule(

@@ -5,7 +5,6 @@ import java.util.Map;
 import java.util.regex.Pattern;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.config.ConfigResource;
-import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.DescribeConfigsRequestData;
 import org.apache.kafka.common.message.DescribeConfigsResponseData;
 import org.apache.kafka.common.message.HeartbeatRequestData;
@@ -18,8 +17,8 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 
-/// Finds out from Kafka which other errors apply to a request that it has rejected, and adds each
-/// as the fact `(also ERROR)`.
+/// Finds out from Kafka which other errors apply to a request that it has rejected, or to a
+/// deletion of topics, and adds each as the fact `(also ERROR)`.
 ///
 /// @param connection the connection on which the request was sent
 /// @param node the index of the node that has responded
@@ -28,7 +27,8 @@ record OtherErrors(RequestFacts facts, RawClientConnection connection, int node)
             Pattern.compile(
                     "(?:(?:topics|topic_data)\\[|resources\\[2/|topic_names=\\[)(?:\\(id of )?([^]),]*)");
     private static final Pattern OWN_TOPIC = Pattern.compile("\\w([._]\\w)?|odd|none");
-    private static final Pattern PARTITION = Pattern.compile("\\[(\\d{1,3})]\\.error_code");
+    private static final Pattern PARTITION =
+            Pattern.compile("\\[(\\d{1,3})(?:#\\d+)?]\\.error_code");
 
     private static final Map<ApiKeys, AclOperation> TOPIC_OPERATIONS =
             Map.of(
@@ -61,10 +61,6 @@ record OtherErrors(RequestFacts facts, RawClientConnection connection, int node)
     }
 
     void addFor(ApiMessage request, Map<String, String> response) {
-        if (request instanceof ConsumerGroupHeartbeatRequestData heartbeat
-                && response.containsValue("UNSUPPORTED_ASSIGNOR")) {
-            addMemberErrors(heartbeat);
-        }
         if (request instanceof SyncGroupRequestData sync) {
             addGroupError(sync.groupId());
         }
@@ -95,19 +91,6 @@ record OtherErrors(RequestFacts facts, RawClientConnection connection, int node)
         facts.add("(also %s)".formatted(error.name()), applies);
     }
 
-    private void addMemberErrors(ConsumerGroupHeartbeatRequestData heartbeat) {
-        var group = facts.cluster().describeConsumerGroup(heartbeat.groupId());
-        var member =
-                group.members().stream()
-                        .filter(each -> each.memberId().equals(heartbeat.memberId()))
-                        .findAny();
-        add(Errors.GROUP_ID_NOT_FOUND, group.errorCode() != 0);
-        add(Errors.UNKNOWN_MEMBER_ID, member.isEmpty());
-        add(
-                Errors.FENCED_MEMBER_EPOCH,
-                member.isPresent() && member.get().memberEpoch() != heartbeat.memberEpoch());
-    }
-
     /// The heartbeat of an unknown member needs READ on the group, and changes nothing.
     private void addGroupError(String group) {
         var request = new HeartbeatRequestData().setGroupId(group).setMemberId("unknown");
@@ -133,6 +116,9 @@ record OtherErrors(RequestFacts facts, RawClientConnection connection, int node)
         add(
                 Errors.TOPIC_AUTHORIZATION_FAILED,
                 (topic.topicAuthorizedOperations() & (1 << operation.code())) == 0);
+        facts.add(
+                "(may not describe)",
+                topic.errorCode() == Errors.TOPIC_AUTHORIZATION_FAILED.code());
         add(Errors.UNKNOWN_TOPIC_OR_PARTITION, topic.errorCode() != 0);
         add(Errors.UNKNOWN_TOPIC_ID, topic.errorCode() != 0);
     }

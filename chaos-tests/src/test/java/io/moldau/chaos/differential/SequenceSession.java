@@ -13,6 +13,7 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
+import org.apache.kafka.common.message.AlterPartitionReassignmentsRequestData;
 import org.apache.kafka.common.message.ApiVersionsRequestData;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.JoinGroupRequestData;
@@ -188,7 +189,9 @@ final class SequenceSession implements AutoCloseable {
         if (response.containsValue(MessageFields.THROTTLED)
                 || step.key() == ApiKeys.SASL_HANDSHAKE) {
             connections.disconnect(key);
-        } else if (isReference && OtherErrors.hasError(response)) {
+        } else if (isReference
+                && (OtherErrors.hasError(response)
+                        || (succeeded && step.key() == ApiKeys.DELETE_TOPICS))) {
             new OtherErrors(facts, connections.get(key), key.node()).addFor(request, response);
             facts.add("(also PRODUCER_FENCED)", transactions.endsInOtherEpoch(request));
         }
@@ -205,6 +208,11 @@ final class SequenceSession implements AutoCloseable {
                 && !succeeded
                 && !response.containsValue(Errors.MEMBER_ID_REQUIRED.name())) {
             divergence = Optional.of("rejected JoinGroup for an empty consumer group");
+        }
+        if (succeeded
+                && request instanceof AlterPartitionReassignmentsRequestData
+                && requestFields.keySet().stream().anyMatch(path -> path.contains("#2]"))) {
+            divergence = Optional.of("a partition is reassigned twice in one request");
         }
         awaitEffects(step, request, succeeded);
         if (request instanceof MetadataRequestData metadata && metadata.allowAutoTopicCreation()) {
