@@ -10,11 +10,14 @@ import io.netty.buffer.PooledByteBufAllocator;
 import io.netty.buffer.Unpooled;
 import java.nio.ByteBuffer;
 import java.util.Random;
+import org.apache.kafka.common.message.DeleteTopicsResponseData;
+import org.apache.kafka.common.message.DeleteTopicsResponseData.DeletableTopicResult;
 import org.apache.kafka.common.message.ResponseHeaderData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.ByteBufferAccessor;
 import org.apache.kafka.common.protocol.MessageUtil;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -43,6 +46,27 @@ final class ResponseEncoderTest {
                         .isEqualTo(expected(key, version, response));
             }
         }
+    }
+
+    @Test
+    void shortensOnlyTheErrorMessagesThatAreTooLong() {
+        var name = "x".repeat(Short.MAX_VALUE);
+        var response = new DeleteTopicsResponseData();
+        response.responses()
+                .add(
+                        new DeletableTopicResult()
+                                .setName(name)
+                                .setErrorMessage("The topic '%s' does not exist.".formatted(name)));
+
+        var frame = ByteBuffer.wrap(encoded(ApiKeys.DELETE_TOPICS, (short) 5, response));
+
+        int headerBytes = 2 * Integer.BYTES + 1;
+        var read =
+                new DeleteTopicsResponseData(
+                        new ByteBufferAccessor(frame.position(headerBytes)), (short) 5);
+        assertThat(read.responses().find(name).errorMessage())
+                .startsWith("The topic 'x")
+                .endsWith("x' does not exist.");
     }
 
     private static byte[] encoded(ApiKeys key, short version, ApiMessage response) {

@@ -34,7 +34,14 @@ final class ResponseEncoder {
         }
         var sizes = new MessageSizeAccumulator();
         var cache = new ObjectSerializationCache();
-        response.addSize(sizes, cache, version);
+        try {
+            response.addSize(sizes, cache, version);
+        } catch (RuntimeException e) {
+            if (LongErrorMessages.shortenIn(response)) {
+                return encode(allocator, context, version, response);
+            }
+            throw e;
+        }
         boolean taggedHeader = context.apiKey().responseHeaderVersion(version) >= 1;
         int frameBytes = Integer.BYTES + (taggedHeader ? 1 : 0) + sizes.totalSize();
         int recordBytes = sizes.totalSize() - sizes.sizeExcludingZeroCopy();
