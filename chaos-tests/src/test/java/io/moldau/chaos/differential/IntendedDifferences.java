@@ -200,7 +200,8 @@ final class IntendedDifferences {
                                     ERROR,
                                     "UNKNOWN_TOPIC_OR_PARTITION",
                                     "TOPIC_AUTHORIZATION_FAILED")
-                            .when(fact("(may not describe)"))
+                            .when(difference ->
+                                    difference.request().containsKey("(may not describe)"))
                             .inCase(
                                     "The client has DELETE on the cluster, but may not describe the missing topic."),
                     byDesign(
