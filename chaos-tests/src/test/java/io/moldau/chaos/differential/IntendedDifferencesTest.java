@@ -74,6 +74,16 @@ class IntendedDifferencesTest {
                 .isEqualTo(isIntended);
     }
 
+    @ParameterizedTest
+    @CsvSource({"[0:3], [4:1], true", "[0:2], [4:1], false", "[0:3], [1:3], false"})
+    void onlyKafkaMayExceedALoweredDeliveryLimit(String kafka, String moldau, boolean isIntended) {
+        var field = "responses[a].partitions[0].acquired_records";
+        var request = Map.of("max_records", "2", "(delivery limit)", "2");
+
+        assertThat(isExplained(ApiKeys.SHARE_FETCH, 1, field, kafka, moldau, request))
+                .isEqualTo(isIntended);
+    }
+
     private static boolean isExplained(
             ApiKeys key,
             int version,

@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
 
-/// Checks the size of a ShareFetch response that delivers records again.
+/// Checks a ShareFetch response that delivers records again.
 final class Redeliveries {
     private static final Pattern DELIVERY = Pattern.compile("(\\d+):(\\d+)");
 
@@ -24,6 +24,22 @@ final class Redeliveries {
                 && kafka.getFirst().count() > 1
                 && kafka.subList(0, common).equals(moldau.subList(0, common))
                 && followsLimits(moldau, kafka, difference.actualRequest());
+    }
+
+    /// Returns true if only Kafka has delivered a record more often than the current limit allows.
+    static boolean exceedLimitOnlyInKafka(ResponseDifference difference) {
+        int limit = Integer.parseInt(difference.actualRequest().get("(delivery limit)"));
+        return highestCount(difference.expectedResponse()) > limit
+                && highestCount(difference.actualResponse()) <= limit;
+    }
+
+    private static int highestCount(Map<String, String> response) {
+        return response.entrySet().stream()
+                .filter(field -> field.getKey().endsWith(".acquired_records"))
+                .flatMap(field -> parse(field.getValue()).stream())
+                .mapToInt(Delivery::count)
+                .max()
+                .orElse(0);
     }
 
     private static boolean followsLimits(

@@ -39,6 +39,12 @@ final class ShareGroupDifferences {
                         .rule(FETCH, ".*\\.(records\\[[1-9]\\d*\\]|acquired_records)", ANY, ANY)
                         .when(Redeliveries::differOnlyInLength)
                         .thenDiverges(),
+                byDesign(
+                                "A lower `share.delivery.count.limit` applies at once to the released records that have reached it. Kafka delivers them once more.")
+                        .rule(FETCH, "responses.*", ANY, ANY)
+                        .when(fact("(delivery limit)"))
+                        .when(Redeliveries::exceedLimitOnlyInKafka)
+                        .thenDiverges(),
                 safer(
                                 "Altered and deleted offsets of a share group take effect at once. Kafka's partition leader may continue with the state that it has loaded.")
                         .withoutRule(FETCH + "|ShareAcknowledge"),
