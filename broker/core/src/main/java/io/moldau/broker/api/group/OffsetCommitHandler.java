@@ -56,13 +56,10 @@ public record OffsetCommitHandler(
             }
             return CompletableFuture.completedFuture(commits.response());
         }
-        var misdirected = commits.misdirected(groups, request.groupId());
-        if (misdirected.isPresent()) {
-            return CompletableFuture.completedFuture(misdirected.get());
-        }
         long nowMs = clock.wallMs();
         long expireMs = request.retentionTimeMs() < 0 ? -1 : nowMs + request.retentionTimeMs();
-        return groups.commit(
+        return commits.completeAfter(
+                groups.commit(
                         new CommitOffsets(
                                 request.groupId(),
                                 nowMs,
@@ -72,8 +69,7 @@ public record OffsetCommitHandler(
                         request.memberId(),
                         Optional.ofNullable(request.groupInstanceId()),
                         request.generationIdOrMemberEpoch(),
-                        context.apiVersion() >= MEMBER_EPOCH_VERSION)
-                .thenApply(commits::complete);
+                        context.apiVersion() >= MEMBER_EPOCH_VERSION));
     }
 
     @Override

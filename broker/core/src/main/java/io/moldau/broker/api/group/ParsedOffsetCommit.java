@@ -1,6 +1,6 @@
 package io.moldau.broker.api.group;
 
-import io.moldau.broker.group.GroupCoordinator;
+import io.moldau.broker.api.RequestFailure;
 import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.Outcome;
 import io.moldau.metadata.PartitionCommit;
@@ -10,6 +10,8 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.OffsetCommitRequestData.OffsetCommitRequestPartition;
@@ -17,6 +19,7 @@ import org.apache.kafka.common.message.OffsetCommitRequestData.OffsetCommitReque
 import org.apache.kafka.common.message.OffsetCommitResponseData;
 import org.apache.kafka.common.message.OffsetCommitResponseData.OffsetCommitResponsePartition;
 import org.apache.kafka.common.message.OffsetCommitResponseData.OffsetCommitResponseTopic;
+import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
 /// The validated offsets of one commit request, and its response. The response is built while the
@@ -26,7 +29,6 @@ public final class ParsedOffsetCommit {
     private final int metadataMaxChars;
     private final List<TopicCommits> valid;
     private final OffsetCommitResponseData response = new OffsetCommitResponseData();
-    private boolean hasInvalid;
 
     private ParsedOffsetCommit(int topics, boolean byId, int metadataMaxChars) {
         this.byId = byId;
@@ -87,8 +89,6 @@ public final class ParsedOffsetCommit {
                                 partition.committedOffset(),
                                 partition.committedLeaderEpoch(),
                                 metadata(partition)));
-            } else {
-                hasInvalid = true;
             }
             partitionResponses.add(
                     new OffsetCommitResponsePartition()
@@ -132,14 +132,20 @@ public final class ParsedOffsetCommit {
         return response;
     }
 
-    /// Returns the response of a node that is not the coordinator, if the request has invalid
-    /// offsets. These keep their own errors, which the coordinator's exception would replace.
-    public Optional<OffsetCommitResponseData> misdirected(GroupCoordinator groups, String groupId) {
-        if (!hasInvalid || groups.coordinates(groupId)) {
-            return Optional.empty();
+    /// Returns the response once the coordinator has decided. If this node is not the coordinator,
+    /// the invalid offsets keep their own errors.
+    public CompletableFuture<OffsetCommitResponseData> completeAfter(
+            CompletableFuture<Outcome> commit) {
+        return commit.handle(
+                (outcome, failure) -> complete(failure == null ? outcome : asRejection(failure)));
+    }
+
+    private static Outcome asRejection(Throwable failure) {
+        var mapped = RequestFailure.of(ApiKeys.OFFSET_COMMIT, failure);
+        if (mapped.error() != Errors.NOT_COORDINATOR) {
+            throw new CompletionException(mapped.cause());
         }
-        response.topics().forEach(topic -> fail(topic, Errors.NOT_COORDINATOR));
-        return Optional.of(response);
+        return new Outcome.Rejected(mapped.error(), mapped.message());
     }
 
     /// Fails the topics that were deleted before the command was applied.

@@ -84,10 +84,6 @@ public record TxnOffsetCommitHandler(
             var rejected = new Outcome.Rejected(Errors.INVALID_GROUP_ID, "The group id is empty.");
             return CompletableFuture.completedFuture(toTxnResponse(commits.complete(rejected)));
         }
-        var misdirected = commits.misdirected(groups, request.groupId());
-        if (misdirected.isPresent()) {
-            return CompletableFuture.completedFuture(toTxnResponse(misdirected.get()));
-        }
         var offsets =
                 new CommitOffsets(
                         request.groupId(),
@@ -95,14 +91,15 @@ public record TxnOffsetCommitHandler(
                         -1,
                         commits.valid(),
                         MetadataCommand.ANY_COORDINATOR);
-        return commit(context, request, offsets, context.apiVersion() >= IMPLICIT_ADD_VERSION)
-                .thenCompose(outcome ->
-                        TransactionErrors.of(outcome) == Errors.INVALID_TXN_STATE
-                                        && includesPartitionOfGroup(request)
-                                ? commit(context, request, offsets, true)
-                                : CompletableFuture.completedFuture(outcome))
-                .thenApply(
-                        outcome -> toTxnResponse(commits.complete(asAbortable(context, outcome))));
+        var committed =
+                commit(context, request, offsets, context.apiVersion() >= IMPLICIT_ADD_VERSION)
+                        .thenCompose(outcome ->
+                                TransactionErrors.of(outcome) == Errors.INVALID_TXN_STATE
+                                                && includesPartitionOfGroup(request)
+                                        ? commit(context, request, offsets, true)
+                                        : CompletableFuture.completedFuture(outcome))
+                        .thenApply(outcome -> asAbortable(context, outcome));
+        return commits.completeAfter(committed).thenApply(TxnOffsetCommitHandler::toTxnResponse);
     }
 
     private CompletableFuture<Outcome> commit(
