@@ -76,13 +76,12 @@ public record GroupCoordinatorSettings(
                 Math.clamp(bytes, DEFAULT_MAX_BYTES, ClassicGroupSettings.LARGEST_MAX_BYTES));
     }
 
+    public boolean allowsSessionTimeout(int timeoutMs) {
+        return timeoutMs >= minSessionTimeoutMs && timeoutMs <= maxSessionTimeoutMs;
+    }
+
     public ClassicGroupSettings classic() {
-        return new ClassicGroupSettings(
-                minSessionTimeoutMs,
-                maxSessionTimeoutMs,
-                initialRebalanceDelayMs,
-                maxSize,
-                maxBytes);
+        return new ClassicGroupSettings(initialRebalanceDelayMs, maxSize, maxBytes);
     }
 
     /// Describes a size above [#maxBytes] and the remedy.

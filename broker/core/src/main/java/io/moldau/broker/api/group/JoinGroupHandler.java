@@ -69,7 +69,7 @@ public record JoinGroupHandler(GroupCoordinator groups)
         if (request.groupId().isEmpty()) {
             return Errors.INVALID_GROUP_ID;
         }
-        return groups.settings().classic().allowsSessionTimeout(request.sessionTimeoutMs())
+        return groups.settings().allowsSessionTimeout(request.sessionTimeoutMs())
                 ? Errors.NONE
                 : Errors.INVALID_SESSION_TIMEOUT;
     }

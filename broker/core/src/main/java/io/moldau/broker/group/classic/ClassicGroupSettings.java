@@ -6,12 +6,7 @@ import java.util.concurrent.TimeUnit;
 ///
 /// @param maxSize the maximum number of members
 /// @param maxBytes the maximum size of the member metadata and assignments
-public record ClassicGroupSettings(
-        int minSessionTimeoutMs,
-        int maxSessionTimeoutMs,
-        int initialRebalanceDelayMs,
-        int maxSize,
-        int maxBytes) {
+public record ClassicGroupSettings(int initialRebalanceDelayMs, int maxSize, int maxBytes) {
     /// A group is saved in one metadata command, which also holds its members' ids and hosts.
     public static final int LARGEST_MAX_BYTES = 7 << 20;
 
@@ -27,9 +22,5 @@ public record ClassicGroupSettings(
     public String sizeExceeded(long bytes) {
         return "%s bytes exceed the limit of %s; max.message.bytes of __consumer_offsets raises it up to %s"
                 .formatted(bytes, maxBytes, LARGEST_MAX_BYTES);
-    }
-
-    public boolean allowsSessionTimeout(int timeoutMs) {
-        return timeoutMs >= minSessionTimeoutMs && timeoutMs <= maxSessionTimeoutMs;
     }
 }
