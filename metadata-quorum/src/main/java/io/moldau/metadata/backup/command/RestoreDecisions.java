@@ -15,6 +15,7 @@ import io.moldau.metadata.decision.Decision;
 import io.moldau.metadata.decision.ImportDecisions;
 import io.moldau.metadata.decision.TopicDecisions;
 import io.moldau.metadata.link.Links;
+import io.moldau.metadata.placement.LeaderChoice;
 import io.moldau.metadata.tier.KeyPrefixes;
 import io.moldau.proto.backup.Backup;
 import io.moldau.proto.backup.BackupState;
@@ -27,8 +28,6 @@ import io.moldau.proto.backup.RestoreResult;
 import io.moldau.proto.backup.RestoredPartition;
 import io.moldau.proto.backup.RestoredTopic;
 import java.util.ArrayList;
-import java.util.Collections;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.SortedSet;
@@ -228,7 +227,7 @@ public final class RestoreDecisions {
             return replicas.getFirst();
         }
         var health = new ReplicaHealth(image.nodes(), null);
-        return Collections.min(replicas, Comparator.comparingInt(health::severity));
+        return LeaderChoice.leader(replicas, replicas, _ -> true, health::severity).orElseThrow();
     }
 
     private static void createTopics(Restore restore, ClusterImage image, ImageEdit edit) {
