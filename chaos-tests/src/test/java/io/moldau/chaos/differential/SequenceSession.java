@@ -13,6 +13,7 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.message.AlterPartitionReassignmentsRequestData;
 import org.apache.kafka.common.message.ApiVersionsRequestData;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData;
@@ -210,8 +211,8 @@ final class SequenceSession implements AutoCloseable {
             divergence = Optional.of("rejected JoinGroup for an empty consumer group");
         }
         if (succeeded
-                && request instanceof AlterPartitionReassignmentsRequestData
-                && requestFields.keySet().stream().anyMatch(path -> path.contains("#2]"))) {
+                && request instanceof AlterPartitionReassignmentsRequestData reassignments
+                && repeatsPartition(reassignments)) {
             divergence = Optional.of("a partition is reassigned twice in one request");
         }
         awaitEffects(step, request, succeeded);
@@ -237,6 +238,18 @@ final class SequenceSession implements AutoCloseable {
             streamsFacts.onRejectedCommit(facts);
         }
         return new RecordedExchange(step, requestFields, response, targets, divergence);
+    }
+
+    private static boolean repeatsPartition(AlterPartitionReassignmentsRequestData request) {
+        var partitions =
+                request.topics().stream()
+                        .flatMap(topic ->
+                                topic.partitions().stream()
+                                        .map(partition ->
+                                                new TopicPartition(
+                                                        topic.name(), partition.partitionIndex())))
+                        .toList();
+        return Set.copyOf(partitions).size() < partitions.size();
     }
 
     private Map<String, String> sendWithRetries(
