@@ -47,6 +47,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /// Authorizes requests with handlers that accept every topic.
 class BuiltInRequestAuthorizerTest {
+    private static final int DEFAULT_VERSION = 6;
+
     private final RecordingHandler handler = new RecordingHandler();
 
     private static final class RecordingHandler
@@ -157,11 +159,15 @@ class BuiltInRequestAuthorizerTest {
 
     private static <Q extends ApiMessage, S extends ApiMessage> S authorize(
             Acls acls, RequestHandler<Q, S> handler, Q request) {
-        return authorize(acls, handler, request, new TestConnection());
+        return authorize(acls, handler, request, new TestConnection(), DEFAULT_VERSION);
     }
 
     private static <Q extends ApiMessage, S extends ApiMessage> S authorize(
-            Acls acls, RequestHandler<Q, S> handler, Q request, TestConnection connection) {
+            Acls acls,
+            RequestHandler<Q, S> handler,
+            Q request,
+            TestConnection connection,
+            int version) {
         var requestAuthorizer =
                 new BuiltInRequestAuthorizer(
                         new BuiltInAuthorizer(() -> acls, _ -> false, true),
@@ -171,7 +177,6 @@ class BuiltInRequestAuthorizerTest {
         @SuppressWarnings("unchecked")
         var authorizingHandler =
                 (RequestHandler<Q, S>) requestAuthorizer.wrap(List.of(handler)).getFirst();
-        int version = handler instanceof FetchingHandler ? 10 : 6;
         return authorizingHandler
                 .handle(connection.context(handler.key(), version), request)
                 .join();
@@ -209,7 +214,13 @@ class BuiltInRequestAuthorizerTest {
         var request = new OffsetFetchRequestData();
         request.groups().add(new OffsetFetchRequestGroup().setGroupId("g"));
 
-        var response = authorize(Acls.EMPTY.plus(denial), new FetchingHandler(), request);
+        var response =
+                authorize(
+                        Acls.EMPTY.plus(denial),
+                        new FetchingHandler(),
+                        request,
+                        new TestConnection(),
+                        10);
 
         var topic = response.groups().getFirst().topics().getFirst();
         assertThat(topic.partitions().getFirst().errorCode())
@@ -315,7 +326,8 @@ class BuiltInRequestAuthorizerTest {
         var denied = acl(ResourceType.TOPIC, "other", AclOperation.WRITE, AclPermissionType.DENY);
         var connection = new TestConnection();
 
-        var response = authorize(Acls.EMPTY.plus(denied), writes, request, connection);
+        var response =
+                authorize(Acls.EMPTY.plus(denied), writes, request, connection, DEFAULT_VERSION);
 
         assertThat(response).isNull();
         assertThat(String.join(" ", writes.topics())).isEqualTo(written);
