@@ -133,7 +133,7 @@ final class FlushState {
         for (int i = segments.count() - 1; i >= 0; i--) {
             boolean sealed = closing || i + 1 < segments.count(); // Its indexes are final.
             boolean flushed = segments.endOffset(i, endOffset) <= recoveryPoint;
-            boolean changed = segments.get(i).file().isUnsynced(); // A torn tail was truncated.
+            boolean changed = segments.get(i).file().isUnsynced(); // Possibly by a truncation.
             if (flushed
                     && !changed
                     && i + 1 < segments.count()
@@ -201,7 +201,9 @@ final class FlushState {
         /// an earlier write error that another process has seen, so the records are still synced.
         Ticket afterFileSystemSync() {
             state.topicIdSynced = true;
-            var records = files.stream().filter(file -> !file.isRebuildable()).toList();
+            boolean hasRecords = endOffset > state.recoveryPoint;
+            var records =
+                    files.stream().filter(file -> hasRecords && !file.isRebuildable()).toList();
             return new Ticket(state, records, endOffset, truncations, false, null, isLarge);
         }
 

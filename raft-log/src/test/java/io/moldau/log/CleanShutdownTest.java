@@ -44,9 +44,7 @@ class CleanShutdownTest {
         directory.abandon();
     }
 
-    @Test
-    void manyLogsSurviveAPowerFailureWithOneSyncEach() {
-        var directory = written(ROOT, disk);
+    private void countSyncs() {
         disk.ignoring((operation, _) -> {
             syncs +=
                     operation == DiskOperation.FORCE || operation == DiskOperation.SYNC_DIRECTORY
@@ -54,6 +52,29 @@ class CleanShutdownTest {
                             : 0;
             return false;
         });
+    }
+
+    @Test
+    void recoveredLogsWithoutNewRecordsNeedNoSyncOfTheirOwn() {
+        written(ROOT, disk).closeOn(Runnable::run);
+        CleanShutdown.deleteMarker(disk, ROOT);
+        var directory = LogDirectory.open(ROOT, disk, Clock.system(), 100);
+        for (int i = 0; i < LOGS; i++) {
+            assertThat(log(directory, i).logEndOffset()).isEqualTo(3);
+        }
+        countSyncs();
+
+        directory.closeOn(Runnable::run);
+
+        assertThat(syncs).isLessThanOrEqualTo(20);
+        disk.crash();
+        assertIntact(ROOT, disk);
+    }
+
+    @Test
+    void manyLogsSurviveAPowerFailureWithOneSyncEach() {
+        var directory = written(ROOT, disk);
+        countSyncs();
 
         directory.closeOn(Runnable::run);
 

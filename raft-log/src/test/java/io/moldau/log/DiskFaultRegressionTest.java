@@ -355,6 +355,51 @@ class DiskFaultRegressionTest {
         }
     }
 
+    /// A killed process had truncated the partial batch without a sync. Recovery found nothing to
+    /// truncate, so no flush synced the file, and a crash restored the partial batch.
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void truncationOfKilledProcessSurvivesCrash(boolean rollsBeforeKill) {
+        for (int seed = 0; seed < SEEDS; seed++) {
+            // given
+            var disk = disk(seed);
+            var fixture = withDurablePartialBatch(disk);
+            if (rollsBeforeKill) {
+                fixture.log.roll();
+            } else {
+                disk.setFreeBytes(Integer.MIN_VALUE); // The next append only truncates.
+                assertThatThrownBy(() -> fixture.append(1, 3))
+                        .isInstanceOf(UncheckedIOException.class);
+                disk.resetFreeBytes();
+            }
+            disk.kill();
+            fixture.open();
+            fixture.log.roll();
+            fixture.append(1, 3);
+            TestLogs.flush(fixture.log);
+            fixture.directory().checkpoint();
+
+            // when
+            disk.crash();
+            fixture.open();
+
+            // then
+            assertThat(fixture.log.sizeBytes()).as("seed %s", seed).isEqualTo(2L * BATCH_BYTES);
+            assertThat(fixture.values(0)).hasSize(6);
+        }
+    }
+
+    private static LogFixture withDurablePartialBatch(SimDisk disk) {
+        var fixture = fixture(disk);
+        fixture.append(1, 3);
+        disk.setFreeBytes(12);
+        assertThatThrownBy(() -> fixture.append(1, 3)).isInstanceOf(UncheckedIOException.class);
+        disk.resetFreeBytes();
+        TestLogs.flush(fixture.log);
+        fixture.directory().checkpoint();
+        return fixture;
+    }
+
     @Test
     void fullTruncationSurvivesCrash() {
         for (int seed = 0; seed < SEEDS; seed++) {

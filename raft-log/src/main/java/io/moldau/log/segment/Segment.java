@@ -579,6 +579,7 @@ public final class Segment {
     public SegmentRecovery.Result recover(
             long recoveryPoint, int indexIntervalBytes, boolean gapless, BatchCheck batchCheck) {
         tornTail = false;
+        log.markUnsynced(); // A killed process may have truncated a torn tail.
         files.indexes().forEach(PooledFile::markUnsynced);
         var recovery = new SegmentRecovery(this, true, indexIntervalBytes, batchCheck);
         return (gapless ? recovery.rejectingGaps() : recovery).run(recoveryPoint);
