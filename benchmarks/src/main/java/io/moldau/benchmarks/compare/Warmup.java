@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 
-/// The rounds of a workload on a new cluster before the measurement.
+/// The rounds of a workload on one system that are not part of the measurement.
 ///
 /// @param steady false if the time limit or a failure ended the warm-up
 /// @param firstMinuteRounds how many of the rounds started in the first minute
@@ -28,6 +28,10 @@ public record Warmup(
         var type = BrokerType.valueOf(system.toUpperCase(Locale.ROOT));
         return steady
                 && Spread.of(measured, type, Measurement.JIT_PERCENT).median() < JIT_PERCENT_MAX;
+    }
+
+    static boolean isCompiling(Result round) {
+        return round.metrics().getOrDefault(Measurement.JIT_PERCENT, 0.0) >= JIT_PERCENT_MAX;
     }
 
     public List<Result> firstMinute() {
@@ -70,8 +74,10 @@ public record Warmup(
 
     String summary() {
         var time = Math.round(seconds) + " s";
-        return whyNotSteady(rounds)
-                .map(reason -> system + " did NOT reach a steady state in " + time + ": " + reason)
-                .orElse(system + " was steady after " + time);
+        if (steady) {
+            return system + " was steady after " + time;
+        }
+        return "%s did NOT reach a steady state in %s: %s"
+                .formatted(system, time, whyNotSteady(rounds).orElseThrow());
     }
 }

@@ -27,16 +27,16 @@ record Sections(boolean smoke, int warmupFactor) {
         return List.of(
                 section(
                         "three-nodes",
-                        30,
+                        40,
                         ComparedTables::threeNodes,
                         run(
                                 COMPARE,
                                 "--steady --reuse-clusters --workloads produce,latency-unbatched,commits",
-                                "--nodes 3 --rounds 3 --duration 10" + limit(270),
+                                "--nodes 3 --rounds 3 --duration 10" + limit(600),
                                 TINY_ROUNDS)),
                 section(
                         "tls",
-                        11,
+                        14,
                         ComparedTables::tls,
                         run(
                                 COMPARE,
@@ -45,12 +45,12 @@ record Sections(boolean smoke, int warmupFactor) {
                                 TINY_ROUNDS)),
                 section(
                         "one-node",
-                        13,
+                        25,
                         ComparedTables::oneNode,
                         run(
                                 COMPARE,
                                 "--steady --reuse-clusters --workloads consume,latency-unbatched,commits",
-                                "--rounds 3 --duration 10" + limit(120),
+                                "--rounds 3 --duration 10" + limit(360),
                                 TINY_ROUNDS)),
                 section(
                         "failover",

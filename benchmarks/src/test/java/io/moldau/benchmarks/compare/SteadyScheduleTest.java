@@ -20,15 +20,34 @@ class SteadyScheduleTest {
         return Map.of("records_per_s", rate, Measurement.JIT_PERCENT, jitPercent);
     }
 
-    /// Each system returns the rounds in order and then repeats the last. An empty one fails.
+    private static List<Map<String, Double>> afterSteadyRounds(
+            int count, List<Map<String, Double>> later) {
+        var rounds = new ArrayList<>(Collections.nCopies(count, round(100, 1)));
+        rounds.addAll(later);
+        return rounds;
+    }
+
+    private String initials() {
+        return order.stream()
+                .map(system -> system.name().substring(0, 1))
+                .collect(Collectors.joining());
+    }
+
     private Comparison run(List<Map<String, Double>> rounds) throws Exception {
+        return run(rounds, rounds);
+    }
+
+    /// Each system returns its rounds in order and then repeats the last. An empty one fails.
+    private Comparison run(List<Map<String, Double>> kafka, List<Map<String, Double>> moldau)
+            throws Exception {
         new CommandLine(options)
                 .setCaseInsensitiveEnumValuesAllowed(true)
-                .parseArgs("--steady", "--rounds=2", "--warmup-limit=200");
+                .parseArgs("--steady", "--rounds=2", "--warmup-limit=300");
         return SteadySchedule.run(
                 options,
                 Workload.PRODUCE,
                 system -> {
+                    var rounds = system == BrokerType.KAFKA ? kafka : moldau;
                     var metrics =
                             rounds.get(
                                     Math.min(
@@ -47,12 +66,37 @@ class SteadyScheduleTest {
     void systemsAlternateAfterEachHasRunForAMinute() throws Exception {
         var comparison = run(List.of(round(100, 1)));
 
-        assertThat(
-                        order.stream()
-                                .map(system -> system.name().substring(0, 1))
-                                .collect(Collectors.joining()))
-                .isEqualTo("KKKMMMKMKM");
+        assertThat(initials()).isEqualTo("KKK" + "MMM" + "KK" + "KMKM");
         assertThat(comparison.results()).hasSize(4);
+    }
+
+    @Test
+    void systemThatSlowedDownWhileItWaitedWarmsUpAgain() throws Exception {
+        var kafka =
+                afterSteadyRounds(
+                        3, List.of(round(55, 17), round(75, 5), round(60, 2), round(100, 1)));
+
+        var comparison = run(kafka, List.of(round(200, 1)));
+
+        var measured = comparison.phases().getFirst();
+        assertThat(measured.spread(BrokerType.KAFKA, "records_per_s").format()).isEqualTo("100");
+        assertThat(measured.label()).isEqualTo("Steady state");
+    }
+
+    @Test
+    void roundInWhichTheCompilersResumeIsRepeated() throws Exception {
+        var comparison =
+                run(
+                        afterSteadyRounds(6, List.of(round(60, 3), round(100, 1))),
+                        afterSteadyRounds(3, List.of(round(60, 20), round(100, 1))));
+
+        assertThat(initials()).endsWith("KMM" + "KKM");
+        assertThat(comparison.results())
+                .extracting(result -> result.metrics().get("records_per_s"))
+                .containsExactly(100.0, 100.0, 100.0, 100.0);
+        assertThat(comparison.warmups())
+                .extracting(Warmup::summary)
+                .containsExactly("kafka was steady after 150 s", "moldau was steady after 100 s");
     }
 
     @Test
@@ -60,8 +104,8 @@ class SteadyScheduleTest {
         var comparison =
                 run(List.of(round(100, 40), round(100, 1), round(100, 3), round(100, 2.9)));
 
-        assertThat(comparison.warmups().getFirst().summary())
-                .isEqualTo("kafka was steady after 125 s");
+        assertThat(comparison.warmups().getLast().summary())
+                .isEqualTo("moldau was steady after 125 s");
     }
 
     @Test
@@ -75,7 +119,7 @@ class SteadyScheduleTest {
                                 round(100, 1),
                                 round(109, 1)));
 
-        assertThat(comparison.warmups().getFirst().rounds()).hasSize(5);
+        assertThat(comparison.warmups().getLast().rounds()).hasSize(5);
     }
 
     @Test
@@ -97,14 +141,14 @@ class SteadyScheduleTest {
 
         assertThat(SteadyReport.render(comparison, "command", Map.of()))
                 .contains(
-                        "moldau did NOT reach a steady state in 200 s: the JIT compilers used 8.00%",
+                        "moldau did NOT reach a steady state in 300 s: the JIT compilers used 8.00%",
                         "| Not steady")
                 .doesNotContain("Steady state");
     }
 
     @Test
     void resultIsNotCalledSteadyIfTheCompilersResume() throws Exception {
-        var comparison = run(List.of(round(100, 1), round(100, 1), round(100, 1), round(100, 8)));
+        var comparison = run(afterSteadyRounds(5, List.of(round(100, 8))), List.of(round(100, 1)));
 
         assertThat(comparison.warmups()).allMatch(Warmup::steady);
         assertThat(comparison.phases().getFirst().label()).isEqualTo("Not steady");
@@ -121,6 +165,15 @@ class SteadyScheduleTest {
         var comparison = run(List.of(round(100, 1), Map.of()));
 
         assertThat(order).hasSize(2);
+        assertThat(SteadyReport.render(comparison, "command", Map.of()))
+                .contains("FAILED kafka produce: disk full");
+    }
+
+    @Test
+    void failedRoundOfTheSecondWarmupEndsTheWorkload() throws Exception {
+        var comparison = run(afterSteadyRounds(3, List.of(Map.of())), List.of(round(100, 1)));
+
+        assertThat(initials()).isEqualTo("KKKMMMK");
         assertThat(SteadyReport.render(comparison, "command", Map.of()))
                 .contains("FAILED kafka produce: disk full");
     }
