@@ -33,8 +33,8 @@ final class SystemRounds {
         return warmUp(1);
     }
 
-    /// A system that was idle during the warm-up of another compiles again, and is slower until
-    /// that is done. Only new rounds can show that it is still steady.
+    /// A system that was idle during the warm-up of another can be slower and compile again. Only
+    /// new rounds can show that it is still steady.
     ///
     /// @return the last round, which may have failed
     Result warmUpAgain() throws IOException, InterruptedException {

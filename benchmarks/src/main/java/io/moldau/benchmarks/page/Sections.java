@@ -27,7 +27,7 @@ record Sections(boolean smoke, int warmupFactor) {
         return List.of(
                 section(
                         "three-nodes",
-                        40,
+                        30,
                         ComparedTables::threeNodes,
                         run(
                                 COMPARE,
@@ -36,7 +36,7 @@ record Sections(boolean smoke, int warmupFactor) {
                                 TINY_ROUNDS)),
                 section(
                         "tls",
-                        14,
+                        11,
                         ComparedTables::tls,
                         run(
                                 COMPARE,
@@ -45,7 +45,7 @@ record Sections(boolean smoke, int warmupFactor) {
                                 TINY_ROUNDS)),
                 section(
                         "one-node",
-                        25,
+                        20,
                         ComparedTables::oneNode,
                         run(
                                 COMPARE,
@@ -73,7 +73,7 @@ record Sections(boolean smoke, int warmupFactor) {
                                 TINY + " --partitions 10")),
                 section(
                         "warm-up",
-                        20,
+                        24,
                         MoldauTables::warmup,
                         run(
                                 COMPARE,
