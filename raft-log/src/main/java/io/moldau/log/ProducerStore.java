@@ -217,24 +217,27 @@ final class ProducerStore {
         if (states == null) {
             return;
         }
-        write(offset, states.entries());
+        write(offset, states.entries(), false);
         removeLater(other -> other != offset && !segments.hasBaseOffset(other));
     }
 
-    /// Replaces the state of an empty log that starts at `offset`, and makes it durable.
+    /// Replaces the state of an empty log that starts at `offset`, and makes it durable. Waits for
+    /// the disk if the log has no state yet, because it will not receive one once it has records.
     void install(long offset, ProducerTable entries) {
         var installed = new ProducerStates(foreignEpochEnd);
         installed.restore(entries);
         setStates(installed);
-        write(offset, installed.entries());
-        var file = file(offset);
-        deferredOps.add(() -> AtomicFile.force(disk, file));
+        boolean isFirst = !snapshots.contains(offset);
+        write(offset, installed.entries(), true);
+        if (isFirst) {
+            deferredOps.runPending();
+        }
     }
 
     /// @param entries immutable; they are encoded in the background
-    private void write(long offset, Collection<ProducerEntry> entries) {
+    private void write(long offset, Collection<ProducerEntry> entries, boolean durable) {
         var file = file(offset);
-        deferredOps.add(() -> ProducerSnapshot.write(disk, file, entries, false));
+        deferredOps.add(() -> ProducerSnapshot.write(disk, file, entries, durable));
         snapshots.add(offset);
         validSnapshots.add(offset);
     }
@@ -278,7 +281,7 @@ final class ProducerStore {
                                     + " state is lost");
             return;
         }
-        write(offset, statesAtOffset.entries());
+        write(offset, statesAtOffset.entries(), false);
     }
 
     /// Deletes the snapshots below `offset`, but always keeps the latest snapshot.

@@ -66,6 +66,7 @@ final class SegmentSwap {
                 swaps.add(swap);
             }
         }
+        disk.syncDirectory(directory); // A killed process may not have synced its renames.
         swaps.forEach(base -> recover(context, directory, indexIntervalBytes, base, logs));
         boolean changed = !swaps.isEmpty();
         for (var name : disk.list(directory)) {

@@ -579,7 +579,11 @@ public final class Segment {
     public SegmentRecovery.Result recover(
             long recoveryPoint, int indexIntervalBytes, boolean gapless, BatchCheck batchCheck) {
         tornTail = false;
-        log.markUnsynced(); // A killed process may have truncated a torn tail.
+        // A killed process may have truncated these files.
+        log.markUnsynced();
+        if (files.transactions().file().exists()) {
+            files.transactions().file().markUnsynced();
+        }
         files.indexes().forEach(PooledFile::markUnsynced);
         var recovery = new SegmentRecovery(this, true, indexIntervalBytes, batchCheck);
         return (gapless ? recovery.rejectingGaps() : recovery).run(recoveryPoint);
