@@ -66,7 +66,7 @@ final class Options {
             names = "--warmup-limit",
             paramLabel = "SECONDS",
             description =
-                    "With --steady and in the after-start workloads, the time after which no further warm-up round starts.")
+                    "With --steady and in the after-start workloads, the time after which no further warm-up round starts, except the two with which a steady system warms up again.")
     int warmupLimitSeconds = 900;
 
     @Option(

@@ -100,13 +100,13 @@ final class Load {
         return rows;
     }
 
+    /// Omits the length of the warm-up, because only the first system warms up twice.
     private String steadiness(BrokerType system) {
         var warmup = output.warmup(workload, system);
-        var after = warmup.map(one -> ", after " + Math.round(one.seconds()) + " s").orElse("");
         if (warmup.filter(one -> one.isSteadyIn(output.rounds(workload))).isPresent()) {
-            return "Yes" + after;
+            return "Yes";
         }
         double jitPercent = output.spread(workload, system, Measurement.JIT_PERCENT).median();
-        return "No" + after + "; JIT " + Markdown.rough(jitPercent) + "%";
+        return "No; JIT " + Markdown.rough(jitPercent) + "%";
     }
 }

@@ -82,7 +82,7 @@ record Sections(boolean smoke, int warmupFactor) {
                                 TINY + " --warmup-limit 4 --windows 0-1,1-2")),
                 section(
                         "share-groups",
-                        13,
+                        40,
                         ComparedTables::shareGroups,
                         run(
                                 COMPARE,
@@ -91,7 +91,7 @@ record Sections(boolean smoke, int warmupFactor) {
                                 TINY_ROUNDS)),
                 section(
                         "adding-nodes",
-                        6,
+                        7,
                         ComparedTables::addingNodes,
                         run(
                                 COMPARE,
@@ -120,7 +120,7 @@ record Sections(boolean smoke, int warmupFactor) {
                                 TINY_STATE + " nodes=1")),
                 section(
                         "more-nodes",
-                        10,
+                        8,
                         ComparedTables::moreNodes,
                         run(
                                 COMPARE,
@@ -129,7 +129,7 @@ record Sections(boolean smoke, int warmupFactor) {
                                 "--grow-nodes 4 --warmup 0 --duration 1")),
                 section(
                         "more-topics",
-                        12,
+                        15,
                         MoldauTables::moreTopics,
                         run(
                                 COMPARE,
@@ -138,7 +138,7 @@ record Sections(boolean smoke, int warmupFactor) {
                                 TINY + " --grow-topics 50 --one-by-one 10")),
                 section(
                         "hundred-nodes",
-                        12,
+                        11,
                         MoldauTables::hundredNodes,
                         run(
                                 QUORUM,
@@ -150,7 +150,7 @@ record Sections(boolean smoke, int warmupFactor) {
                                 "--nodes 6 --duration 1 --warmup 0 --pause 1")),
                 section(
                         "tiered-storage",
-                        7,
+                        6,
                         Sections::tieredStorage,
                         run(
                                 TIERED,

@@ -146,7 +146,7 @@ class DocumentsTest {
 
         assertThat(text(Documents.PAGE))
                 .contains(
-                        "| Steady state | No, after 70 s; JIT 12% | Yes, after 70 s |",
+                        "| Steady state | No; JIT 12% | Yes |",
                         "| Steady state | No; JIT 40% | No; JIT 1% |");
         assertThat(text(Documents.README))
                 .contains(
