@@ -46,10 +46,12 @@ class MoveThrottleTest {
                         () -> Long.MAX_VALUE,
                         () -> bytesPerSecond));
         var leader = cluster.start(1);
-        cluster.start(2);
         cluster.apply(
                 new MetadataCommand.RaiseFeatureLevel(
                         cluster.image().clusterId(), FeatureLevel.NEWEST));
+        // A follower that starts at a lower level reconnects at its next tick, and the throttle
+        // exempts only the writes since the last connection.
+        cluster.start(2);
         cluster.setMinIsr(2);
         cluster.createTopic(1);
         for (int i = 0; i < BATCHES; i++) {
