@@ -21,6 +21,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Tests the commands of `moldau remote` on a node whose disks or store are copied, moved or lost.
 class StoreOwnershipTest {
@@ -240,11 +242,20 @@ class StoreOwnershipTest {
         assertRecords("orders", 25);
     }
 
-    @Test
+    /// A backlog is uploaded in parallel. Only the lost newest index then proves which object is
+    /// missing before it.
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
     @Tag(Tier.FULL)
-    void lostObjectsAreUploadedAgainBeforeTheirLocalRecordsAreDeleted() throws Exception {
-        clients.alter(ConfigResource.Type.TOPIC, "orders", "local.retention.bytes=-2");
+    void lostObjectsAreUploadedAgainBeforeTheirLocalRecordsAreDeleted(boolean isBacklog)
+            throws Exception {
+        clients.alter(
+                ConfigResource.Type.TOPIC,
+                "orders",
+                "local.retention.bytes=-2",
+                "remote.log.copy.disable=" + isBacklog);
         clients.produce("orders", 25, 75);
+        clients.alter(ConfigResource.Type.TOPIC, "orders", "remote.log.copy.disable=false");
         until(() -> clients.offset("orders", OffsetSpec.latestTiered()) == 69);
         run("topics trim orders --before 10 --execute").assertSuccess();
         until(() -> segments(store).size() == 6);
@@ -261,6 +272,26 @@ class StoreOwnershipTest {
         clients.awaitLocalStart("orders", 70);
         assertThat(lost.getFirst()).hasBinaryContent(bytes);
         assertThat(clients.readAll("orders")).isEqualTo(IntStream.range(10, 75).boxed().toList());
+    }
+
+    @Test
+    @Tag(Tier.FULL)
+    void lostObjectIsUploadedAgainOnceItsPredecessorIsRestored() throws Exception {
+        clients.alter(ConfigResource.Type.TOPIC, "orders", "local.retention.bytes=-2");
+        clients.produce("orders", 25, 55);
+        until(() -> clients.offset("orders", OffsetSpec.latestTiered()) == 49);
+        stop();
+        var predecessor = segments(store).get(3);
+        Files.delete(segments(store).getLast());
+        Files.move(predecessor, directory.resolve("lost"));
+        start(store);
+        clients.alter(ConfigResource.Type.TOPIC, "orders", "local.retention.bytes=1");
+        until(() -> run("cluster health").text().contains("offsets 30 to 39"));
+
+        Files.move(directory.resolve("lost"), predecessor);
+
+        clients.awaitLocalStart("orders", 50);
+        assertRecords("orders", 55);
     }
 
     @Test

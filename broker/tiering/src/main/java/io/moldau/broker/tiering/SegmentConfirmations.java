@@ -2,6 +2,7 @@ package io.moldau.broker.tiering;
 
 import io.moldau.broker.metrics.RemoteStats;
 import io.moldau.broker.objectstore.ObjectStore;
+import io.moldau.broker.tiering.format.SegmentHistory;
 import io.moldau.broker.tiering.format.SegmentReader;
 import io.moldau.metadata.StoreClaims;
 import io.moldau.metadata.tier.KeyPrefixes;
@@ -31,13 +32,18 @@ final class SegmentConfirmations {
     /// The failure of a partition that no longer asks is forgotten after this time.
     private static final long IDLE_MS = 30_000;
 
+    /// @param first the first segment that the store lacks
+    /// @param toRepair the segment to upload again. If `first` is a gap, that is the next lost
+    ///   object, whose index names the objects of the gap.
+    private record Loss(RemoteSegment first, RemoteSegment toRepair) {}
+
     private static final class Entry {
         final Activity search;
         @Nullable Request request;
         long askedAtMs;
 
-        /// The last lost segment that this replica could not upload again.
-        volatile @Nullable RemoteSegment unrepairable;
+        /// The last loss whose object this replica's records did not reproduce.
+        volatile @Nullable Loss unrepairable;
 
         Entry(Activity search) {
             this.search = search;
@@ -152,39 +158,70 @@ final class SegmentConfirmations {
 
     /// Raises `end` over the consecutive segments that the store lists with their sizes, and
     /// returns the first one that it lacks.
-    private Optional<RemoteSegment> find(Request request, AtomicLong end) throws IOException {
+    private Optional<Loss> find(Request request, AtomicLong end) throws IOException {
         var log = request.log;
-        var reader = context.reader();
-        var segments = new ArrayList<RemoteSegment>();
         if (!isRetained(log, request.from)) {
             return Optional.empty();
         }
-        reader.visit(
-                log,
-                range ->
-                        range.getLast().getEndOffset() > request.from
-                                && range.getStartOffset() < request.to,
-                segment -> !segments.add(segment));
-        var sizes = segments.isEmpty() ? Map.<String, Long>of() : list(log, segments);
+        var segments = segmentsBetween(log, request.from, request.to);
+        var missing = missingOf(log, segments);
         for (var segment : segments) {
-            var size = sizes.get(reader.keyOf(log, segment));
-            if (size == null || size != SegmentReader.objectBytes(segment)) {
-                return Optional.of(segment).filter(_ -> isRetained(log, end.get()));
+            if (!missing.isEmpty() && segment.equals(missing.getFirst())) {
+                return isRetained(log, end.get())
+                        ? Optional.of(lossOf(log, segment))
+                        : Optional.empty();
             }
             end.set(segment.getEndOffset());
         }
         return Optional.empty();
     }
 
+    private Loss lossOf(TieredLog log, RemoteSegment first) throws IOException {
+        if (!SegmentHistory.isGap(first)) {
+            return new Loss(first, first);
+        }
+        var later = segmentsBetween(log, first.getEndOffset(), log.getEndOffset());
+        var next = missingOf(log, later).stream().filter(each -> !SegmentHistory.isGap(each));
+        return new Loss(first, next.findFirst().orElse(first));
+    }
+
+    private List<RemoteSegment> segmentsBetween(TieredLog log, long from, long to)
+            throws IOException {
+        var segments = new ArrayList<RemoteSegment>();
+        context.reader()
+                .visit(
+                        log,
+                        range ->
+                                range.getLast().getEndOffset() > from
+                                        && range.getStartOffset() < to,
+                        segment -> !segments.add(segment));
+        return segments;
+    }
+
+    private List<RemoteSegment> missingOf(TieredLog log, List<RemoteSegment> segments)
+            throws IOException {
+        var sizes = segments.isEmpty() ? Map.<String, Long>of() : list(log, segments);
+        return segments.stream()
+                .filter(segment ->
+                        sizes.getOrDefault(context.reader().keyOf(log, segment), -1L)
+                                != SegmentReader.objectBytes(segment))
+                .toList();
+    }
+
     /// The next search finds an object that was uploaded again.
-    private CompletableFuture<Void> onLost(Entry entry, Request request, RemoteSegment lost) {
+    private CompletableFuture<Void> onLost(Entry entry, Request request, Loss loss) {
+        var lost = loss.first();
         var attempt =
-                lost.equals(entry.unrepairable) || !context.access().mayWrite()
+                loss.equals(entry.unrepairable) || !context.access().mayWrite()
                         ? CompletableFuture.completedFuture(false)
-                        : repair.run(request.name, request.log, lost)
-                                .whenComplete((isDone, _) ->
-                                        entry.unrepairable =
-                                                Boolean.FALSE.equals(isDone) ? lost : null);
+                        : repair.run(request.name, request.log, loss.toRepair())
+                                .thenApply(result -> {
+                                    entry.unrepairable =
+                                            result == SegmentRepair.Result.NOT_REPRODUCIBLE
+                                                    ? loss
+                                                    : null;
+                                    return result == SegmentRepair.Result.UPLOADED;
+                                });
         return attempt.thenCompose(isRepaired ->
                 isRepaired
                         ? CompletableFuture.completedFuture(null)

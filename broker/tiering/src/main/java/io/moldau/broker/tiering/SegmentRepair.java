@@ -19,11 +19,20 @@ import org.slf4j.LoggerFactory;
 record SegmentRepair(TieringContext context, ReplicaManager replicas) {
     private static final Logger LOGGER = LoggerFactory.getLogger(SegmentRepair.class);
 
-    /// Completes with false if this replica cannot reproduce the object.
-    CompletableFuture<Boolean> run(TopicPartition name, TieredLog log, RemoteSegment lost) {
+    enum Result {
+        UPLOADED,
+        /// The replica cannot provide the records now, for example because it is catching up.
+        NO_RECORDS,
+        NOT_REPRODUCIBLE
+    }
+
+    CompletableFuture<Result> run(TopicPartition name, TieredLog log, RemoteSegment lost) {
+        if (SegmentHistory.isGap(lost)) {
+            return CompletableFuture.completedFuture(Result.NOT_REPRODUCIBLE);
+        }
         var partition = replicas.partition(name);
-        if (partition == null || SegmentHistory.isGap(lost)) {
-            return CompletableFuture.completedFuture(false);
+        if (partition == null) {
+            return CompletableFuture.completedFuture(Result.NO_RECORDS);
         }
         return context.slots()
                 .acquire(name)
@@ -32,7 +41,8 @@ record SegmentRepair(TieringContext context, ReplicaManager replicas) {
                                 .thenCompose(source ->
                                         source.map(each -> upload(name, log, lost, each))
                                                 .orElseGet(() ->
-                                                        CompletableFuture.completedFuture(false)))
+                                                        CompletableFuture.completedFuture(
+                                                                Result.NO_RECORDS)))
                                 .whenComplete((_, _) -> slot.release()));
     }
 
@@ -48,7 +58,7 @@ record SegmentRepair(TieringContext context, ReplicaManager replicas) {
                 Optional.empty());
     }
 
-    private CompletableFuture<Boolean> upload(
+    private CompletableFuture<Result> upload(
             TopicPartition name, TieredLog log, RemoteSegment lost, UploadSource source) {
         return Activity.call(
                         context.workers().uploads(),
@@ -62,7 +72,7 @@ record SegmentRepair(TieringContext context, ReplicaManager replicas) {
                                                     UploadPipeline.PARALLEL_UPLOADS - 1,
                                                     source);
                             if (rebuilt == null) {
-                                return false;
+                                return Result.NOT_REPRODUCIBLE;
                             }
                             context.slots().onUpload(lost.getRecordsBytes());
                             context.writer().put(log, rebuilt, source);
@@ -71,7 +81,7 @@ record SegmentRepair(TieringContext context, ReplicaManager replicas) {
                                     .addKeyValue("key", context.reader().keyOf(log, lost))
                                     .log(
                                             "uploaded an object again that the store had lost; check the bucket's lifecycle rules");
-                            return true;
+                            return Result.UPLOADED;
                         })
                 .whenComplete((_, _) -> source.records().release());
     }
