@@ -242,13 +242,11 @@ class StoreOwnershipTest {
         assertRecords("orders", 25);
     }
 
-    /// A backlog is uploaded in parallel. Only the lost newest index then proves which object is
-    /// missing before it.
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    @Tag(Tier.FULL)
-    void lostObjectsAreUploadedAgainBeforeTheirLocalRecordsAreDeleted(boolean isBacklog)
-            throws Exception {
+    /// Fills the topic to offset 75, and keeps the new records on the disk.
+    ///
+    /// @param isBacklog true to upload them in parallel. Only the newest index then proves which
+    ///   object is missing before it.
+    private void uploadUpTo70(boolean isBacklog) throws Exception {
         clients.alter(
                 ConfigResource.Type.TOPIC,
                 "orders",
@@ -257,6 +255,14 @@ class StoreOwnershipTest {
         clients.produce("orders", 25, 75);
         clients.alter(ConfigResource.Type.TOPIC, "orders", "remote.log.copy.disable=false");
         until(() -> clients.offset("orders", OffsetSpec.latestTiered()) == 69);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    @Tag(Tier.FULL)
+    void lostObjectsAreUploadedAgainBeforeTheirLocalRecordsAreDeleted(boolean isBacklog)
+            throws Exception {
+        uploadUpTo70(isBacklog);
         run("topics trim orders --before 10 --execute").assertSuccess();
         until(() -> segments(store).size() == 6);
         stop();
@@ -276,22 +282,21 @@ class StoreOwnershipTest {
 
     @Test
     @Tag(Tier.FULL)
-    void lostObjectIsUploadedAgainOnceItsPredecessorIsRestored() throws Exception {
-        clients.alter(ConfigResource.Type.TOPIC, "orders", "local.retention.bytes=-2");
-        clients.produce("orders", 25, 55);
-        until(() -> clients.offset("orders", OffsetSpec.latestTiered()) == 49);
+    void lostObjectsAreUploadedAgainOnceThePredecessorOfTheNewestIsRestored() throws Exception {
+        uploadUpTo70(true);
         stop();
-        var predecessor = segments(store).get(3);
-        Files.delete(segments(store).getLast());
-        Files.move(predecessor, directory.resolve("lost"));
+        var objects = segments(store);
+        Files.delete(objects.get(3));
+        Files.move(objects.get(5), directory.resolve("lost"));
+        Files.delete(objects.get(6));
         start(store);
         clients.alter(ConfigResource.Type.TOPIC, "orders", "local.retention.bytes=1");
-        until(() -> run("cluster health").text().contains("offsets 30 to 39"));
+        until(() -> run("cluster health").text().contains("keeps its local records"));
 
-        Files.move(directory.resolve("lost"), predecessor);
+        Files.move(directory.resolve("lost"), objects.get(5));
 
-        clients.awaitLocalStart("orders", 50);
-        assertRecords("orders", 55);
+        clients.awaitLocalStart("orders", 70);
+        assertRecords("orders", 75);
     }
 
     @Test

@@ -4,6 +4,7 @@ import io.moldau.broker.metrics.RemoteStats;
 import io.moldau.broker.objectstore.ObjectStore;
 import io.moldau.broker.tiering.format.SegmentHistory;
 import io.moldau.broker.tiering.format.SegmentReader;
+import io.moldau.broker.tiering.format.SegmentRebuilder;
 import io.moldau.metadata.StoreClaims;
 import io.moldau.metadata.tier.KeyPrefixes;
 import io.moldau.proto.tiering.RemoteSegment;
@@ -35,7 +36,8 @@ final class SegmentConfirmations {
     /// @param first the first segment that the store lacks
     /// @param toRepair the segment to upload again. If `first` is a gap, that is the next lost
     ///   object, whose index names the objects of the gap.
-    private record Loss(RemoteSegment first, RemoteSegment toRepair) {}
+    /// @param hasPredecessor whether the store has the index before `toRepair`
+    private record Loss(RemoteSegment first, RemoteSegment toRepair, boolean hasPredecessor) {}
 
     private static final class Entry {
         final Activity search;
@@ -177,12 +179,19 @@ final class SegmentConfirmations {
     }
 
     private Loss lossOf(TieredLog log, RemoteSegment first) throws IOException {
-        if (!SegmentHistory.isGap(first)) {
-            return new Loss(first, first);
-        }
-        var later = segmentsBetween(log, first.getEndOffset(), log.getEndOffset());
-        var next = missingOf(log, later).stream().filter(each -> !SegmentHistory.isGap(each));
-        return new Loss(first, next.findFirst().orElse(first));
+        var toRepair =
+                SegmentHistory.isGap(first) ? nextLostObject(log, first).orElse(first) : first;
+        return new Loss(
+                first,
+                toRepair,
+                new SegmentRebuilder(context.writer()).hasPredecessor(log, toRepair));
+    }
+
+    private Optional<RemoteSegment> nextLostObject(TieredLog log, RemoteSegment gap)
+            throws IOException {
+        return missingOf(log, segmentsBetween(log, gap.getEndOffset(), log.getEndOffset())).stream()
+                .filter(segment -> !SegmentHistory.isGap(segment))
+                .findFirst();
     }
 
     private List<RemoteSegment> segmentsBetween(TieredLog log, long from, long to)

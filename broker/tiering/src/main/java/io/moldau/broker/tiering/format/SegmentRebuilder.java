@@ -37,6 +37,14 @@ public record SegmentRebuilder(SegmentWriter writer) {
         return null;
     }
 
+    /// Returns false if the index before `lost` is lost too. A rebuild may succeed once it is back.
+    public boolean hasPredecessor(TieredLog log, RemoteSegment lost) throws IOException {
+        var reader = writer.reader();
+        return lost.getStartOffset() <= log.getStartOffset()
+                || reader.indexIfIntact(log, reader.segmentAt(log, lost.getStartOffset() - 1))
+                        != null;
+    }
+
     /// Returns what the log may have been when the upload began.
     private List<TieredLog> statesBefore(TieredLog log, RemoteSegment lost) throws IOException {
         var reader = writer.reader();
