@@ -36,6 +36,9 @@ final class ProducerStore {
     /// Offsets of the snapshots that this process wrote, which are known to be valid.
     private final Set<Long> validSnapshots = new HashSet<>();
 
+    /// The offset whose snapshot is known to have the producers of an installed state, or -1.
+    private long installedOffset = -1;
+
     private @Nullable ProducerStates states;
     private Runnable loadListener = () -> {};
     private boolean onlyCopy;
@@ -222,16 +225,28 @@ final class ProducerStore {
     }
 
     /// Replaces the state of an empty log that starts at `offset`, and makes it durable. Waits for
-    /// the disk if the log has no state yet, because it will not receive one once it has records.
+    /// the disk if it has none of the producers yet, because the log will not receive them again
+    /// once it has records.
     void install(long offset, ProducerTable entries) {
+        boolean hasProducers = entries.size() > 0;
+        boolean mustWait = hasProducers && !hasStoredProducers(offset);
         var installed = new ProducerStates(foreignEpochEnd);
         installed.restore(entries);
         setStates(installed);
-        boolean isFirst = !snapshots.contains(offset);
         write(offset, installed.entries(), true);
-        if (isFirst) {
+        if (mustWait) {
             deferredOps.runPending();
         }
+        installedOffset = hasProducers ? offset : -1;
+    }
+
+    /// A log that was closed before it received any state has an empty snapshot.
+    private boolean hasStoredProducers(long offset) {
+        return snapshots.contains(offset)
+                && (installedOffset == offset
+                        || ProducerSnapshot.read(disk, file(offset), 0)
+                                .filter(stored -> stored.size() > 0)
+                                .isPresent());
     }
 
     /// @param entries immutable; they are encoded in the background
@@ -291,6 +306,7 @@ final class ProducerStore {
 
     void clear() {
         removeIf(_ -> true);
+        installedOffset = -1;
         setStates(new ProducerStates(foreignEpochEnd));
     }
 

@@ -18,8 +18,8 @@ import org.slf4j.LoggerFactory;
 /// .swap -> final    the indexes are renamed first
 /// ```
 ///
-/// The first rename is durable before any old file is renamed, so both versions cannot be lost, in
-/// whatever order the file system persists the renames.
+/// Each step is durable before the next begins, so a crash can neither lose both versions nor leave
+/// both in use, in whatever order the file system persists the renames.
 final class SegmentSwap {
     private static final Logger LOGGER = LoggerFactory.getLogger(SegmentSwap.class);
     private static final String LOG_SWAP = SegmentNames.LOG + SegmentNames.SWAP;
@@ -41,6 +41,7 @@ final class SegmentSwap {
                     cleaned.files().rename(SegmentNames.SWAP);
                     context.disk().syncDirectory(directory);
                     segments.scheduleDeletion(replaced, deleteDelayMs);
+                    context.disk().syncDirectory(directory);
                     cleaned.files().rename("");
                 });
     }
@@ -117,6 +118,7 @@ final class SegmentSwap {
         if (found.error() == null) {
             swap.seal();
             swap.files().force();
+            disk.syncDirectory(directory);
             swap.files().rename("");
         } else { // It has no indexes, and those of the original must not take their place.
             Segment.open(disk, files, directory, base, nowMs).files().remove();

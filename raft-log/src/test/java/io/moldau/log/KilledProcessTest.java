@@ -65,6 +65,26 @@ class KilledProcessTest {
         }
     }
 
+    @Test
+    void snapshotOfAnEarlierShutdownDoesNotReplaceTheInstalledState() {
+        // given
+        var disk = disk(1);
+        var fixture = fixture(disk);
+        fixture.log.truncateFullyAndStartAt(2);
+        fixture.close();
+        fixture.open();
+        fixture.directory().setBackgroundExecutor(new ArrayDeque<Runnable>()::add);
+        install(fixture);
+        fixture.append(1, 3);
+
+        // when
+        disk.kill();
+        fixture.open();
+
+        // then
+        assertThat(fixture.log.activeProducers()).hasSize(1);
+    }
+
     /// An empty log receives the state from every new leader.
     @Test
     void installingProducerStateAgainDoesNotWaitForTheDisk() {
@@ -90,6 +110,22 @@ class KilledProcessTest {
             state = new LogTiering(leader.log).producerStateBelow(2, nowMs);
         }
         new LogTiering(fixture.log).installProducerState(2, List.of(state), nowMs);
+    }
+
+    @Test
+    void installingProducerStateAfterARestartDoesNotWaitForASync() {
+        var disk = disk(1);
+        var fixture = fixture(disk);
+        fixture.log.truncateFullyAndStartAt(2);
+        install(fixture);
+        fixture.close();
+        fixture.open();
+        fixture.directory().setBackgroundExecutor(new ArrayDeque<Runnable>()::add);
+        var operations = operationsOn(disk);
+
+        install(fixture);
+
+        assertThat(operations).noneMatch(each -> each.matches("(FORCE|SYNC_DIRECTORY) .*"));
     }
 
     @Test
@@ -132,9 +168,9 @@ class KilledProcessTest {
                 new TxnEndMarker(ANNA, (short) 0, 1, commits), LogFixture.EPOCH, nowMs);
     }
 
-    /// A file system may persist the deletion of the original, but not the earlier rename.
+    /// A file system may persist a change of a directory, but not an earlier one.
     @Test
-    void swapFileIsDurableBeforeItsOriginalIsDeleted() {
+    void eachStepOfARecoveredSwapIsDurableBeforeTheNext() {
         // given
         var disk = disk(1);
         var fixture = fixture(disk);
@@ -157,9 +193,11 @@ class KilledProcessTest {
 
         // then
         assertThat(operations)
-                .filteredOn(List.of("SYNC_DIRECTORY orders-0", "DELETE " + name)::contains)
-                .startsWith("SYNC_DIRECTORY orders-0")
-                .contains("DELETE " + name);
+                .containsSubsequence(
+                        "SYNC_DIRECTORY orders-0",
+                        "DELETE " + name,
+                        "SYNC_DIRECTORY orders-0",
+                        "RENAME " + name);
         assertThat(fixture.values(0)).hasSize(9);
     }
 

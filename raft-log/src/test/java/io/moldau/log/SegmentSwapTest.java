@@ -3,6 +3,7 @@ package io.moldau.log;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import io.moldau.env.sim.DiskOperation;
 import io.moldau.env.sim.SimDisk;
 import io.moldau.log.batch.BatchLayout;
 import io.moldau.log.batch.TestBatches;
@@ -85,6 +86,33 @@ class SegmentSwapTest {
                 .filteredOn(name -> !name.equals(SegmentChecksums.MARKER))
                 .noneMatch(name -> name.endsWith(".swap") || name.endsWith(".cleaned"));
         return failure != null;
+    }
+
+    /// Otherwise a crash could leave an original beside the segment that contains its records.
+    @Test
+    void originalsAreDurablyRenamedBeforeTheCleanedSegmentGetsItsName() {
+        // given
+        var disk = new SimDisk(1);
+        var fixture = new LogFixture(Path.of("/sim/log"), disk, CONFIG);
+        fill(fixture);
+        var steps = new StringBuilder();
+        disk.ignoring((operation, path) -> {
+            if (operation == DiskOperation.SYNC_DIRECTORY) {
+                steps.append("sync ");
+            } else if (operation == DiskOperation.RENAME && path.toString().endsWith(".log")) {
+                steps.append("final ");
+            } else if (operation == DiskOperation.RENAME && path.toString().endsWith(".deleted")) {
+                steps.append("deleted ");
+            }
+            return false;
+        });
+
+        // when
+        CompactionTestUtils.clean(fixture);
+
+        // then
+        assertThat(steps).contains("deleted sync final").doesNotContain("deleted final");
+        fixture.close();
     }
 
     @Test
