@@ -115,6 +115,11 @@ class JmxExporterIT {
         var nodes = new ArrayList<DropInNodeProcess>();
         try {
             for (int id : deployment.nodes()) {
+                // Kafka has BrokerRegistrationState only for a broker that registers after the
+                // controller's first metadata image.
+                if (broker == Broker.KAFKA && id == 3) {
+                    awaitBrokers(deployment.anonymousClient(List.of(1, 2)), 2);
+                }
                 var settings = deployment.node(id);
                 settings.put(
                         "KAFKA_OPTS",
@@ -125,6 +130,7 @@ class JmxExporterIT {
                 nodes.add(DropInNodeProcess.start(broker, deployment.home(id), settings));
             }
             var client = deployment.anonymousClient(deployment.nodes());
+            awaitBrokers(client, 3);
             createTopic(client);
             produce(client);
             consume(client);
@@ -161,9 +167,14 @@ class JmxExporterIT {
         return sum(series, "^kafka_server_replicamanager_underreplicatedpartitions");
     }
 
+    private static void awaitBrokers(Map<String, Object> client, int count) {
+        try (var admin = Admin.create(client)) {
+            eventually().until(() -> admin.describeCluster().nodes().get().size() == count);
+        }
+    }
+
     private static void createTopic(Map<String, Object> client) throws Exception {
         try (var admin = Admin.create(client)) {
-            eventually().until(() -> admin.describeCluster().nodes().get().size() == 3);
             var replicas = Map.of(0, List.of(1, 2, 3), 1, List.of(2, 3, 1), 2, List.of(3, 1, 2));
             admin.createTopics(List.of(new NewTopic("orders", replicas))).all().get();
             var entity = new ClientQuotaEntity(Map.of("user", "ANONYMOUS", "client-id", "shop"));
