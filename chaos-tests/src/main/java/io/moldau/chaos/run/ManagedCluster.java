@@ -77,7 +77,7 @@ public final class ManagedCluster implements ClusterControl {
 
     private ManagedCluster(Setup setup) {
         this.setup = setup;
-        ports = NodePorts.findFree(setup.count() + setup.spares());
+        ports = NodePorts.reserve(setup.count() + setup.spares());
         var peerPorts = allIds().stream().collect(Collectors.toMap(id -> id, ports::peer));
         network = ProxyNetwork.between(peerPorts, ids());
         smallDisk =
@@ -400,6 +400,7 @@ public final class ManagedCluster implements ClusterControl {
         orphanKiller.close();
         smallDisk.ifPresent(SmallDisk::close);
         network.close();
+        ports.close();
         delete(hostsDirectory);
     }
 

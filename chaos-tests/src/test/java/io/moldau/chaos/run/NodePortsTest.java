@@ -7,20 +7,33 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class NodePortsTest {
+    private static IntStream listeners(NodePorts ports, int nodes) {
+        return IntStream.rangeClosed(1, nodes)
+                .flatMap(id ->
+                        IntStream.of(
+                                ports.client(id),
+                                ports.peer(id),
+                                ports.admin(id),
+                                ports.secure(id)));
+    }
+
     @ParameterizedTest
     @ValueSource(ints = {3, 10, 11, 25})
     void everyListenerHasItsOwnPort(int nodes) {
-        var ports = NodePorts.findFree(nodes);
+        try (var ports = NodePorts.reserve(nodes)) {
+            assertThat(listeners(ports, nodes))
+                    .doesNotHaveDuplicates()
+                    .doesNotContain(ports.base());
+        }
+    }
 
-        var all =
-                IntStream.rangeClosed(1, nodes)
-                        .flatMap(id ->
-                                IntStream.of(
-                                        ports.client(id),
-                                        ports.peer(id),
-                                        ports.admin(id),
-                                        ports.secure(id)));
-
-        assertThat(all).doesNotHaveDuplicates();
+    @ParameterizedTest
+    @ValueSource(ints = {3, 25, 100})
+    void anotherRunDoesNotTakeThePortsOfStoppedNodes(int nodes) {
+        try (var first = NodePorts.reserve(nodes);
+                var second = NodePorts.reserve(3)) {
+            assertThat(IntStream.concat(listeners(first, nodes), listeners(second, 3)))
+                    .doesNotHaveDuplicates();
+        }
     }
 }
