@@ -193,6 +193,9 @@ class KilledProcessTest {
 
         // then
         assertThat(operations)
+                .filteredOn(List.of("SYNC_DIRECTORY orders-0", "DELETE " + name)::contains)
+                .startsWith("SYNC_DIRECTORY orders-0");
+        assertThat(operations)
                 .containsSubsequence(
                         "SYNC_DIRECTORY orders-0",
                         "DELETE " + name,
