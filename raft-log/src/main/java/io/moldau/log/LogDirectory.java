@@ -254,6 +254,11 @@ public final class LogDirectory implements AutoCloseable {
         }
     }
 
+    /// Returns true if the log is open, so that [#openLog] does not have to load it.
+    public boolean isLoaded(TopicPartition partition) {
+        return logs.containsKey(partition);
+    }
+
     /// The offsets of a log's records; `end` is exclusive.
     public record OffsetRange(long start, long end) {}
 

@@ -272,18 +272,26 @@ public final class Partition implements MovableLog {
     LogDirectory.@Nullable OffsetRange knownRange() {
         var log = openLog();
         if (log != null) {
-            return new LogDirectory.OffsetRange(tier.startOffset(log), highWatermark());
+            return rangeOf(log);
         }
         var directory = logManager.directoryOf(name());
         var logs = directory == null ? null : directory.logs();
-        var stored =
-                logs == null || leadership().replicas().size() > 1
-                        ? null
-                        : logs.checkpointedRange(name());
-        return stored == null
-                ? null
-                : new LogDirectory.OffsetRange(
-                        TieredLogs.startOffset(tier.state(), stored.start()), stored.end());
+        if (logs == null) {
+            return null;
+        }
+        var stored = leadership().replicas().size() > 1 ? null : logs.checkpointedRange(name());
+        if (stored != null) {
+            return new LogDirectory.OffsetRange(
+                    TieredLogs.startOffset(tier.state(), stored.start()), stored.end());
+        }
+        // Checked last, because another thread may load the log at any time.
+        return logs.isLoaded(name())
+                ? this.<LogDirectory.@Nullable OffsetRange>query(this::rangeOf, null)
+                : null;
+    }
+
+    private LogDirectory.OffsetRange rangeOf(PartitionLog log) {
+        return new LogDirectory.OffsetRange(tier.startOffset(log), highWatermark());
     }
 
     /// Returns the start offset that clients see, or -1 while the log is not open. Must run on the

@@ -4,8 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.broker.group.InMemoryMetadataStore;
 import io.moldau.broker.partition.GroupLags.TopicLag;
+import io.moldau.broker.storage.DataDirs;
+import io.moldau.env.Clock;
 import io.moldau.log.AppendResult;
+import io.moldau.log.LogConfig;
+import io.moldau.log.LogDirectory;
 import io.moldau.metadata.CommittedOffsets;
+import io.moldau.metadata.GroupLag;
 import io.moldau.metadata.MetadataCommand.CommitOffsets;
 import io.moldau.metadata.PartitionCommit;
 import io.moldau.metadata.TopicCommits;
@@ -16,6 +21,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.IntStream;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -136,6 +143,43 @@ class GroupLagCalculatorTest {
 
             assertThat(resultSizes).isSorted().doesNotContain(0).endsWith(PARTITIONS);
             assertThat(resultSizes.getFirst()).isLessThan(PARTITIONS);
+        }
+    }
+
+    /// After a restart, the logs are opened on another thread before their shards use them.
+    @Test
+    void estimatesTheLagOfLogsThatWereOpenedInTheBackground() {
+        var logs = LogDirectory.open(directory, Clock.system(), 64);
+        var stopped = new ReplicaManagerFixture(List.of(DataDirs.of(logs)));
+        Uuid id;
+        try (logs;
+                stopped) {
+            id = stopped.createTopic("t", PARTITIONS);
+            openLogs(stopped, id);
+        }
+        try (var node = new ReplicaManagerFixture(directory, stopped)) {
+            openLogs(node, id);
+            var lags =
+                    new GroupLagCalculator(
+                            node.replicaManager(), committedTo("t")::offsets, 0, PARTITIONS, true);
+
+            assertThat(read(lags).partitions()).hasSize(PARTITIONS).anyMatch(GroupLag::isEstimate);
+        }
+    }
+
+    private static void openLogs(ReplicaManagerFixture node, Uuid id) {
+        for (int i = 0; i < PARTITIONS; i++) {
+            var opened = new CompletableFuture<Void>();
+            node.replicaManager()
+                    .logManager()
+                    .openAsync(
+                            new TopicPartition("t", i),
+                            id,
+                            LogConfig.defaults(),
+                            false,
+                            () -> true,
+                            () -> opened.complete(null));
+            opened.orTimeout(10, TimeUnit.SECONDS).join();
         }
     }
 }

@@ -44,13 +44,23 @@ public final class ReplicaManagerFixture implements AutoCloseable {
     private final ReplicaManager replicaManager;
     private final Map<String, LogConfig> configs = new HashMap<>();
     private final Map<String, Integer> minInsyncReplicas = new HashMap<>();
-    private ClusterImage image = ClusterImage.empty();
+    private ClusterImage image;
 
     public ReplicaManagerFixture(Path directory) {
         this(List.of(DataDirs.of(LogDirectory.open(directory, Clock.system(), 64))));
     }
 
     public ReplicaManagerFixture(List<DataDir> directories) {
+        this(directories, ClusterImage.empty());
+    }
+
+    /// Starts on the directory and with the metadata of a closed fixture.
+    ReplicaManagerFixture(Path directory, ReplicaManagerFixture closed) {
+        this(List.of(DataDirs.of(LogDirectory.open(directory, Clock.system(), 64))), closed.image);
+    }
+
+    private ReplicaManagerFixture(List<DataDir> directories, ClusterImage previous) {
+        image = previous;
         logManager = new LogManager(directories, AssignedReplicas.inMemory());
         replicaManager =
                 new ReplicaManager(
@@ -60,8 +70,10 @@ public final class ReplicaManagerFixture implements AutoCloseable {
                         Clock.system(),
                         topic -> configs.getOrDefault(topic, LogConfig.defaults()),
                         (topic, _) -> minInsyncReplicas.getOrDefault(topic, 1));
-        apply(new MetadataCommand.SetClusterId("fixture-cluster-000001"));
-        register(NODE, 9092);
+        if (previous.node(NODE) == null) {
+            apply(new MetadataCommand.SetClusterId("fixture-cluster-000001"));
+            register(NODE, 9092);
+        }
         replicaManager.start(image);
     }
 
