@@ -30,6 +30,7 @@ class UnresolvableNodeIT {
     private static final int LOG_CHARS_MAX = 60_000;
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
     private static final String SUMMARY = "suppressed repeated log events";
+    private static final String FAILED_LOOKUP = "Unable to resolve host n2.test";
 
     @TempDir Path directory;
     private final List<BrokerProcess> nodes = new ArrayList<>();
@@ -78,6 +79,16 @@ class UnresolvableNodeIT {
                 .count();
     }
 
+    /// A follower calls the dead node only in an election, which the pause of its peer causes.
+    private static void awaitFailedLookup(BrokerProcess node, BrokerProcess peer) {
+        peer.pause();
+        try {
+            await().atMost(TIMEOUT).until(() -> node.logText().contains(FAILED_LOOKUP));
+        } finally {
+            peer.resume();
+        }
+    }
+
     @Test
     void theOtherNodesLogLittleAndTheNodeRejoinsAtAnotherAddress() throws IOException {
         writeHosts("127.0.0.1 n2.test\n");
@@ -88,6 +99,8 @@ class UnresolvableNodeIT {
         writeHosts("");
 
         var others = nodes.subList(0, 2);
+        awaitFailedLookup(others.getFirst(), others.getLast());
+        awaitFailedLookup(others.getLast(), others.getFirst());
         for (var node : others) {
             var log =
                     await().atMost(TIMEOUT)
@@ -97,7 +110,7 @@ class UnresolvableNodeIT {
                                             text.contains(SUMMARY)
                                                     || text.length() > LOG_CHARS_MAX);
             assertThat(log.length()).isLessThanOrEqualTo(LOG_CHARS_MAX);
-            assertThat(log).containsPattern(SUMMARY + " count=.*Unable to resolve host n2.test");
+            assertThat(log).containsPattern(SUMMARY + " count=.*" + FAILED_LOOKUP);
         }
 
         long before = unfencingsLoggedBy(others);
