@@ -10,6 +10,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
@@ -82,9 +83,9 @@ final class ElectionOrder {
     }
 
     /// Reads only the responding node's own log end offset: a follower's view of other voters is
-    /// incomplete.
+    /// incomplete. A new voter lists itself as an observer until it learns of the commit.
     private static Optional<Long> ownLogEnd(int id, QuorumStatus status) {
-        return status.voters().stream()
+        return Stream.concat(status.voters().stream(), status.observers().stream())
                 .filter(voter -> voter.id() == id)
                 .map(QuorumStatus.Replica::logEndOffset)
                 .findFirst();

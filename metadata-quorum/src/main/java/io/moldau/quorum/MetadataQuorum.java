@@ -412,8 +412,7 @@ public final class MetadataQuorum implements MetadataStore, AutoCloseable {
     /// Returns this node's view of the quorum. Only the leader has complete information about the
     /// other members.
     public QuorumStatus status() {
-        return QuorumStatusReader.of(
-                runtime.node().division(), link.observers(), System.currentTimeMillis());
+        return QuorumStatusReader.of(runtime, link.observers(), System.currentTimeMillis());
     }
 
     /// Returns the highest commit index that each member has reported, by directory id. A member

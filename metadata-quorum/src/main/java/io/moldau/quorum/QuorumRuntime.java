@@ -1,13 +1,17 @@
 package io.moldau.quorum;
 
 import java.io.IOException;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.protocol.Message;
+import org.apache.ratis.protocol.RaftPeer;
+import org.apache.ratis.util.ProtoUtils;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -26,6 +30,7 @@ final class QuorumRuntime implements StateMachineContext.LifecycleListener {
     private final PeerAddressRegistry addresses;
     private final AtomicBoolean checking = new AtomicBoolean();
     private volatile @Nullable RaftNode current;
+    private volatile List<RaftPeer> committedVoters = List.of();
     private volatile boolean closing;
     private volatile boolean wasRemoved;
 
@@ -71,9 +76,23 @@ final class QuorumRuntime implements StateMachineContext.LifecycleListener {
         link.broadcastCommitIndex();
     }
 
-    /// Ratis calls this while it holds its locks, so the check runs on another thread.
+    /// Returns the voters after the last completed change that this node has applied; empty if it
+    /// has applied none.
+    List<RaftPeer> committedVoters() {
+        return committedVoters;
+    }
+
     @Override
-    public void onMembershipChanged() {
+    public void onMembershipCommitted(RaftConfigurationProto membership) {
+        boolean isJoint = membership.getOldPeersCount() > 0;
+        committedVoters =
+                ProtoUtils.toRaftPeers(
+                        isJoint ? membership.getOldPeersList() : membership.getPeersList());
+        onMembershipChanged();
+    }
+
+    /// The caller may hold Ratis's locks, so the check runs on another thread.
+    private void onMembershipChanged() {
         if (checking.compareAndSet(false, true)) {
             Thread.ofPlatform() // It writes a file, which would block a virtual thread's carrier.
                     .name("quorum-membership")

@@ -544,7 +544,7 @@ final class QuorumStateMachine extends BaseStateMachine implements CommittedEntr
     @Override
     public void notifyConfigurationChanged(
             long term, long index, RaftConfigurationProto membership) {
-        context.lifecycle().onMembershipChanged();
+        context.lifecycle().onMembershipCommitted(membership);
     }
 
     @Override

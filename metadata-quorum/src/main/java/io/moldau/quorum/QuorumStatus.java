@@ -8,6 +8,7 @@ import org.apache.kafka.common.Uuid;
 /// @param leaderId the leader's node id, or -1
 /// @param leaderEpoch the Raft term
 /// @param highWatermark the index of the last committed entry
+/// @param voters the old voters until a change of the members is committed
 public record QuorumStatus(
         int leaderId,
         long leaderEpoch,

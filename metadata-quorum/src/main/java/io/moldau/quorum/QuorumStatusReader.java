@@ -1,13 +1,17 @@
 package io.moldau.quorum;
 
 import io.moldau.quorum.QuorumStatus.Replica;
+import java.util.Collection;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
 import org.apache.ratis.proto.RaftProtos.CommitInfoProto;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.raftlog.RaftLog;
 
@@ -17,7 +21,8 @@ final class QuorumStatusReader {
 
     private QuorumStatusReader() {}
 
-    static QuorumStatus of(RaftServer.Division division, ObserverFeed feed, long nowMs) {
+    static QuorumStatus of(QuorumRuntime runtime, ObserverFeed feed, long nowMs) {
+        var division = runtime.node().division();
         var info = division.getInfo();
         var leader = info.getLeaderId();
         var elapsedMs = elapsedByPeer(division);
@@ -25,13 +30,18 @@ final class QuorumStatusReader {
         long commitIndex = division.getRaftLog().getLastCommittedIndex();
         long dueIndex = feed.dueIndex(commitIndex);
         var members = division.getRaftConf();
+        var voting = votersOf(members, commitIndex, runtime.committedVoters());
         var voters =
-                members.getCurrentPeers().stream()
+                voting.stream()
                         .map(peer ->
                                 replica(peer, division, elapsedMs, commits, commitIndex, nowMs))
                         .toList();
         var observers =
-                members.getAllPeers(RaftPeerRole.LISTENER).stream()
+                Stream.concat(
+                                members.getAllPeers(RaftPeerRole.LISTENER).stream(),
+                                members.getCurrentPeers().stream())
+                        .distinct()
+                        .filter(peer -> !voting.contains(peer))
                         .map(peer -> replica(peer, division, elapsedMs, commits, dueIndex, nowMs))
                         .toList();
         return new QuorumStatus(
@@ -40,6 +50,18 @@ final class QuorumStatusReader {
                 commitIndex,
                 voters,
                 observers);
+    }
+
+    /// Ratis uses a membership as soon as it is appended, but an election may need the old voters
+    /// until the change is committed.
+    private static Collection<RaftPeer> votersOf(
+            RaftConfiguration members, long commitIndex, List<RaftPeer> committedVoters) {
+        if (!members.getPreviousPeers().isEmpty()) {
+            return members.getPreviousPeers();
+        }
+        return members.getLogEntryIndex() > commitIndex && !committedVoters.isEmpty()
+                ? committedVoters
+                : members.getCurrentPeers();
     }
 
     private static Replica replica(

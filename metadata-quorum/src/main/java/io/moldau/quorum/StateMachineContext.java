@@ -1,5 +1,7 @@
 package io.moldau.quorum;
 
+import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
+
 /// The components that the state machine notifies.
 record StateMachineContext(
         PublishedState published,
@@ -12,7 +14,7 @@ record StateMachineContext(
 
     /// Receives events that may change this node's membership in the quorum.
     interface LifecycleListener {
-        void onMembershipChanged();
+        void onMembershipCommitted(RaftConfigurationProto membership);
 
         /// Called when an entry without commands, such as a new configuration, has been committed.
         void onCommitted();

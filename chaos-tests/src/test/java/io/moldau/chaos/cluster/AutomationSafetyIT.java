@@ -21,6 +21,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.NewTopic;
@@ -111,16 +112,20 @@ class AutomationSafetyIT {
         var config =
                 Map.<String, Object>of(
                         "bootstrap.servers", bootstrap(), "delivery.timeout.ms", 45_000);
-        try (var producer =
-                new KafkaProducer<>(config, new ByteArraySerializer(), new ByteArraySerializer())) {
+        var producer =
+                new KafkaProducer<>(config, new ByteArraySerializer(), new ByteArraySerializer());
+        try {
             var sends = new ArrayList<Future<?>>();
             var value = new byte[RECORD_BYTES];
             for (int i = 0; i < recordsPerPartition * PARTITIONS; i++) {
                 sends.add(producer.send(new ProducerRecord<>(TOPIC, i % PARTITIONS, null, value)));
             }
             for (var send : sends) {
-                send.get();
+                send.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
             }
+        } finally {
+            // Without a producer id, records do not expire, and `close()` would wait forever.
+            producer.close(Duration.ZERO);
         }
     }
 
