@@ -2,6 +2,7 @@ package io.moldau.chaos.limits;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
+import static org.awaitility.Awaitility.await;
 
 import io.moldau.chaos.run.AcceptanceSupport;
 import io.moldau.chaos.run.BrokerProcess;
@@ -96,7 +97,9 @@ class LargeRequestsIT {
         }
         try (var started = BrokerProcess.start(launch)) {
             broker = started;
-            exchange(probe, probe.length);
+            // A new node responds only to ApiVersions until it has registered.
+            await().atMost(Duration.ofMillis(TIMEOUT_MS))
+                    .until(() -> exchange(probe, probe.length) != null);
             var requests = requests();
             for (var request : requests) {
                 assertThat(send(request, request.capacity(buffer), LargeRequest.Entries.EMPTY))

@@ -354,7 +354,7 @@ class RestoreFailureIT {
         assertThat(
                         CommandResult.of("topics create early -b " + cluster.node(id).bootstrap())
                                 .text())
-                .contains("the cluster is being restored");
+                .contains("the cluster is starting or being restored");
         await().atMost(TIMEOUT)
                 .untilAsserted(() ->
                         assertThat(get(cluster, id, "/api/v1/topics"))
