@@ -149,7 +149,9 @@ class RestoredNodeIT {
         }
     }
 
-    /// Creates a partition and writes one record to it.
+    /// Creates a partition and writes one record to it. With `min.insync.replicas=1`, the default
+    /// for two replicas, the restored node could be the only eligible one, and the partition would
+    /// then need an unclean election.
     private void createTopic(String topic, Integer... replicas) throws Exception {
         var bootstrap = cluster.node(1).bootstrap();
         for (int id : replicas) {
@@ -161,7 +163,9 @@ class RestoredNodeIT {
                                 Map.<String, Object>of("bootstrap.servers", bootstrap),
                                 new StringSerializer(),
                                 new StringSerializer())) {
-            view.create(new NewTopic(topic, Map.of(0, List.of(replicas))));
+            view.create(
+                    new NewTopic(topic, Map.of(0, List.of(replicas)))
+                            .configs(Map.of("min.insync.replicas", "2")));
             view.awaitFullIsr(topic);
             producer.send(new ProducerRecord<>(topic, "record")).get();
         }

@@ -36,6 +36,8 @@ import java.util.Set;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class NodeDecisionsTest {
     /// Topic `t` has the replicas 1, 2 and 3 and the leader 1. Topic `alone` has only replica 1.
@@ -180,12 +182,35 @@ class NodeDecisionsTest {
 
     @Test
     void aNodeThatLostItsDiskDoesNotLeadPartitionsWithOtherReplicas() {
-        var image = fenced(threeNodes(1), 3, 2, 1);
-        var same = node(1, 11, null);
+        var image = withNewDisk(1, fenced(threeNodes(1), 3, 2, 1));
+
+        assertThat(t(image).leader()).isEqualTo(NO_LEADER);
+        assertThat(image.partition("alone", 0).leader()).isEqualTo(1);
+        assertThat(image.node(1).directoryId()).isEqualTo(id(4711));
+    }
+
+    /// Nodes 1 and 2 fail together, and node 2 returns with a new disk. If node 1 registers while
+    /// node 2 is not yet fenced, node 2 is alone in the ISR, which at a minimum of 1 could have
+    /// acknowledged records.
+    @ParameterizedTest
+    @CsvSource({"1, true, 1", "1, false, -1", "2, true, 1", "2, false, 1"})
+    void aRestartedReplicaLeadsUnlessALostOneCouldAcknowledgeAlone(
+            int minIsr, boolean isFencedFirst, int leader) {
+        var image = fenced(threeNodes(minIsr), 3);
+
+        image = after(node(1, 11, null), isFencedFirst ? fenced(image, 2) : image);
+        image = fenced(after(unfence(1, image), image), 2);
+        image = withNewDisk(2, image);
+
+        assertThat(t(image).leader()).isEqualTo(leader);
+    }
+
+    private static ClusterImage withNewDisk(int nodeId, ClusterImage image) {
+        var same = node(nodeId, 12, null);
         var otherDisk =
                 new RegisterNode(
-                        1,
-                        id(11),
+                        nodeId,
+                        same.incarnation(),
                         id(4711),
                         same.endpoints(),
                         same.clusterAddress(),
@@ -193,13 +218,8 @@ class NodeDecisionsTest {
                         same.featureLevel(),
                         same.knownEpoch(),
                         true);
-
-        image = after(otherDisk, image);
-        image = after(unfence(1, image), image);
-
-        assertThat(t(image).leader()).isEqualTo(NO_LEADER);
-        assertThat(image.partition("alone", 0).leader()).isEqualTo(1);
-        assertThat(image.node(1).directoryId()).isEqualTo(id(4711));
+        var registered = after(otherDisk, image);
+        return after(unfence(nodeId, registered), registered);
     }
 
     @Test
