@@ -71,6 +71,16 @@ class ProblemListTest {
     }
 
     @Test
+    void namesTheStepForAnOfflinePartitionWhoseNodesAreOnline() {
+        problems.addOffline(new TopicPartition("orders", 0));
+
+        assertThat(problems.build(all -> all))
+                .singleElement()
+                .asString()
+                .contains("'moldau partitions elect TOPIC --unclean', which may lose records");
+    }
+
+    @Test
     void doesNotAskTheBalancerWithoutAController() {
         problems.addOffline(new TopicPartition("orders", 0));
         problems.addNoController();
