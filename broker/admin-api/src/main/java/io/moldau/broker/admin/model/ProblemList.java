@@ -87,7 +87,7 @@ public final class ProblemList {
         addPartition(
                 OFFLINE_PARTITIONS,
                 "no leader and cannot be written or read",
-                "Start the nodes with the replicas, which 'moldau topics describe' lists. If a partition stays offline when all its nodes and disks are online, run 'moldau partitions elect TOPIC --unclean', which may lose records",
+                "Start the nodes with the replicas, which 'moldau topics describe' lists. If a partition stays offline when all its nodes and disks are online, stop any node that has lost its log and run 'moldau partitions elect TOPIC --unclean', which may lose records",
                 partition);
     }
 

@@ -77,6 +77,7 @@ class ProblemListTest {
         assertThat(problems.build(all -> all))
                 .singleElement()
                 .asString()
+                .contains("stop any node that has lost its log")
                 .contains("'moldau partitions elect TOPIC --unclean', which may lose records");
     }
 
