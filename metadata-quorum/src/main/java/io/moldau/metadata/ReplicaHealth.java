@@ -43,7 +43,8 @@ public record ReplicaHealth(Map<Integer, NodeImage> nodes, @Nullable PartitionId
     /// Returns true if the follower belongs in the ISR only while `min.insync.replicas` requires
     /// it. A leader in controlled shutdown excludes no follower, because it needs a successor.
     public boolean isExcludedFromIsr(int follower, int leader) {
-        if (severity(follower) <= severity(leader)) {
+        int followerSeverity = severity(follower);
+        if (followerSeverity == 0 || followerSeverity <= severity(leader)) {
             return false;
         }
         var leaderNode = nodes.get(leader);

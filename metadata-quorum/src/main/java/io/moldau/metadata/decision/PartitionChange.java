@@ -268,7 +268,7 @@ public final class PartitionChange {
 
     private int electLeader() {
         boolean leaderRemains = isr.contains(before.leader()) && rules.live(before.leader());
-        if (leaderRemains && mustKeepLeader()) {
+        if (leaderRemains && (hasNoBetterLeader() || mustKeepLeader())) {
             return before.leader();
         }
         var inSync = LeaderChoice.leader(replicas, isr, this::mayLead, health::severity);
@@ -304,6 +304,11 @@ public final class PartitionChange {
         return failedNode == before.leader() && rules.live(failedNode) && noBetterCandidate
                 ? electAsOnlyIsrMember(failedNode)
                 : NO_LEADER;
+    }
+
+    /// Returns true in the common case, in which the other replicas need not be compared.
+    private boolean hasNoBetterLeader() {
+        return preferred == NO_LEADER && health.severity(before.leader()) == 0;
     }
 
     /// Returns true if a new leader epoch would stop writes that succeed now. A replica that does
@@ -366,7 +371,17 @@ public final class PartitionChange {
     }
 
     private static List<Integer> minus(List<Integer> ids, int removedId) {
-        return ids.contains(removedId) ? ids.stream().filter(id -> id != removedId).toList() : ids;
+        if (!ids.contains(removedId)) {
+            return ids;
+        }
+        // A loop is faster than a stream, and this runs for every partition of a fenced node.
+        var remaining = new ArrayList<Integer>(ids.size());
+        for (int id : ids) {
+            if (id != removedId) {
+                remaining.add(id);
+            }
+        }
+        return remaining;
     }
 
     private static List<Integer> intersect(List<Integer> ids, List<Integer> allowed) {
