@@ -16,10 +16,20 @@ public final class HistoryReader {
     /// @throws IllegalArgumentException if a line is not a valid operation; the message has the
     ///   line number and the reason
     public static void read(Path file, Consumer<Operation> reader) {
+        read(file, _ -> {}, reader);
+    }
+
+    /// Like [#read(Path, Consumer)], but first passes the format to `onFormat`, unless the file is
+    /// empty.
+    public static void read(
+            Path file, Consumer<HistoryFormat> onFormat, Consumer<Operation> reader) {
         try (var in = TextFile.lines(file)) {
             long lineNumber = 0;
             for (var line = in.readLine(); line != null; line = in.readLine()) {
                 lineNumber++;
+                if (lineNumber == 1) {
+                    onFormat.accept(HistoryFormat.ofFirstLine(line));
+                }
                 if (!line.isBlank() && line.charAt(0) != ';') {
                     reader.accept(withIndex(parse(line, file, lineNumber), lineNumber));
                 }

@@ -1,5 +1,7 @@
 package io.moldau.chaos.history;
 
+import io.moldau.chaos.history.MicroOp.Poll;
+import io.moldau.chaos.history.MicroOp.Polled;
 import io.moldau.chaos.history.Operation.Stage;
 import java.io.BufferedWriter;
 import java.io.IOException;
@@ -7,6 +9,10 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongSupplier;
 
@@ -21,8 +27,11 @@ public final class HistoryWriter implements AutoCloseable {
     private final LongSupplier nanos;
     private final AtomicInteger nextProcess = new AtomicInteger();
     private final StringBuilder head = new StringBuilder();
+    private final Map<Integer, Invocation> inFlight = new LinkedHashMap<>();
     private long nextIndex;
     private boolean closed;
+
+    private record Invocation(String f, OperationValue value) {}
 
     private HistoryWriter(BufferedWriter out, LongSupplier nanos) {
         this.out = out;
@@ -35,7 +44,9 @@ public final class HistoryWriter implements AutoCloseable {
     public static HistoryWriter open(Path file, LongSupplier nanos) {
         try {
             var writer = Files.newBufferedWriter(file, StandardCharsets.UTF_8);
-            return new HistoryWriter(new BufferedWriter(writer, BUFFER_CHARS), nanos);
+            var history = new HistoryWriter(new BufferedWriter(writer, BUFFER_CHARS), nanos);
+            history.comment(HistoryFormat.HEADER);
+            return history;
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -75,6 +86,38 @@ public final class HistoryWriter implements AutoCloseable {
         complete(process, Stage.OK, f, value, OperationAnnotations.NONE);
     }
 
+    /// Records that the consumer of a process may continue at any offset of any key, as an empty
+    /// `:assign`. The process must have no operation in flight.
+    public void resetPositions(int process) {
+        retainPositions(process, List.of());
+    }
+
+    private void retainPositions(int process, List<Long> keys) {
+        var value = new OperationValue.Keys(keys);
+        invoke(process, "assign", value);
+        succeed(process, "assign", value);
+    }
+
+    /// Records the successful completion of a group member's poll.
+    ///
+    /// Between operations, Jepsen's checker accepts a new position only after an `:assign` that
+    /// omits the key. A poll with a rebalance therefore becomes an empty poll, an `:assign` of the
+    /// keys that the rebalance did not affect, and a poll with the records.
+    public void succeedGroupPoll(
+            int process,
+            List<Long> subscribedKeys,
+            OperationValue value,
+            OperationAnnotations annotations) {
+        var unaffected = new ArrayList<>(subscribedKeys);
+        annotations.rebalances().forEach(rebalance -> unaffected.removeAll(rebalance.keys()));
+        if (unaffected.size() < subscribedKeys.size()) {
+            succeed(process, "poll", OperationValue.of(new Polled(List.of())));
+            retainPositions(process, unaffected);
+            invoke(process, "poll", OperationValue.of(new Poll()));
+        }
+        complete(process, Stage.OK, "poll", value, annotations);
+    }
+
     /// Records that the client of a process crashed.
     public void crash(int process, OperationAnnotations annotations) {
         invoke(process, "crash", new OperationValue.None());
@@ -89,7 +132,14 @@ public final class HistoryWriter implements AutoCloseable {
             OperationAnnotations annotations) {
         var body = new StringBuilder(64);
         OperationFormatter.body(body, process, type, f, value, annotations);
-        return append(body.append('\n'));
+        synchronized (this) {
+            if (type == Stage.INVOKE) {
+                inFlight.put(process, new Invocation(f, value));
+            } else {
+                inFlight.remove(process);
+            }
+            return append(body.append('\n'));
+        }
     }
 
     /// Writes a comment line, which parsers skip.
@@ -104,7 +154,7 @@ public final class HistoryWriter implements AutoCloseable {
         }
     }
 
-    private synchronized long append(CharSequence body) {
+    private long append(CharSequence body) {
         long now = nanos.getAsLong();
         if (closed) {
             return now; // An abandoned client may complete after the run.
@@ -119,8 +169,18 @@ public final class HistoryWriter implements AutoCloseable {
         return now;
     }
 
+    /// Completes the operations in flight with an unknown outcome, because Jepsen's checker fails
+    /// on a polled value that is in no completion.
     @Override
     public synchronized void close() {
+        new LinkedHashMap<>(inFlight)
+                .forEach((process, op) ->
+                        write(
+                                process,
+                                Stage.INFO,
+                                op.f(),
+                                op.value(),
+                                OperationAnnotations.ABANDONED));
         closed = true;
         try {
             out.close();

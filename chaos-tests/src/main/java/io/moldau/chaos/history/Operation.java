@@ -51,6 +51,11 @@ public record Operation(
         return value instanceof OperationValue.MicroOps(var microOps) ? microOps : List.of();
     }
 
+    /// Returns the keys of an `assign` or `subscribe`, or nothing if it has another kind of value.
+    public List<Long> keys() {
+        return value instanceof OperationValue.Keys(var keys) ? keys : List.of();
+    }
+
     @Override
     public String toString() {
         return OperationFormatter.of(this);

@@ -15,6 +15,9 @@ public record OperationAnnotations(
     public static final OperationAnnotations NONE =
             new OperationAnnotations("", List.of(), List.of(), "");
 
+    /// Marks the completion of an operation that was in flight when its history ended.
+    public static final OperationAnnotations ABANDONED = ofError("in flight at the end of the run");
+
     public OperationAnnotations {
         rebalances = List.copyOf(rebalances);
         commits = List.copyOf(commits);

@@ -3,10 +3,14 @@ package io.moldau.chaos.history;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.moldau.chaos.history.MicroOp.Batch;
 import io.moldau.chaos.history.MicroOp.Poll;
+import io.moldau.chaos.history.MicroOp.Polled;
+import io.moldau.chaos.history.MicroOp.PolledRecord;
 import io.moldau.chaos.history.MicroOp.Send;
 import io.moldau.chaos.history.MicroOp.Sent;
 import io.moldau.chaos.history.Operation.Stage;
+import io.moldau.chaos.history.OperationAnnotations.Rebalance;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -41,9 +45,58 @@ class HistoryTest {
         assertThat(Files.readString(file))
                 .isEqualTo(
                         """
+                        ; Moldau history, format 2
                         {:index 0, :time 1000000, :process 0, :type :invoke, :f :send, :value [[:send 1 7]]}
                         {:index 1, :time 2000000, :process 0, :type :ok, :f :send, :value [[:send 1 [0 7]]]}
                         """);
+    }
+
+    @Test
+    void aPollWithARebalanceFollowsAnAssignOfTheOtherKeys() throws IOException {
+        // given
+        var file = directory.resolve("history.edn");
+        var polled = new Polled(List.of(new Batch(1, List.of(new PolledRecord(5, 7)))));
+        var rebalances = List.of(new Rebalance(true, 0, List.of(1L)));
+
+        // when
+        try (var history = HistoryWriter.open(file, () -> 0)) {
+            history.invoke(0, "poll", OperationValue.of(new Poll()));
+            history.succeedGroupPoll(
+                    0,
+                    List.of(1L, 2L),
+                    OperationValue.of(polled),
+                    new OperationAnnotations("", rebalances, List.of(), ""));
+        }
+
+        // then
+        assertThat(Files.readString(file))
+                .endsWith(
+                        """
+                        {:index 1, :time 0, :process 0, :type :ok, :f :poll, :value [[:poll {}]]}
+                        {:index 2, :time 0, :process 0, :type :invoke, :f :assign, :value [2]}
+                        {:index 3, :time 0, :process 0, :type :ok, :f :assign, :value [2]}
+                        {:index 4, :time 0, :process 0, :type :invoke, :f :poll, :value [[:poll]]}
+                        {:index 5, :time 0, :process 0, :type :ok, :f :poll, :value [[:poll {1 [[5 7]]}]], \
+                        :rebalance-log [{:f :assigned, :time 0, :keys [1]}]}
+                        """);
+    }
+
+    @Test
+    void closeCompletesAnOperationInFlightWithAnUnknownOutcome() {
+        // given
+        var file = directory.resolve("history.edn");
+        var send = OperationValue.of(new Send(1, 7));
+
+        // when
+        try (var history = HistoryWriter.open(file, () -> 0)) {
+            history.invoke(0, "send", send);
+        }
+
+        // then
+        assertThat(readAll(file).getLast())
+                .isEqualTo(
+                        new Operation(
+                                1, 0, 0, Stage.INFO, "send", send, OperationAnnotations.ABANDONED));
     }
 
     @Test
@@ -73,8 +126,10 @@ class HistoryTest {
 
     private static void sendMany(HistoryWriter history) {
         int process = history.newProcess();
-        for (int value = 0; value < 200; value++) {
-            history.invoke(process, "send", OperationValue.of(new Send(process, value)));
+        for (int value = 0; value < 100; value++) {
+            var send = OperationValue.of(new Send(process, value));
+            history.invoke(process, "send", send);
+            history.succeed(process, "send", send);
         }
     }
 
