@@ -6,6 +6,7 @@ import io.moldau.chaos.run.ManagedCluster;
 import io.moldau.chaos.store.S3Server;
 import io.moldau.chaos.timeline.ClusterSample;
 import io.moldau.chaos.timeline.RunClock;
+import io.moldau.chaos.workload.RequestGate;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
@@ -26,6 +27,7 @@ public final class FaultContext {
     private final ClusterMonitor monitor;
     private final RunClock clock;
     private final Clients clients;
+    private final RequestGate requests;
     private final LivenessCheck liveness;
     private final Optional<S3Server> store;
     private final CountDownLatch stopped = new CountDownLatch(1);
@@ -46,6 +48,7 @@ public final class FaultContext {
             ClusterMonitor monitor,
             RunClock clock,
             Clients clients,
+            RequestGate requests,
             LivenessCheck liveness,
             Optional<S3Server> store) {
         this.nodes = nodes;
@@ -54,6 +57,7 @@ public final class FaultContext {
         this.monitor = monitor;
         this.clock = clock;
         this.clients = clients;
+        this.requests = requests;
         this.liveness = liveness;
         this.store = store;
     }
@@ -85,6 +89,10 @@ public final class FaultContext {
 
     Clients clients() {
         return clients;
+    }
+
+    RequestGate requests() {
+        return requests;
     }
 
     LivenessCheck liveness() {

@@ -10,6 +10,7 @@ final class FaultInjectors {
             case TERM -> ProcessFaultInjector::term;
             case ROLLING -> ProcessFaultInjector::rollingRestart;
             case PAUSE -> ProcessFaultInjector::pause;
+            case COORDINATOR_PAUSE -> CoordinatorPauseInjector::inject;
             case CLOCK -> ProcessFaultInjector::skewClock;
             case PARTITION_ONE_WAY -> NetworkFaultInjector::partitionOneWay;
             case PARTITION -> NetworkFaultInjector::partition;

@@ -19,8 +19,10 @@ public enum FaultKind {
     /// Performs a rolling restart with SIGTERM. Each node is restarted after the previous one is
     /// back in sync.
     ROLLING(Family.PROCESS, 0, 0),
-    /// Sends SIGSTOP, and SIGCONT later.
-    PAUSE(Family.PROCESS, 500, 8_000),
+    /// Sends SIGSTOP, and SIGCONT later. The longest pauses outlast every client's request timeout.
+    PAUSE(Family.PROCESS, 500, 14_000),
+    /// Pauses a coordinator just as requests arrive, until their clients have continued elsewhere.
+    COORDINATOR_PAUSE(Family.PROCESS, 4_000, 6_000),
     /// Skews the clock of a node by seconds to minutes.
     CLOCK(Family.PROCESS, 3_000, 8_000),
 
@@ -209,8 +211,22 @@ public enum FaultKind {
     /// Returns true if the fault can be injected into an external cluster, using only its address
     /// and control commands.
     public boolean supportsExternalCluster() {
-        return EnumSet.of(KILL, FAST_RESTART, TERM, ROLLING, PAUSE, REASSIGN, ELECT, CLIENT_CRASH)
+        return EnumSet.of(
+                        KILL,
+                        FAST_RESTART,
+                        TERM,
+                        ROLLING,
+                        PAUSE,
+                        COORDINATOR_PAUSE,
+                        REASSIGN,
+                        ELECT,
+                        CLIENT_CRASH)
                 .contains(this);
+    }
+
+    /// Returns true if the fault stops and resumes processes.
+    public boolean isPause() {
+        return this == PAUSE || this == COORDINATOR_PAUSE;
     }
 
     /// Returns true if the fault loads an agent into nodes.

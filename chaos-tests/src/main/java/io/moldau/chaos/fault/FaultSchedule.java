@@ -17,10 +17,12 @@ import java.util.stream.Collectors;
 /// An episode has one or two major faults, which make processes or replicas unavailable, and
 /// several minor faults that overlap with them and with the recovery. The kinds in each category
 /// are drawn in shuffled rounds, each once per round, so that even a short run covers most of them.
-/// Not thread-safe.
+/// Only the pause of a coordinator occurs more often, because each meets only a few of the
+/// combinations of client, request and timing. Not thread-safe.
 public final class FaultSchedule {
     private static final double TWO_MAJOR_FAULTS_PROBABILITY = 0.4;
     private static final int MINOR_FAULTS_MAX = 4;
+    private static final int OTHER_KINDS_PER_COORDINATOR_PAUSE = 2;
     private static final int STAGGER_MS = 3_000;
     private static final int QUIET_MS_MIN = 800;
     private static final int QUIET_MS_MAX = 2_000;
@@ -67,7 +69,7 @@ public final class FaultSchedule {
         var categories =
                 EnumSet.copyOf(kinds).stream()
                         .collect(Collectors.partitioningBy(FaultKind::removesReplicas));
-        this.majorFaults = new Round(categories.get(true));
+        this.majorFaults = new Round(withRepeatedCoordinatorPause(categories.get(true)));
         this.minorFaults = new Round(categories.get(false));
         // Otherwise a minor fault that no major one is compatible with would never occur.
         this.alternates =
@@ -75,6 +77,15 @@ public final class FaultSchedule {
                         .anyMatch(minor ->
                                 majorFaults.kinds.stream()
                                         .noneMatch(major -> areCompatible(minor, major)));
+    }
+
+    private static List<FaultKind> withRepeatedCoordinatorPause(List<FaultKind> kinds) {
+        var round = new ArrayList<>(kinds);
+        if (round.remove(FaultKind.COORDINATOR_PAUSE)) {
+            int count = Math.max(1, round.size() / OTHER_KINDS_PER_COORDINATOR_PAUSE);
+            round.addAll(Collections.nCopies(count, FaultKind.COORDINATOR_PAUSE));
+        }
+        return round;
     }
 
     /// @param kinds must not be empty
@@ -122,6 +133,7 @@ public final class FaultSchedule {
 
     private static boolean excludes(FaultKind one, FaultKind other) {
         return (one.family() == Family.AVAILABILITY && other.affectsNodes())
+                || (one == FaultKind.COORDINATOR_PAUSE && other.family() == Family.PROCESS)
                 || (one.family() == Family.STORE && other.family() == Family.STORE)
                 || (one.family() == Family.MEMBERS && other.changesAssignments())
                 || (one == FaultKind.FULL_RESTORE && other.changesAssignments());
@@ -175,7 +187,8 @@ public final class FaultSchedule {
                     case SHRINK, REPLACE_NODE, REPLACE_DISK, SWAP_VOTER, VOTER_LOSS ->
                             List.of(FaultTarget.ONE, FaultTarget.CONTROLLER);
                     case ROLLING -> List.of(FaultTarget.ALL);
-                    case REASSIGN,
+                    case COORDINATOR_PAUSE,
+                            REASSIGN,
                             ELECT,
                             BALANCE,
                             CLIENT_CRASH,

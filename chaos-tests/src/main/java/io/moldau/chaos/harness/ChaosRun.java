@@ -154,9 +154,10 @@ public final class ChaosRun {
                                     monitor,
                                     clock,
                                     workload::crashOne,
+                                    workload.requests(),
                                     liveness,
                                     cluster.store().map(RunStore::server));
-                    injectFaults(cluster.nodes(), monitor, liveness, progress);
+                    injectFaults(cluster.nodes(), monitor, workload, liveness, progress);
                     probeOutages = probe.outages();
                 }
                 checkIdleFetches(idleFetches, progress);
@@ -220,6 +221,7 @@ public final class ChaosRun {
     private void injectFaults(
             ClusterControl nodes,
             ClusterMonitor monitor,
+            Workload workload,
             LivenessCheck liveness,
             ProgressReporter progress)
             throws InterruptedException {
@@ -232,13 +234,16 @@ public final class ChaosRun {
         }
         var upgrade =
                 config.upgradeFrom()
-                        .map(_ ->
+                        .map(earlier ->
                                 new RollingUpgrade(
                                         (ManagedCluster) nodes,
+                                        earlier,
                                         config.executable(),
                                         monitor,
                                         progress::print,
-                                        id -> upgradeTimes.upgraded(id, clock.nanos())));
+                                        (id, isEarlier) ->
+                                                upgradeTimes.replaced(
+                                                        id, isEarlier, clock.nanos())));
         if (upgrade.isPresent()) {
             upgradeTimes.startEarlier(nodes.ids());
         }
@@ -251,6 +256,7 @@ public final class ChaosRun {
             if (nodes instanceof ManagedCluster && !isUpgrading) {
                 liveness.enable();
             }
+            workload.expectCoordinatorFencing(!isUpgrading);
             var episode = (isUpgrading ? upgradeSchedule : schedule).next();
             plannedFaults += episode.faults().size();
             long startNanos = clock.nanos();
@@ -279,6 +285,7 @@ public final class ChaosRun {
         var others = EnumSet.copyOf(kinds);
         others.removeIf(kind -> kind.family() == FaultKind.Family.AVAILABILITY);
         others.removeIf(kind -> kind.family() == FaultKind.Family.MEMBERS);
+        others.remove(FaultKind.COORDINATOR_PAUSE);
         return others.isEmpty() ? kinds : others;
     }
 
@@ -455,6 +462,7 @@ public final class ChaosRun {
                 duration,
                 config.replay(),
                 config.workloads().stream().map(kind -> kind.label()).sorted().toList(),
+                result.clients(),
                 skipped,
                 cluster.store().flatMap(RunStore::totals),
                 backups,

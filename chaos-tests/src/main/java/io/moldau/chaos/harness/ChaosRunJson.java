@@ -59,6 +59,7 @@ final class ChaosRunJson {
         info.tiered().ifPresent(totals -> fields.put("tiered", fieldsOf(totals)));
         info.backups().ifPresent(totals -> fields.put("backups", fieldsOf(totals)));
         info.members().ifPresent(totals -> fields.put("memberChanges", fieldsOf(totals)));
+        fields.put("clients", info.clients());
         fields.put("problems", report.problems());
         fields.put("skipped", info.skipped());
         fields.put("replay", info.replay());

@@ -189,7 +189,8 @@ record ClusterUnderTest(
         return switch (kind) {
             case KILL, FAST_RESTART -> nodes.supports(Action.KILL) && nodes.supports(Action.START);
             case TERM, ROLLING -> nodes.supports(Action.STOP) && nodes.supports(Action.START);
-            case PAUSE -> nodes.supports(Action.PAUSE) && nodes.supports(Action.RESUME);
+            case PAUSE, COORDINATOR_PAUSE ->
+                    nodes.supports(Action.PAUSE) && nodes.supports(Action.RESUME);
             default -> kind.family() == Family.ADMIN || kind.family() == Family.CLIENT;
         };
     }

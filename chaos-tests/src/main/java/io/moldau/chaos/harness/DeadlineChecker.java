@@ -33,7 +33,7 @@ final class DeadlineChecker {
         return Stream.of(FaultKind.values())
                 .filter(kind -> kind.label().equals(label))
                 .anyMatch(kind ->
-                        kind == FaultKind.PAUSE
+                        kind.isPause()
                                 || kind.family() == FaultKind.Family.AVAILABILITY
                                 || kind.family() == FaultKind.Family.STORE);
     }

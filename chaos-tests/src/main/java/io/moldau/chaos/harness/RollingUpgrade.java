@@ -8,39 +8,55 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 import java.util.function.Consumer;
-import java.util.function.IntConsumer;
 import org.apache.kafka.clients.admin.FeatureUpdate;
 import org.apache.kafka.clients.admin.FeatureUpdate.UpgradeType;
 import org.apache.kafka.clients.admin.UpdateFeaturesOptions;
 
-/// Upgrades the nodes of a run one at a time, and then finalizes the upgrade.
+/// Upgrades the nodes of a run one at a time, rolls each back, upgrades each again, and then
+/// finalizes the upgrade.
 ///
-/// The steps are spread evenly over the run and happen between its episodes, so faults occur in
-/// every mix of versions and after the finalization. Not thread-safe.
+/// The steps are spread evenly over the first part of the run and happen between its episodes, so
+/// faults occur in every mix of versions and after the finalization. Not thread-safe.
 final class RollingUpgrade {
     private static final Duration IN_SYNC_TIMEOUT = Duration.ofMinutes(2);
 
+    /// The upgrade, the rollback and the second upgrade.
+    private static final int PASSES = 3;
+
+    private static final int ROLLBACK_PASS = 1;
+
+    /// The fraction of the run after which the finalization is due.
+    private static final double FINALIZATION_DUE = 0.7;
+
     private final ManagedCluster cluster;
+    private final Path earlierExecutable;
     private final Path executable;
     private final ClusterMonitor monitor;
     private final Consumer<String> progress;
-    private final IntConsumer onReplaced;
-    private int upgradedNodes;
+    private final Listener listener;
+    private int restarts;
     private boolean isFinalized;
 
+    @FunctionalInterface
+    interface Listener {
+        /// Called while the node is stopped.
+        void onReplaced(int node, boolean isEarlierVersion);
+    }
+
     /// @param executable the executable of the new version
-    /// @param onReplaced receives each node before its first start with the new version
     RollingUpgrade(
             ManagedCluster cluster,
+            Path earlierExecutable,
             Path executable,
             ClusterMonitor monitor,
             Consumer<String> progress,
-            IntConsumer onReplaced) {
+            Listener listener) {
         this.cluster = cluster;
+        this.earlierExecutable = earlierExecutable;
         this.executable = executable;
         this.monitor = monitor;
         this.progress = progress;
-        this.onReplaced = onReplaced;
+        this.listener = listener;
     }
 
     /// Performs the steps that are due. A finalization that fails is repeated by the next call.
@@ -49,11 +65,12 @@ final class RollingUpgrade {
     /// @throws IllegalStateException if a node does not stop, start or catch up
     void advance(double elapsed) throws InterruptedException {
         var ids = cluster.ids();
-        int dueSteps = (int) (elapsed * (ids.size() + 2));
-        while (upgradedNodes < Math.min(dueSteps, ids.size())) {
-            upgrade(ids.get(upgradedNodes++));
+        int allRestarts = PASSES * ids.size();
+        int dueSteps = (int) (elapsed / FINALIZATION_DUE * (allRestarts + 1));
+        for (; restarts < Math.min(dueSteps, allRestarts); restarts++) {
+            restart(ids.get(restarts % ids.size()), restarts / ids.size() == ROLLBACK_PASS);
         }
-        if (dueSteps > ids.size() && !isFinalized) {
+        if (dueSteps > allRestarts && !isFinalized) {
             finalizeUpgrade();
         }
     }
@@ -62,15 +79,15 @@ final class RollingUpgrade {
         return isFinalized;
     }
 
-    private void upgrade(int id) throws InterruptedException {
+    private void restart(int id, boolean isRollback) throws InterruptedException {
         cluster.stop(id);
-        cluster.replaceExecutable(id, executable);
-        onReplaced.accept(id);
+        cluster.replaceExecutable(id, isRollback ? earlierExecutable : executable);
+        listener.onReplaced(id, isRollback);
         cluster.start(id);
         if (!monitor.awaitInSync(IN_SYNC_TIMEOUT)) {
             throw new IllegalStateException("node %s is not in sync".formatted(id));
         }
-        progress.accept("upgraded node " + id);
+        progress.accept((isRollback ? "rolled back node " : "upgraded node ") + id);
     }
 
     private void finalizeUpgrade() {

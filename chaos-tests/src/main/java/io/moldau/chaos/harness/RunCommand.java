@@ -15,6 +15,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.EnumMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -87,7 +88,7 @@ public final class RunCommand implements Callable<Integer> {
             description = {
                 "Inject only these faults, by name or by family (processes, links, admin, clients,"
                         + " disks, availability, store, members; default: all except members):",
-                "kill, fast-restart, term, rolling, pause, clock, partition-one-way, partition,"
+                "kill, fast-restart, term, rolling, pause, coordinator-pause, clock, partition-one-way, partition,"
                         + " isolate, delay, throttle, blackhole, reset, voters, reassign, elect,"
                         + " balance, client-crash, truncate, flip-bits, stale-log, delete-index,"
                         + " power-loss, disk-loss, disk-full, disk-hang, log-dir-hang,"
@@ -173,7 +174,7 @@ public final class RunCommand implements Callable<Integer> {
             names = "--upgrade-from",
             paramLabel = "FILE",
             description =
-                    "Start the nodes with this earlier executable, and upgrade them during the run.")
+                    "Start the nodes with this earlier executable, and during the run upgrade them, roll them back, upgrade them again and finalize the upgrade.")
     private Path upgradeFrom;
 
     @Option(
@@ -388,6 +389,11 @@ public final class RunCommand implements Callable<Integer> {
         if (removed && !faults.isEmpty()) {
             throw usageError(
                     "The faults store-stop and store-pause need --tiered, or --backups with --s3-server.");
+        }
+        if (faults.isEmpty()
+                && Collections.disjoint(
+                        workloads(), Set.of(WorkloadKind.GROUP, WorkloadKind.TXN))) {
+            kinds.remove(FaultKind.COORDINATOR_PAUSE);
         }
         return kinds;
     }

@@ -1,26 +1,31 @@
 package io.moldau.chaos.harness;
 
 import java.util.Collection;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
 import org.jspecify.annotations.NullMarked;
 
-/// Records until when each node of a run had an earlier version. Not thread-safe.
+/// Records when each node of a run had an earlier version. Not thread-safe.
 @NullMarked
 final class UpgradeTimes {
-    private final Map<Integer, Long> earlierUntilNanos = new HashMap<>();
+    /// For each node and time, whether the node had the earlier version from then on.
+    private final Map<Integer, NavigableMap<Long, Boolean>> changes = new HashMap<>();
 
     /// Records that these nodes start with an earlier version.
     void startEarlier(Collection<Integer> nodes) {
-        nodes.forEach(node -> earlierUntilNanos.put(node, Long.MAX_VALUE));
+        nodes.forEach(node -> replaced(node, true, Long.MIN_VALUE));
     }
 
-    /// @param nanos a time between the last stop of the earlier version and the next start
-    void upgraded(int node, long nanos) {
-        earlierUntilNanos.put(node, nanos);
+    /// @param nanos a time between the last stop of one version and the first start of the other
+    void replaced(int node, boolean isEarlier, long nanos) {
+        changes.computeIfAbsent(node, _ -> new TreeMap<>()).put(nanos, isEarlier);
     }
 
     boolean hadEarlierVersion(int node, long nanos) {
-        return nanos < earlierUntilNanos.getOrDefault(node, Long.MIN_VALUE);
+        var change = changes.getOrDefault(node, Collections.emptyNavigableMap()).floorEntry(nanos);
+        return change != null && change.getValue();
     }
 }

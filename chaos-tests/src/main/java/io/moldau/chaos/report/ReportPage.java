@@ -108,6 +108,9 @@ public final class ReportPage {
                                         info.seed(),
                                         String.join(", ", info.workloads()),
                                         START_TIME_FORMAT.format(info.startTime()))));
+        if (!info.clients().isEmpty()) {
+            out.append(Html.escaped(" Clients: %s.".formatted(String.join(", ", info.clients()))));
+        }
         out.append("</p>\n");
     }
 

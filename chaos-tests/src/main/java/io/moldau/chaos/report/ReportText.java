@@ -24,6 +24,7 @@ public final class ReportText {
                                 info.nodes(),
                                 Html.duration(info.duration().toNanos()),
                                 info.seed()));
+        info.clients().forEach(client -> lines.add("client            " + client));
         lines.add("faults            %s".formatted(report.faults().size()));
         var writes = report.longestOutageNanos(Service.WRITES);
         var commits = report.longestOutageNanos(Service.COMMITS);

@@ -71,6 +71,7 @@ public record RunReport(
     /// @param broker the broker under test, such as `Moldau 0.1.0` or `Apache Kafka 4.3.1`
     /// @param duration the time from the start of the run to the end of the final read
     /// @param replay the command line that reproduces the fault schedule
+    /// @param clients the client libraries and protocols that ran
     /// @param skipped the requested faults and workloads that were skipped, each with its reason
     /// @param tiered empty unless the topics were tiered
     /// @param backups empty unless the cluster was backed up
@@ -83,12 +84,14 @@ public record RunReport(
             Duration duration,
             String replay,
             List<String> workloads,
+            List<String> clients,
             List<String> skipped,
             Optional<TieredTotals> tiered,
             Optional<BackupTotals> backups,
             Optional<MemberTotals> members) {
         public RunInfo {
             workloads = List.copyOf(workloads);
+            clients = List.copyOf(clients);
             skipped = List.copyOf(skipped);
         }
     }

@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
@@ -28,7 +29,10 @@ public final class BrokerProcess implements AutoCloseable {
 
     private Launch launch;
     private int starts;
-    private int startsOfEarlierExecutables;
+
+    /// The executable of each start.
+    private final Map<Integer, Path> executables = new ConcurrentHashMap<>();
+
     private long startNanos;
     private Process process;
     private boolean isRestoring;
@@ -167,7 +171,6 @@ public final class BrokerProcess implements AutoCloseable {
 
     /// Sets the executable of all later starts.
     public void replaceExecutable(Path executable) {
-        startsOfEarlierExecutables = starts;
         launch =
                 new Launch(
                         executable,
@@ -218,6 +221,7 @@ public final class BrokerProcess implements AutoCloseable {
         try {
             Files.createDirectories(launch.home());
             starts++;
+            executables.put(starts, launch.executable());
             isRestoring = false;
             var builder = new ProcessBuilder(command);
             builder.environment().put("JAVA_HOME", System.getProperty("java.home"));
@@ -388,7 +392,8 @@ public final class BrokerProcess implements AutoCloseable {
 
     /// Returns the logs of all processes of the current executable.
     List<Path> logsOfExecutable() {
-        return IntStream.rangeClosed(startsOfEarlierExecutables + 1, starts)
+        return IntStream.rangeClosed(1, starts)
+                .filter(start -> launch.executable().equals(executables.get(start)))
                 .mapToObj(this::log)
                 .toList();
     }

@@ -16,6 +16,12 @@ final class ClientSettings {
 
     private static final String REQUEST_TIMEOUT_MS = "10000";
 
+    /// The request timeout of transactional producers and group members. It is short, so that they
+    /// repeat a request at another coordinator during a pause of a few seconds.
+    static final int COORDINATOR_TIMEOUT_MS = 3_000;
+
+    private static final String LOOKUP_TIMEOUT_MS = "1000";
+
     /// Applies to requests but not to connecting, because a handshake with a node that has just
     /// started can take longer.
     static final int PROBE_TIMEOUT_MS = 3_000;
@@ -40,7 +46,7 @@ final class ClientSettings {
         settings.put("transaction.timeout.ms", timeoutMs);
         settings.put("delivery.timeout.ms", timeoutMs);
         settings.put("max.block.ms", timeoutMs);
-        return settings;
+        return withCoordinatorTimeout(settings);
     }
 
     /// Returns the configuration of a member of a consumer group (KIP-848).
@@ -49,7 +55,7 @@ final class ClientSettings {
         var settings = consumer(config, clientId);
         settings.put("group.id", group);
         settings.put("group.protocol", "consumer");
-        return settings;
+        return withCoordinatorTimeout(settings);
     }
 
     static Map<String, Object> shareMember(
@@ -79,6 +85,18 @@ final class ClientSettings {
         settings.put("session.timeout.ms", "10000");
         settings.put("heartbeat.interval.ms", "2000");
         settings.put("partition.assignment.strategy", assignor);
+        return withCoordinatorTimeout(settings);
+    }
+
+    private static Map<String, Object> withCoordinatorTimeout(Map<String, Object> settings) {
+        settings.put("request.timeout.ms", Integer.toString(COORDINATOR_TIMEOUT_MS));
+        return withConnectTimeout(settings, COORDINATOR_TIMEOUT_MS);
+    }
+
+    static Map<String, Object> coordinatorLookup(WorkloadConfig config) {
+        var settings = common(config, "coordinators");
+        settings.put("request.timeout.ms", LOOKUP_TIMEOUT_MS);
+        settings.put("socket.connection.setup.timeout.ms", LOOKUP_TIMEOUT_MS);
         return settings;
     }
 
@@ -105,12 +123,15 @@ final class ClientSettings {
     static Map<String, Object> probe(WorkloadConfig config, String clientId) {
         var settings = common(config, clientId);
         settings.put("retry.backoff.max.ms", "250");
-        // A paused node accepts a connection, but completes no TLS or SASL handshake. Meanwhile the
-        // client asks no other node for metadata, so it must do that before it reconnects.
+        return withConnectTimeout(settings, PROBE_TIMEOUT_MS);
+    }
+
+    /// A paused node accepts a connection, but completes no handshake. Meanwhile the client asks no
+    /// other node for metadata, so it must do that before it reconnects.
+    private static Map<String, Object> withConnectTimeout(Map<String, Object> settings, int ms) {
         settings.put("reconnect.backoff.ms", "500");
-        settings.put("socket.connection.setup.timeout.ms", Integer.toString(PROBE_TIMEOUT_MS));
-        settings.put(
-                "socket.connection.setup.timeout.max.ms", Integer.toString(2 * PROBE_TIMEOUT_MS));
+        settings.put("socket.connection.setup.timeout.ms", Integer.toString(ms));
+        settings.put("socket.connection.setup.timeout.max.ms", Integer.toString(2 * ms));
         return settings;
     }
 

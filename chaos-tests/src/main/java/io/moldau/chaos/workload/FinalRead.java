@@ -10,8 +10,8 @@ import org.apache.kafka.clients.consumer.CloseOptions;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.TopicPartition;
 
-/// Reads a set of keys from the beginning to the last acknowledged record that is still in the log,
-/// after all producers have stopped.
+/// Reads a set of keys from the beginning to the last acknowledged or polled record that is still
+/// in the log, after all producers have stopped.
 final class FinalRead {
     private static final Duration POLL_TIMEOUT = Duration.ofMillis(500);
 

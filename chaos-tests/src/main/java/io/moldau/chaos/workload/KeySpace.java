@@ -23,6 +23,7 @@ final class KeySpace {
     private final Map<TopicPartition, Integer> keys = new HashMap<>();
     private final AtomicLongArray nextValues;
     private final AtomicLongArray acknowledgedEnds;
+    private final AtomicLongArray polledEnds;
     private final AtomicLongArray logEnds;
 
     KeySpace(List<LoadTopic> topics) {
@@ -35,6 +36,7 @@ final class KeySpace {
         }
         nextValues = new AtomicLongArray(partitions.size());
         acknowledgedEnds = new AtomicLongArray(partitions.size());
+        polledEnds = new AtomicLongArray(partitions.size());
         logEnds = new AtomicLongArray(partitions.size());
         for (int key = 0; key < partitions.size(); key++) {
             logEnds.set(key, Long.MAX_VALUE);
@@ -79,15 +81,21 @@ final class KeySpace {
         return acknowledgedEnds.get(key);
     }
 
+    /// A polled record may belong to a transaction with an unknown outcome, and thus be beyond the
+    /// last acknowledged one.
+    void onPolled(int key, long offset) {
+        polledEnds.accumulateAndGet(key, offset + 1, Math::max);
+    }
+
     /// Records the final log end offset, after all producers have stopped.
     void onLogEnd(int key, long offset) {
         logEnds.set(key, offset);
     }
 
-    /// Returns the offset at which a consumer has read all acknowledged records that are still in
-    /// the log.
+    /// Returns the offset at which a consumer has read all acknowledged or polled records that are
+    /// still in the log.
     long readableEnd(int key) {
-        return Math.min(acknowledgedEnd(key), logEnds.get(key));
+        return Math.min(Math.max(acknowledgedEnd(key), polledEnds.get(key)), logEnds.get(key));
     }
 
     ProducerRecord<byte[], byte[]> recordOf(int key, long value) {

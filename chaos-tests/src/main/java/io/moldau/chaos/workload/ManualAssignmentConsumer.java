@@ -10,7 +10,7 @@ import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.TopicPartition;
 
 /// A consumer that periodically assigns itself a random set of partitions and reads them from near
-/// the log end.
+/// the log end. In half of the cases, it keeps its position in the partitions that it had before.
 final class ManualAssignmentConsumer extends ClientThread {
     private static final Duration POLL_TIMEOUT = Duration.ofMillis(200);
     private static final int ASSIGNMENT_SECONDS_MIN = 10;
@@ -70,6 +70,10 @@ final class ManualAssignmentConsumer extends ClientThread {
         if (partitions.isEmpty()) {
             partitions.add(context.keys().partition(random.nextInt(context.keys().size())));
         }
-        context.assignNearEnd(consumer, process, partitions, () -> random.nextInt(REWIND_MAX));
+        if (random.nextBoolean()) {
+            context.assignNearEnd(consumer, process, partitions, () -> random.nextInt(REWIND_MAX));
+        } else {
+            context.reassign(consumer, process, partitions, () -> random.nextInt(REWIND_MAX));
+        }
     }
 }

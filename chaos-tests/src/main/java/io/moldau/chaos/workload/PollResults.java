@@ -6,6 +6,7 @@ import io.moldau.chaos.history.MicroOp.PolledRecord;
 import io.moldau.chaos.history.OperationAnnotations;
 import io.moldau.chaos.history.OperationValue;
 import java.util.ArrayList;
+import java.util.List;
 import org.apache.kafka.clients.consumer.ConsumerRecords;
 import org.apache.kafka.common.KafkaException;
 
@@ -22,7 +23,7 @@ final class PollResults {
 
     /// Converts the records partition by partition, in the order in which the consumer returned
     /// them.
-    static OperationValue valueOf(KeySpace keys, ConsumerRecords<byte[], byte[]> records) {
+    static Polled polled(KeySpace keys, ConsumerRecords<byte[], byte[]> records) {
         var batches = new ArrayList<Batch>();
         for (var partition : records.partitions()) {
             var polled =
@@ -33,6 +34,18 @@ final class PollResults {
                             .toList();
             batches.add(new Batch(keys.key(partition), polled));
         }
-        return OperationValue.of(new Polled(batches));
+        return polled(keys, batches);
+    }
+
+    /// Also extends the final read to these records.
+    static Polled polled(KeySpace keys, List<Batch> batches) {
+        for (var batch : batches) {
+            batch.records().forEach(record -> keys.onPolled((int) batch.key(), record.offset()));
+        }
+        return new Polled(batches);
+    }
+
+    static OperationValue valueOf(KeySpace keys, ConsumerRecords<byte[], byte[]> records) {
+        return OperationValue.of(polled(keys, records));
     }
 }

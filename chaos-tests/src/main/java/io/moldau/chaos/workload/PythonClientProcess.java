@@ -1,5 +1,6 @@
 package io.moldau.chaos.workload;
 
+import io.moldau.chaos.history.MicroOp.Send;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
@@ -8,10 +9,16 @@ import java.io.Writer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.apache.kafka.common.TopicPartition;
 
 /// A Python client in a subprocess, controlled by the line protocol that `remote_client.py`
 /// describes. Not thread-safe, except for [#kill()].
@@ -65,15 +72,19 @@ final class PythonClientProcess implements AutoCloseable {
         return Optional.empty();
     }
 
-    private static void unpack(Path script) {
+    /// Leaves an up-to-date script alone, because another client may be reading it.
+    private static synchronized void unpack(Path script) {
         try (InputStream in = PythonClientProcess.class.getResourceAsStream(SCRIPT)) {
-            Files.write(script, in.readAllBytes());
+            var bytes = in.readAllBytes();
+            if (!Files.exists(script) || !Arrays.equals(Files.readAllBytes(script), bytes)) {
+                Files.write(script, bytes);
+            }
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
     }
 
-    /// Returns the library version, such as `librdkafka 2.0.2, confluent_kafka 1.7.0`.
+    /// Returns the library version, such as `librdkafka 2.0.2 (confluent_kafka 1.7.0)`.
     String version() {
         return readyLine.substring("ready ".length());
     }
@@ -89,6 +100,37 @@ final class PythonClientProcess implements AutoCloseable {
             return ""; // The process was killed.
         }
         return readLine();
+    }
+
+    /// The result of sending records.
+    ///
+    /// @param offsets the offsets of the acknowledged records
+    /// @param rejected the records that definitely failed
+    /// @param error the first error, or an empty string
+    record SendResponse(Map<Send, Long> offsets, Set<Send> rejected, String error) {}
+
+    /// Sends records in this order, and waits for their results.
+    SendResponse send(KeySpace keys, List<Send> sends) {
+        var records =
+                sends.stream()
+                        .map(send -> argument(keys.partition((int) send.key()), send.value()));
+        var response = request("send " + joined(records));
+        var parts = response.split(" # ", 2);
+        var tokens = parts[0].split(" ", -1);
+        if (!tokens[0].equals("sent") || tokens.length != sends.size() + 1) {
+            return new SendResponse(Map.of(), Set.of(), response);
+        }
+        var offsets = new HashMap<Send, Long>();
+        var rejected = new HashSet<Send>();
+        for (int i = 0; i < sends.size(); i++) {
+            var token = tokens[i + 1];
+            if (token.equals("!")) {
+                rejected.add(sends.get(i));
+            } else if (!token.equals("-")) {
+                offsets.put(sends.get(i), Long.parseLong(token));
+            }
+        }
+        return new SendResponse(offsets, rejected, parts.length == 2 ? parts[1] : "");
     }
 
     private String readLine() {
@@ -108,6 +150,11 @@ final class PythonClientProcess implements AutoCloseable {
     @Override
     public void close() {
         kill();
+    }
+
+    /// Formats a partition with an offset or a value.
+    static String argument(TopicPartition partition, long number) {
+        return "%s:%s:%s".formatted(partition.topic(), partition.partition(), number);
     }
 
     /// Joins the arguments of a request.

@@ -2,7 +2,6 @@ package io.moldau.chaos.workload;
 
 import io.moldau.chaos.history.MicroOp.Batch;
 import io.moldau.chaos.history.MicroOp.Poll;
-import io.moldau.chaos.history.MicroOp.Polled;
 import io.moldau.chaos.history.MicroOp.PolledRecord;
 import io.moldau.chaos.history.Operation.Stage;
 import io.moldau.chaos.history.OperationValue;
@@ -47,11 +46,8 @@ final class PythonConsumer extends PythonClientThread {
                         .mapToObj(key -> {
                             var partition = context().keys().partition(key);
                             long end = context().keys().acknowledgedEnd(key);
-                            return "%s:%s:%s"
-                                    .formatted(
-                                            partition.topic(),
-                                            partition.partition(),
-                                            Math.max(0, end - random().nextInt(REWIND_MAX)));
+                            return PythonClientProcess.argument(
+                                    partition, Math.max(0, end - random().nextInt(REWIND_MAX)));
                         });
         var response = client.request("assign " + PythonClientProcess.joined(positions));
         boolean done = response.equals("assigned");
@@ -70,7 +66,12 @@ final class PythonConsumer extends PythonClientThread {
         }
         var batches = batches(response);
         context().meter().onPolled(batches.stream().mapToInt(b -> b.records().size()).sum());
-        context().history().succeed(process(), "poll", OperationValue.of(new Polled(batches)));
+        context()
+                .history()
+                .succeed(
+                        process(),
+                        "poll",
+                        OperationValue.of(PollResults.polled(context().keys(), batches)));
         return true;
     }
 

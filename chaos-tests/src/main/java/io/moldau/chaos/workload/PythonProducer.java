@@ -6,10 +6,11 @@ import io.moldau.chaos.history.MicroOp.Sent;
 import io.moldau.chaos.history.Operation.Stage;
 import io.moldau.chaos.history.OperationValue;
 import java.util.ArrayList;
+import java.util.List;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
-import java.util.stream.LongStream;
+import java.util.stream.Stream;
 
 /// A Python producer that runs one operation at a time, at a few records per second.
 final class PythonProducer extends PythonClientThread {
@@ -24,56 +25,39 @@ final class PythonProducer extends PythonClientThread {
     boolean runOperation(PythonClientProcess client) {
         LockSupport.parkNanos(PAUSE_NANOS);
         int key = random().nextInt(context().keys().size());
-        var values =
-                LongStream.generate(() -> context().keys().newValue(key))
+        var sends =
+                Stream.generate(() -> new Send(key, context().keys().newValue(key)))
                         .limit(1 + random().nextInt(RECORDS_MAX))
-                        .toArray();
-        var sends = new ArrayList<MicroOp>();
-        LongStream.of(values).forEach(value -> sends.add(new Send(key, value)));
-        context().meter().onSent(values.length);
-        long startNanos =
-                context().history().invoke(process(), "send", new OperationValue.MicroOps(sends));
-        var partition = context().keys().partition(key);
-        var response =
-                client.request(
-                        "send %s %s %s"
-                                .formatted(
-                                        partition.topic(),
-                                        partition.partition(),
-                                        PythonClientProcess.joined(LongStream.of(values).boxed())));
-        return completeSend(key, values, startNanos, response);
+                        .toList();
+        context().meter().onSent(sends.size());
+        var request = new OperationValue.MicroOps(List.<MicroOp>copyOf(sends));
+        long startNanos = context().history().invoke(process(), "send", request);
+        return completeSend(sends, startNanos, client.send(context().keys(), sends));
     }
 
     /// Records the completion of a send.
     ///
     /// @return true if the process number may be used again
-    private boolean completeSend(int key, long[] values, long startNanos, String response) {
-        var parts = response.split(" # ", 2);
-        var tokens = parts[0].split(" ", -1);
-        boolean validResponse = tokens[0].equals("sent") && tokens.length == values.length + 1;
+    private boolean completeSend(
+            List<Send> sends, long startNanos, PythonClientProcess.SendResponse response) {
         var microOps = new ArrayList<MicroOp>();
-        int known = 0;
-        int rejected = 0;
-        for (int i = 0; i < values.length; i++) {
-            var token = validResponse ? tokens[i + 1] : "-";
-            if (token.equals("!")) {
-                rejected++;
+        for (var send : sends) {
+            var offset = response.offsets().get(send);
+            if (offset != null) {
+                microOps.add(acknowledged((int) send.key(), send.value(), offset, startNanos));
+            } else if (response.rejected().contains(send)) {
                 context().meter().onFailed();
-                microOps.add(new Send(key, values[i]));
-            } else if (token.equals("-")) {
-                context().meter().onUnknown();
-                microOps.add(new Send(key, values[i]));
+                microOps.add(send);
             } else {
-                known++;
-                microOps.add(acknowledged(key, values[i], Long.parseLong(token), startNanos));
+                context().meter().onUnknown();
+                microOps.add(send);
             }
         }
         var type =
-                rejected == values.length
+                response.rejected().size() == sends.size()
                         ? Stage.FAIL
-                        : known == values.length ? Stage.OK : Stage.INFO;
-        var error = parts.length == 2 ? parts[1] : validResponse ? "" : response;
-        complete(type, "send", new OperationValue.MicroOps(microOps), error);
+                        : response.offsets().size() == sends.size() ? Stage.OK : Stage.INFO;
+        complete(type, "send", new OperationValue.MicroOps(microOps), response.error());
         return type != Stage.INFO;
     }
 

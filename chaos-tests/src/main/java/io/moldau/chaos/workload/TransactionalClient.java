@@ -11,43 +11,49 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Future;
 import org.apache.kafka.clients.consumer.CloseOptions;
 import org.apache.kafka.clients.consumer.ConsumerGroupMetadata;
+import org.apache.kafka.clients.consumer.ConsumerRecords;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
-import org.apache.kafka.clients.producer.KafkaProducer;
-import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
+import org.jspecify.annotations.Nullable;
 
-/// A transactional producer paired with a `read_committed` consumer. Each transaction sends a few
-/// records to random partitions and usually includes a poll.
+/// A transactional producer paired with a `read_committed` Java consumer. Each transaction sends a
+/// few records to random partitions, usually polls, waits, and usually sends more records.
 ///
-/// Some transactions are aborted, and in some the producer is fenced by a successor before it
-/// commits.
+/// The client waits inside its transactions instead of between them, so that a fault nearly always
+/// finds one open. Some transactions are aborted, and in some the producer is fenced by a successor
+/// before it commits.
 final class TransactionalClient extends ClientThread {
     /// The number of transactional clients, which share the record rate of the run.
-    static final int COUNT = 4;
+    static final int COUNT = 6;
 
     private static final int SENDS_MAX = 5;
     private static final int REWIND_MAX = 200;
-    private static final double ABORT_PROBABILITY = 0.1;
-    private static final double FENCE_PROBABILITY = 0.03;
+    private static final double ABORT_PROBABILITY = 0.2;
+    private static final double FENCE_PROBABILITY = 0.01;
     private static final Duration POLL_TIMEOUT = Duration.ofMillis(50);
     private static final Duration RESTART_BACKOFF = Duration.ofMillis(300);
 
+    /// At a low rate, the rest of the wait follows the transaction, which must not time out.
+    private static final Duration OPEN_WAIT_MAX = Duration.ofMillis(500);
+
     private final WorkloadContext context;
+    private final TransactionalProducer.Library library;
     private final Random random;
 
-    /// A record of the current transaction, and the result of its send.
-    private record PendingSend(Send send, Future<RecordMetadata> future) {}
-
-    TransactionalClient(WorkloadContext context, String name, long seed) {
+    TransactionalClient(
+            WorkloadContext context,
+            String name,
+            TransactionalProducer.Library library,
+            long seed) {
         super(name);
         this.context = context;
+        this.library = library;
         this.random = new Random(seed);
         start(this::run);
     }
@@ -59,205 +65,223 @@ final class TransactionalClient extends ClientThread {
 
     private void run() {
         while (!isStopping()) {
-            var producer = newProducer();
-            var consumer = context.newConsumer(name());
-            try {
-                runTransactions(producer, consumer);
-            } finally {
-                // Close as if the process had been killed; the broker must abort an open
-                // transaction.
-                producer.close(Duration.ZERO);
-                consumer.close(CloseOptions.timeout(Duration.ZERO));
+            var producer = initializedProducer(library);
+            if (producer != null) {
+                var consumer = context.newConsumer(name());
+                try (producer) {
+                    runTransactions(producer, consumer);
+                } finally {
+                    consumer.close(CloseOptions.timeout(Duration.ZERO));
+                }
             }
             Threads.pause(RESTART_BACKOFF);
         }
     }
 
-    private KafkaProducer<byte[], byte[]> newProducer() {
-        var settings = ClientSettings.transactional(context.config(), name());
-        return PlainProducers.create(settings);
+    /// Returns null if the producer could not be initialized.
+    private @Nullable TransactionalProducer initializedProducer(TransactionalProducer.Library of) {
+        TransactionalProducer producer = null;
+        try {
+            producer = new TransactionalProducer(context, name(), of);
+            producer.init();
+            return producer;
+        } catch (KafkaException _) {
+            if (producer != null) {
+                producer.close();
+            }
+            return null;
+        }
     }
 
     /// Runs transactions until the client crashes, is fenced or gets a fatal error, or the run
     /// ends.
     private void runTransactions(
-            KafkaProducer<byte[], byte[]> producer, KafkaConsumer<byte[], byte[]> consumer) {
-        try {
-            producer.initTransactions();
-        } catch (KafkaException _) {
-            return; // No operation has started; a new producer retries.
-        }
+            TransactionalProducer producer, KafkaConsumer<byte[], byte[]> consumer) {
         int process = context.history().newProcess();
-        assign(consumer, process);
+        var partitions = context.keys().partitions();
+        context.assignNearEnd(consumer, process, partitions, () -> random.nextInt(REWIND_MAX));
         boolean usable = true;
         while (usable && shouldContinue()) {
             var sends = newSends();
-            usable = transact(sends, producer, consumer, process);
-            Threads.pause(
+            var wait =
                     Duration.ofSeconds((long) sends.size() * COUNT)
-                            .dividedBy(context.config().recordsPerSecond()));
+                            .dividedBy(context.config().recordsPerSecond());
+            var openWait = wait.compareTo(OPEN_WAIT_MAX) < 0 ? wait : OPEN_WAIT_MAX;
+            usable =
+                    new Transaction(producer, consumer, process, sends).run(openWait)
+                            && producer.mayBeginAnother();
+            Threads.pause(wait.minus(openWait));
         }
         if (consumeCrashRequest() && usable) {
             context.history().crash(process, OperationAnnotations.NONE);
         }
     }
 
-    private void assign(KafkaConsumer<byte[], byte[]> consumer, int process) {
-        var partitions = context.keys().partitions();
-        context.assignNearEnd(consumer, process, partitions, () -> random.nextInt(REWIND_MAX));
-    }
-
-    /// @return true if the producer and its process number may be used again
-    private boolean transact(
-            List<Send> sends,
-            KafkaProducer<byte[], byte[]> producer,
-            KafkaConsumer<byte[], byte[]> consumer,
-            int process) {
-        var requested = new ArrayList<MicroOp>(sends);
-        boolean polls = random.nextInt(4) > 0;
-        if (polls) {
-            requested.add(new Poll());
-        }
-        context.meter().onSent(sends.size());
-        long startNanos =
-                context.history().invoke(process, "txn", new OperationValue.MicroOps(requested));
-        var pendingSends = new ArrayList<PendingSend>();
-        var polled = new ArrayList<MicroOp>();
-        var offsets = OperationAnnotations.NONE;
-        try {
-            producer.beginTransaction();
-            for (var send : sends) {
-                var record = context.keys().recordOf((int) send.key(), send.value());
-                pendingSends.add(new PendingSend(send, producer.send(record)));
-            }
-            if (polls) {
-                polled.addAll(poll(consumer));
-            }
-            for (var pending : pendingSends) {
-                pending.future().get();
-            }
-            if (context.config().offsetsInTransactions()) {
-                offsets = sendOffsets(producer, pendingSends);
-            }
-        } catch (KafkaException | ExecutionException failure) {
-            return abort(producer, process, requested, failure);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            return abort(producer, process, requested, e);
-        }
-        if (random.nextDouble() < ABORT_PROBABILITY) {
-            return abort(producer, process, requested, null);
-        }
-        boolean fenced = random.nextDouble() < FENCE_PROBABILITY && fenceWithSuccessor();
-        return commit(producer, process, pendingSends, polled, offsets, startNanos, fenced);
-    }
-
-    /// Adds the offsets after the transaction's records to it, so that they reveal whether it has
-    /// committed.
-    @SuppressWarnings("removal") // Only this constructor describes a group without a consumer.
-    private OperationAnnotations sendOffsets(
-            KafkaProducer<byte[], byte[]> producer, List<PendingSend> sends) {
-        var offsets = new HashMap<TopicPartition, OffsetAndMetadata>();
-        for (var pending : sends) {
-            offsets.put(
-                    context.keys().partition((int) pending.send().key()),
-                    new OffsetAndMetadata(pending.future().resultNow().offset() + 1));
-        }
-        var group = groupOf(name());
-        producer.sendOffsetsToTransaction(offsets, new ConsumerGroupMetadata(group));
-        var commits = new ArrayList<OperationAnnotations.Commit>();
-        offsets.forEach((partition, next) ->
-                commits.add(
-                        new OperationAnnotations.Commit(
-                                context.keys().key(partition), next.offset())));
-        return new OperationAnnotations(group, List.of(), commits, "");
-    }
-
+    /// Half of the later records go to the partition of the first one. A producer adds a partition
+    /// only once, so these records depend on the transaction still being open.
     private List<Send> newSends() {
         var sends = new ArrayList<Send>();
         int count = 1 + random.nextInt(SENDS_MAX);
         for (int i = 0; i < count; i++) {
-            int key = random.nextInt(context.keys().size());
+            int key =
+                    i > 0 && random.nextBoolean()
+                            ? (int) sends.getFirst().key()
+                            : random.nextInt(context.keys().size());
             sends.add(new Send(key, context.keys().newValue(key)));
         }
         return sends;
     }
 
-    private List<MicroOp> poll(KafkaConsumer<byte[], byte[]> consumer) {
-        var records = consumer.poll(POLL_TIMEOUT);
-        context.meter().onPolled(records.count());
-        return ((OperationValue.MicroOps) PollResults.valueOf(context.keys(), records)).microOps();
-    }
-
-    /// Aborts the transaction. It is recorded as failed even if the abort fails, because no commit
-    /// was requested.
-    private boolean abort(
-            KafkaProducer<byte[], byte[]> producer,
-            int process,
-            List<MicroOp> requested,
-            Exception cause) {
-        boolean aborted = true;
-        try {
-            producer.abortTransaction();
-        } catch (KafkaException _) {
-            aborted = false;
-        }
-        context.meter().onFailed();
-        var error = cause == null ? "aborted by the workload" : cause.toString();
-        var value = new OperationValue.MicroOps(requested);
-        context.history().complete(process, Stage.FAIL, "txn", value, error);
-        return aborted;
-    }
-
-    /// Initializes another producer with the same transactional id, which fences this one just
-    /// before it commits.
+    /// Initializes another producer with the same transactional id, which fences the current one.
     private boolean fenceWithSuccessor() {
-        try (var successor = newProducer()) {
-            successor.initTransactions();
-            return true;
-        } catch (KafkaException _) {
-            return false;
+        try (var successor = initializedProducer(JavaProducerDriver::current)) {
+            return successor != null;
         }
     }
 
-    /// @param fenced true if a successor has fenced the producer, in which case the commit must
-    ///   fail
-    private boolean commit(
-            KafkaProducer<byte[], byte[]> producer,
-            int process,
-            List<PendingSend> pendingSends,
-            List<MicroOp> polled,
-            OperationAnnotations offsets,
-            long startNanos,
-            boolean fenced) {
-        var results = new ArrayList<MicroOp>();
-        for (var pending : pendingSends) {
-            var send = pending.send();
-            results.add(new Sent(send.key(), send.value(), pending.future().resultNow().offset()));
+    /// One transaction, which is one operation of the history. Whatever its outcome, its completion
+    /// has the offsets that were acknowledged and the records that were polled.
+    private final class Transaction {
+        private final TransactionalProducer producer;
+        private final KafkaConsumer<byte[], byte[]> consumer;
+        private final int process;
+        private final List<Send> sends;
+        private final int sendsBeforePoll;
+        private final boolean polls = random.nextInt(4) > 0;
+        private final Map<Send, Long> offsets = new HashMap<>();
+        private @Nullable ConsumerRecords<byte[], byte[]> polled;
+        private OperationAnnotations annotations = OperationAnnotations.NONE;
+
+        private Transaction(
+                TransactionalProducer producer,
+                KafkaConsumer<byte[], byte[]> consumer,
+                int process,
+                List<Send> sends) {
+            this.producer = producer;
+            this.consumer = consumer;
+            this.process = process;
+            this.sends = sends;
+            this.sendsBeforePoll = 1 + random.nextInt(Math.max(1, sends.size() - 1));
         }
-        try {
-            producer.commitTransaction();
-        } catch (KafkaException failure) {
-            var type = fenced ? Stage.FAIL : Stage.INFO;
-            if (fenced) {
-                context.meter().onFailed();
+
+        /// @return true if the producer and its process number may be used again
+        private boolean run(Duration wait) {
+            context.meter().onSent(sends.size());
+            long startNanos = context.history().invoke(process, "txn", value());
+            try {
+                producer.begin();
+                producer.send(sends.subList(0, sendsBeforePoll), offsets::put);
+                if (polls) {
+                    polled = consumer.poll(POLL_TIMEOUT);
+                    context.meter().onPolled(polled.count());
+                }
+                Threads.pause(wait);
+                if (sendsBeforePoll < sends.size()) {
+                    producer.send(sends.subList(sendsBeforePoll, sends.size()), offsets::put);
+                }
+                if (context.config().offsetsInTransactions()) {
+                    sendOffsets();
+                }
+            } catch (KafkaException failure) {
+                return abort(failure.toString());
+            }
+            if (random.nextDouble() < ABORT_PROBABILITY) {
+                return abort("aborted by the workload");
+            }
+            boolean fenced = random.nextDouble() < FENCE_PROBABILITY && fenceWithSuccessor();
+            return commit(startNanos + wait.toNanos(), fenced);
+        }
+
+        /// Returns the sends and the poll in the order of their calls, with the results so far.
+        private OperationValue value() {
+            var microOps = new ArrayList<MicroOp>();
+            for (var send : sends) {
+                var offset = offsets.get(send);
+                microOps.add(offset == null ? send : new Sent(send.key(), send.value(), offset));
+            }
+            if (polls) {
+                microOps.add(
+                        sendsBeforePoll,
+                        polled == null ? new Poll() : PollResults.polled(context.keys(), polled));
+            }
+            return new OperationValue.MicroOps(microOps);
+        }
+
+        /// Adds the offsets after the transaction's records to it, so that they reveal whether it
+        /// has committed.
+        @SuppressWarnings("removal") // Only this constructor describes a group without a consumer.
+        private void sendOffsets() {
+            var positions = new HashMap<TopicPartition, OffsetAndMetadata>();
+            for (var send : sends) {
+                positions.put(
+                        context.keys().partition((int) send.key()),
+                        new OffsetAndMetadata(offsets.get(send) + 1));
+            }
+            var group = groupOf(name());
+            producer.sendOffsets(positions, new ConsumerGroupMetadata(group));
+            var commits = new ArrayList<OperationAnnotations.Commit>();
+            positions.forEach((partition, next) ->
+                    commits.add(
+                            new OperationAnnotations.Commit(
+                                    context.keys().key(partition), next.offset())));
+            annotations = new OperationAnnotations(group, List.of(), commits, "");
+        }
+
+        /// Aborts the transaction. It is recorded as failed even if the abort fails, because no
+        /// commit was requested.
+        private boolean abort(String reason) {
+            boolean aborted = true;
+            try {
+                producer.abort();
+            } catch (KafkaException _) {
+                aborted = false;
+            }
+            context.meter().onFailed();
+            complete(Stage.FAIL, reason);
+            if (aborted && polls) {
+                rewindOrSkip();
+            }
+            return aborted;
+        }
+
+        /// After an abort, the consumer either reads the polled records again, as an application
+        /// does, or continues after them, which the history must declare.
+        private void rewindOrSkip() {
+            var records = polled;
+            if (records != null && random.nextBoolean()) {
+                for (var partition : records.partitions()) {
+                    consumer.seek(partition, records.records(partition).getFirst().offset());
+                }
             } else {
-                context.meter().onUnknown();
+                context.history().resetPositions(process);
             }
-            var value = new OperationValue.MicroOps(results);
-            context.history()
-                    .complete(process, type, "txn", value, offsets.withError(failure.toString()));
-            return false;
         }
-        for (var microOp : results) {
-            if (microOp instanceof Sent(var key, _, var offset)) {
-                context.keys().onAcknowledged((int) key, offset);
+
+        /// @param startNanos the time from which the latency counts
+        /// @param fenced true if a successor has fenced the producer, in which case the commit must
+        ///   fail
+        private boolean commit(long startNanos, boolean fenced) {
+            try {
+                producer.commit();
+            } catch (KafkaException failure) {
+                if (fenced) {
+                    context.meter().onFailed();
+                } else {
+                    context.meter().onUnknown();
+                }
+                complete(fenced ? Stage.FAIL : Stage.INFO, failure.toString());
+                return false;
+            }
+            offsets.forEach((send, offset) -> {
+                context.keys().onAcknowledged((int) send.key(), offset);
                 context.meter().onAcknowledged(context.clock().nanos() - startNanos);
-            }
+            });
+            complete(Stage.OK, "");
+            return true;
         }
-        results.addAll(polled);
-        context.history()
-                .complete(process, Stage.OK, "txn", new OperationValue.MicroOps(results), offsets);
-        return true;
+
+        private void complete(Stage type, String error) {
+            context.history().complete(process, type, "txn", value(), annotations.withError(error));
+        }
     }
 }

@@ -1,10 +1,8 @@
 package io.moldau.chaos.workload;
 
-import java.time.Duration;
 import java.util.Map;
 import org.apache.kafka.clients.consumer.ConsumerGroupMetadata;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
-import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
@@ -16,11 +14,14 @@ final class TransactionalCommits implements AutoCloseable {
 
     private final WorkloadContext context;
     private final String name;
-    private @Nullable KafkaProducer<byte[], byte[]> producer;
+    private final TransactionalProducer.Library library;
+    private @Nullable TransactionalProducer producer;
 
-    TransactionalCommits(WorkloadContext context, String name) {
+    TransactionalCommits(
+            WorkloadContext context, String name, TransactionalProducer.Library library) {
         this.context = context;
         this.name = name;
+        this.library = library;
     }
 
     /// @throws KafkaException if the offsets may not have been committed; the next call uses a new
@@ -28,13 +29,15 @@ final class TransactionalCommits implements AutoCloseable {
     void commit(Map<TopicPartition, OffsetAndMetadata> offsets, ConsumerGroupMetadata member) {
         try {
             if (producer == null) {
-                producer =
-                        PlainProducers.create(ClientSettings.transactional(context.config(), name));
-                producer.initTransactions();
+                producer = new TransactionalProducer(context, name, library);
+                producer.init();
             }
-            producer.beginTransaction();
-            producer.sendOffsetsToTransaction(offsets, member);
-            producer.commitTransaction();
+            producer.begin();
+            producer.sendOffsets(offsets, member);
+            producer.commit();
+            if (!producer.mayBeginAnother()) {
+                close();
+            }
         } catch (KafkaException failure) {
             close();
             var error = PollResults.failed(failure).error();
@@ -49,7 +52,7 @@ final class TransactionalCommits implements AutoCloseable {
     @Override
     public void close() {
         if (producer != null) {
-            producer.close(Duration.ZERO);
+            producer.close();
             producer = null;
         }
     }

@@ -41,7 +41,6 @@ public final class Workload implements AutoCloseable {
     private final HistoryWriter history;
     private final HistoryWriter metadataHistory;
     private final WorkloadContext context;
-    private final GroupProgress progress;
     private final WorkloadClients clients;
     private final StallObserver observer;
     private final Random random;
@@ -56,10 +55,9 @@ public final class Workload implements AutoCloseable {
         history = HistoryWriter.open(historyFile, clock::nanos);
         metadataHistory = HistoryWriter.open(metadataFile, clock::nanos);
         var keys = new KeySpace(topics);
-        progress = new GroupProgress(keys);
         var meter = new LoadMeter(clock, this::lag);
         context = new WorkloadContext(config, clock, history, keys, meter);
-        clients = new WorkloadClients(context, metadataHistory, progress);
+        clients = new WorkloadClients(context, metadataHistory);
         observer = new StallObserver(context);
     }
 
@@ -82,6 +80,7 @@ public final class Workload implements AutoCloseable {
     private void begin() {
         recordKeyMapping();
         context.meter().start();
+        context.coordinators().start();
         observer.begin();
         if (config.kinds().contains(WorkloadKind.ASSIGN)
                 || config.kinds().contains(WorkloadKind.GROUP)
@@ -114,7 +113,7 @@ public final class Workload implements AutoCloseable {
     }
 
     private long lag() {
-        return config.kinds().contains(WorkloadKind.GROUP) ? progress.lag() : 0;
+        return clients.lag();
     }
 
     /// Returns the topics whose partitions faults may reassign and elect leaders for.
@@ -138,6 +137,17 @@ public final class Workload implements AutoCloseable {
     /// @return the name of the client, or an empty string if there is none
     public String crashOne(long seed) {
         return clients.crashOne(new Random(seed));
+    }
+
+    /// Returns the gate that the clients' calls to coordinators pass.
+    public RequestGate requests() {
+        return context.coordinators().gate();
+    }
+
+    /// Sets whether the cluster must discard the requests that wait in a former coordinator, which
+    /// is the default. Otherwise a producer that has repeated a request continues with a new epoch.
+    public void expectCoordinatorFencing(boolean isExpected) {
+        context.coordinators().expectFencing(isExpected);
     }
 
     /// Records a fault in the history after it has ended, as Jepsen's nemesis does.
@@ -186,6 +196,7 @@ public final class Workload implements AutoCloseable {
                 historyFile,
                 metadataFile,
                 context.meter().samples(),
+                List.copyOf(context.clients()),
                 clients.skipped(),
                 nothingTruncated && caughtUp && complete,
                 observer.stalls(),
@@ -236,6 +247,7 @@ public final class Workload implements AutoCloseable {
     @Override
     public void close() {
         clients.close();
+        context.coordinators().close();
         observer.close();
         context.meter().close();
         history.close();

@@ -1,17 +1,22 @@
 package io.moldau.chaos.workload;
 
 import io.moldau.chaos.history.HistoryWriter;
+import io.moldau.chaos.javaclient.JavaClient;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
 
 /// All clients of a run, grouped by role.
 final class WorkloadClients implements AutoCloseable {
     private static final String GROUP = "chaos-group";
+    private static final String CONSUMER_PROTOCOL_GROUP = "chaos-consumer-group";
     private static final String TRANSACTIONAL_GROUP = "chaos-txn-group";
     private static final int MEMBERS = 3;
+    private static final int CONSUMER_PROTOCOL_MEMBERS = 2;
     private static final int ADMINS = 3;
     private static final double ADMIN_OPERATIONS_PER_SECOND = 1;
 
@@ -26,7 +31,7 @@ final class WorkloadClients implements AutoCloseable {
 
     private final WorkloadContext context;
     private final HistoryWriter metadataHistory;
-    private final GroupProgress progress;
+    private final List<GroupProgress> groups = new CopyOnWriteArrayList<>();
     private final List<ClientThread> producers = new ArrayList<>();
     private final List<ClientThread> consumers = new ArrayList<>();
     private final List<ClientThread> members = new ArrayList<>();
@@ -34,11 +39,9 @@ final class WorkloadClients implements AutoCloseable {
     private final List<ShareWorkload> shareGroups = new ArrayList<>();
     private final List<String> skipped = new ArrayList<>();
 
-    WorkloadClients(
-            WorkloadContext context, HistoryWriter metadataHistory, GroupProgress progress) {
+    WorkloadClients(WorkloadContext context, HistoryWriter metadataHistory) {
         this.context = context;
         this.metadataHistory = metadataHistory;
-        this.progress = progress;
     }
 
     /// Returns the name and transactional ID of a [TransactionalClient].
@@ -48,7 +51,7 @@ final class WorkloadClients implements AutoCloseable {
 
     /// Returns the groups whose commits the history has.
     static List<String> groups() {
-        var groups = new ArrayList<>(List.of(GROUP, TRANSACTIONAL_GROUP));
+        var groups = new ArrayList<>(List.of(GROUP, CONSUMER_PROTOCOL_GROUP, TRANSACTIONAL_GROUP));
         for (int i = 0; i < TransactionalClient.COUNT; i++) {
             groups.add(TransactionalClient.groupOf(transactor(i)));
         }
@@ -56,6 +59,7 @@ final class WorkloadClients implements AutoCloseable {
     }
 
     void startProducers(int count, Random random) {
+        context.clients().add(JavaClient.name() + " with idempotence");
         double ratePerProducer = (double) context.config().recordsPerSecond() / count;
         for (int i = 0; i < count; i++) {
             producers.add(
@@ -70,17 +74,50 @@ final class WorkloadClients implements AutoCloseable {
         }
     }
 
+    /// Starts one group for each group protocol.
     void startGroups(Random random) {
         var assignor = ASSIGNORS.get(random.nextInt(ASSIGNORS.size()));
+        var classic = newGroup();
         for (int i = 0; i < MEMBERS; i++) {
             members.add(
-                    WorkloadGroupMember.classic(context, "member-" + i, GROUP, assignor, progress));
+                    WorkloadGroupMember.classic(context, "member-" + i, GROUP, assignor, classic));
+        }
+        if (!GroupProtocols.hasConsumerProtocol(context.config())) {
+            skipped.add("the consumer group protocol: the cluster has not enabled it");
+            return;
+        }
+        var progress = newGroup();
+        for (int i = 0; i < CONSUMER_PROTOCOL_MEMBERS; i++) {
+            members.add(
+                    WorkloadGroupMember.consumerProtocol(
+                            context, "consumer-member-" + i, CONSUMER_PROTOCOL_GROUP, progress));
         }
     }
 
+    private GroupProgress newGroup() {
+        groups.add(new GroupProgress(context.keys()));
+        return groups.getLast();
+    }
+
+    /// Returns the highest lag of the groups that [#startGroups] has started. May be called from
+    /// any thread.
+    long lag() {
+        return groups.stream().mapToLong(GroupProgress::lag).max().orElse(0);
+    }
+
+    /// The clients use the transaction versions and librdkafka in turn.
     void startTransactionalClients(Random random) {
+        var java =
+                List.<TransactionalProducer.Library>of(
+                        JavaProducerDriver::current, JavaProducerDriver::version1);
+        var libraries = new ArrayList<>(java);
+        var obstacle = pythonObstacle(WorkloadKind.LIBRDKAFKA);
+        obstacle.ifPresent(reason -> skipped.add("transactions of librdkafka: " + reason));
+        libraries.add(obstacle.isEmpty() ? LibrdkafkaProducerDriver::new : java.getLast());
         for (int i = 0; i < TransactionalClient.COUNT; i++) {
-            producers.add(new TransactionalClient(context, transactor(i), random.nextLong()));
+            var library = libraries.get(i % libraries.size());
+            producers.add(
+                    new TransactionalClient(context, transactor(i), library, random.nextLong()));
         }
         var committed = new GroupProgress(context.keys());
         for (int i = 0; i < MEMBERS; i++) {
@@ -90,6 +127,7 @@ final class WorkloadClients implements AutoCloseable {
                             "transactor-member-" + i,
                             TRANSACTIONAL_GROUP,
                             committed,
+                            java.get(i % java.size()),
                             Duration.ofSeconds(10 + random.nextInt(20))));
         }
     }
@@ -123,29 +161,39 @@ final class WorkloadClients implements AutoCloseable {
         for (var kind : List.of(WorkloadKind.LIBRDKAFKA, WorkloadKind.KAFKA_PYTHON)) {
             if (kind == WorkloadKind.KAFKA_PYTHON && kinds.contains(WorkloadKind.TXN)) {
                 skipped.add(kind.label() + ": its consumers read aborted records");
-            } else if (kinds.contains(kind) && !context.config().security().isEmpty()) {
-                skipped.add(kind.label() + ": only the Java clients run with --secure");
             } else if (kinds.contains(kind)) {
-                startPythonLibrary(kind.label(), random);
+                pythonObstacle(kind)
+                        .ifPresentOrElse(
+                                reason -> skipped.add(kind.label() + ": " + reason),
+                                () -> startPythonLibrary(kind.label(), random));
             }
         }
     }
 
+    /// Returns the reason why the clients of a Python library cannot run, if there is one.
+    private Optional<String> pythonObstacle(WorkloadKind library) {
+        if (!context.config().security().isEmpty()) {
+            return Optional.of("only the Java clients run with --secure");
+        }
+        var process = PythonClientProcess.start(context.config(), library.label(), "unused");
+        process.ifPresent(PythonClientProcess::close);
+        return process.isPresent()
+                ? Optional.empty()
+                : Optional.of("the Python module is not installed (confluent_kafka or kafka)");
+    }
+
     private void startPythonLibrary(String library, Random random) {
         var producerProcess =
-                PythonClientProcess.start(context.config(), library, library + "-sender");
-        if (producerProcess.isEmpty()) {
-            skipped.add(
-                    library + ": the Python module is not installed (confluent_kafka or kafka)");
-            return;
-        }
+                PythonClientProcess.start(context.config(), library, library + "-sender")
+                        .orElseThrow();
         var consumerProcess =
                 PythonClientProcess.start(context.config(), library, library + "-reader")
                         .orElseThrow();
         context.history().comment("client library: " + consumerProcess.version());
+        context.clients().add(consumerProcess.version());
         var producer = new PythonProducer(context, library, library + "-sender", random.nextLong());
         producers.add(producer);
-        producer.start(producerProcess.get());
+        producer.start(producerProcess);
         var consumer = new PythonConsumer(context, library, library + "-reader", random.nextLong());
         consumers.add(consumer);
         consumer.start(consumerProcess);
@@ -171,12 +219,12 @@ final class WorkloadClients implements AutoCloseable {
         admins.forEach(ClientThread::close);
     }
 
-    /// Waits until the group has committed all acknowledged records.
+    /// Waits until the groups have committed all acknowledged records.
     ///
     /// @return false if the deadline passed first
     boolean awaitGroups(long deadlineNanos) {
         shareGroups.forEach(group -> group.awaitFinished(deadlineNanos));
-        while (!members.isEmpty() && progress.lag() > 0) {
+        while (lag() > 0) {
             if (System.nanoTime() > deadlineNanos) {
                 return false;
             }

@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.function.IntSupplier;
 import org.apache.kafka.clients.consumer.ConsumerRecords;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
@@ -19,6 +20,7 @@ import org.jspecify.annotations.Nullable;
 
 /// The state that all clients of a run share.
 ///
+/// @param clients the libraries and protocols that have been used
 /// @param problems errors that clients received and that fail the run
 record WorkloadContext(
         WorkloadConfig config,
@@ -26,6 +28,8 @@ record WorkloadContext(
         HistoryWriter history,
         KeySpace keys,
         LoadMeter meter,
+        Coordinators coordinators,
+        Set<String> clients,
         Set<String> problems) {
     WorkloadContext(
             WorkloadConfig config,
@@ -33,7 +37,15 @@ record WorkloadContext(
             HistoryWriter history,
             KeySpace keys,
             LoadMeter meter) {
-        this(config, clock, history, keys, meter, ConcurrentHashMap.newKeySet());
+        this(
+                config,
+                clock,
+                history,
+                keys,
+                meter,
+                new Coordinators(config),
+                new ConcurrentSkipListSet<>(),
+                ConcurrentHashMap.newKeySet());
     }
 
     KafkaConsumer<byte[], byte[]> newConsumer(String clientId) {
@@ -48,12 +60,35 @@ record WorkloadContext(
             int process,
             List<TopicPartition> partitions,
             IntSupplier rewind) {
+        if (!consumer.assignment().isEmpty()) {
+            history.resetPositions(process);
+        }
+        assign(consumer, process, partitions, Set.of(), rewind);
+    }
+
+    /// Like [#assignNearEnd], but the consumer keeps its position in the partitions that it has.
+    void reassign(
+            KafkaConsumer<?, ?> consumer,
+            int process,
+            List<TopicPartition> partitions,
+            IntSupplier rewind) {
+        assign(consumer, process, partitions, Set.copyOf(consumer.assignment()), rewind);
+    }
+
+    private void assign(
+            KafkaConsumer<?, ?> consumer,
+            int process,
+            List<TopicPartition> partitions,
+            Set<TopicPartition> kept,
+            IntSupplier rewind) {
         var value = new OperationValue.Keys(keys.keysOf(partitions));
         history.invoke(process, "assign", value);
         consumer.assign(partitions);
         for (var partition : partitions) {
-            long end = keys.acknowledgedEnd(keys.key(partition));
-            consumer.seek(partition, Math.max(0, end - rewind.getAsInt()));
+            if (!kept.contains(partition)) {
+                long end = keys.acknowledgedEnd(keys.key(partition));
+                consumer.seek(partition, Math.max(0, end - rewind.getAsInt()));
+            }
         }
         history.succeed(process, "assign", value);
     }

@@ -6,6 +6,7 @@ import io.moldau.chaos.history.OperationAnnotations;
 import io.moldau.chaos.history.OperationAnnotations.Commit;
 import io.moldau.chaos.history.OperationAnnotations.Rebalance;
 import io.moldau.chaos.history.OperationValue;
+import io.moldau.chaos.javaclient.JavaClient;
 import io.moldau.cli.common.ByteClients;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -67,6 +68,14 @@ final class WorkloadGroupMember extends ClientThread {
                 context, settings, progress, null, Duration.ofNanos(Long.MAX_VALUE));
     }
 
+    /// A member with the KIP-848 protocol.
+    static WorkloadGroupMember consumerProtocol(
+            WorkloadContext context, String name, String group, GroupProgress progress) {
+        var settings = ClientSettings.consumerProtocolMember(context.config(), name, group);
+        return new WorkloadGroupMember(
+                context, settings, progress, null, Duration.ofNanos(Long.MAX_VALUE));
+    }
+
     /// A member with the KIP-848 protocol that commits its offsets in transactions.
     ///
     /// @param membershipDuration after this time it leaves and joins again, which changes the
@@ -76,13 +85,14 @@ final class WorkloadGroupMember extends ClientThread {
             String name,
             String group,
             GroupProgress progress,
+            TransactionalProducer.Library library,
             Duration membershipDuration) {
         var settings = ClientSettings.consumerProtocolMember(context.config(), name, group);
         return new WorkloadGroupMember(
                 context,
                 settings,
                 progress,
-                new TransactionalCommits(context, name),
+                new TransactionalCommits(context, name, library),
                 membershipDuration);
     }
 
@@ -107,6 +117,7 @@ final class WorkloadGroupMember extends ClientThread {
         private final int process;
         private final KafkaConsumer<byte[], byte[]> consumer;
         private final List<Rebalance> rebalances = new ArrayList<>();
+        private final List<Long> keys = LongStream.range(0, context.keys().size()).boxed().toList();
         private OptionalLong firstCommitNanos = OptionalLong.empty();
 
         /// The positions in the assigned partitions whose commit has not been acknowledged.
@@ -121,6 +132,9 @@ final class WorkloadGroupMember extends ClientThread {
         ///   crash
         private boolean runUntilStopped() {
             subscribe();
+            if (!context.coordinators().call(CoordinatorRequest.JOIN, group, this::poll)) {
+                return true;
+            }
             while (shouldContinue() && !isDueToLeave()) {
                 if (!poll()) {
                     return true;
@@ -150,7 +164,8 @@ final class WorkloadGroupMember extends ClientThread {
                                     .withGroupMembershipOperation(
                                             CloseOptions.GroupMembershipOperation.REMAIN_IN_GROUP);
             try {
-                consumer.close(options);
+                context.coordinators()
+                        .run(CoordinatorRequest.LEAVE, group, () -> consumer.close(options));
             } catch (KafkaException e) {
                 context.history().comment(name() + " failed to close cleanly: " + e);
             }
@@ -161,7 +176,6 @@ final class WorkloadGroupMember extends ClientThread {
                     IntStream.range(0, context.keys().size())
                             .mapToObj(key -> context.keys().partition(key).topic())
                             .collect(Collectors.toSet());
-            var keys = LongStream.range(0, context.keys().size()).boxed().toList();
             context.history().invoke(process, "subscribe", new OperationValue.Keys(keys));
             consumer.subscribe(topics, this);
             complete(
@@ -183,11 +197,13 @@ final class WorkloadGroupMember extends ClientThread {
                 track(records);
                 var commits = uncommitted.isEmpty() ? List.<Commit>of() : commit(error);
                 var result = PollResults.valueOf(context.keys(), records);
-                complete(
-                        Stage.OK,
-                        "poll",
-                        result,
-                        new OperationAnnotations(group, pollRebalances, commits, error.toString()));
+                context.history()
+                        .succeedGroupPoll(
+                                process,
+                                keys,
+                                result,
+                                new OperationAnnotations(
+                                        group, pollRebalances, commits, error.toString()));
                 return true;
             } catch (KafkaException e) {
                 complete(Stage.INFO, "poll", request, PollResults.failed(e));
@@ -211,7 +227,11 @@ final class WorkloadGroupMember extends ClientThread {
         private List<Commit> commit(StringBuilder error) {
             try {
                 if (transactions == null) {
-                    consumer.commitSync(uncommitted, COMMIT_TIMEOUT);
+                    context.coordinators()
+                            .run(
+                                    CoordinatorRequest.OFFSET_COMMIT,
+                                    group,
+                                    () -> consumer.commitSync(uncommitted, COMMIT_TIMEOUT));
                 } else {
                     transactions.commit(uncommitted, consumer.groupMetadata());
                 }
@@ -221,6 +241,13 @@ final class WorkloadGroupMember extends ClientThread {
             }
             if (firstCommitNanos.isEmpty()) {
                 firstCommitNanos = OptionalLong.of(System.nanoTime());
+                context.clients()
+                        .add(
+                                "%s with the %s group protocol"
+                                        .formatted(
+                                                JavaClient.name(),
+                                                settings.getOrDefault(
+                                                        "group.protocol", "classic")));
             }
             var commits = new ArrayList<Commit>();
             uncommitted.forEach((partition, position) -> {

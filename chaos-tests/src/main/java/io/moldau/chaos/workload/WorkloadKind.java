@@ -11,10 +11,11 @@ import java.util.stream.Collectors;
 public enum WorkloadKind {
     /// Idempotent producers, and consumers with manually assigned partitions.
     ASSIGN,
-    /// A consumer group that commits after every poll.
+    /// One consumer group of each group protocol, which commits after every poll.
     GROUP,
     /// Transactional producers that write to several partitions, commit, abort and fence each
-    /// other.
+    /// other. They use both transaction versions of the Java client, and librdkafka if it is
+    /// installed.
     TXN,
     /// A share group whose members accept, release and reject records, and crash.
     SHARE,

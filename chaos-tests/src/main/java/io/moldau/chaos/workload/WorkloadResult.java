@@ -11,6 +11,7 @@ import java.util.List;
 /// @param metadataHistory the history of the admin clients; it has no operations if that workload
 ///   did not run
 /// @param samples one sample per second
+/// @param clients the client libraries and protocols that ran
 /// @param skipped the requested workloads that were skipped, each with its reason
 /// @param finalReadComplete whether the final read reached the last acknowledged offset of every
 ///   partition
@@ -20,6 +21,7 @@ public record WorkloadResult(
         Path history,
         Path metadataHistory,
         List<LoadSample> samples,
+        List<String> clients,
         List<String> skipped,
         boolean finalReadComplete,
         List<Stall> stalls,

@@ -1,9 +1,17 @@
 """A producer and consumer for Python client libraries, controlled by a line protocol on standard input.
 
-    send TOPIC PARTITION VALUE...        -> sent (OFFSET | - | !)... [# ERROR]
+    send TOPIC:PARTITION:VALUE...        -> sent (OFFSET | - | !)... [# ERROR]
     assign TOPIC:PARTITION:OFFSET...     -> assigned
     poll MILLISECONDS                    -> polled TOPIC:PARTITION:OFFSET=VALUE...
     quit
+
+With librdkafka, init makes the producer transactional, with the client's name as its id. These requests give the response "done":
+
+    init TRANSACTION_TIMEOUT_MS REQUEST_TIMEOUT_MS
+    begin
+    offsets GROUP TOPIC:PARTITION:OFFSET...
+    commit
+    abort
 
 In a send response, - means that the outcome is unknown and ! that the record definitely failed.
 Any other error gives the response "failed REASON". The parent process writes the history.
@@ -15,7 +23,12 @@ DELIVERY_TIMEOUT_MS = 60000
 
 
 def record(value):
-    return value.ljust(RECORD_BYTES).encode()
+    return str(value).ljust(RECORD_BYTES).encode()
+
+
+def parse(words):
+    """Parses arguments of the form TOPIC:PARTITION:NUMBER."""
+    return [(t, int(p), int(n)) for t, p, n in (word.rsplit(":", 2) for word in words)]
 
 
 class Librdkafka:
@@ -23,7 +36,7 @@ class Librdkafka:
         import confluent_kafka
 
         self.lib = confluent_kafka
-        self.version = "librdkafka %s, confluent_kafka %s" % (
+        self.version = "librdkafka %s (confluent_kafka %s)" % (
             confluent_kafka.libversion()[0], confluent_kafka.version()[0])
         common = {"bootstrap.servers": bootstrap, "client.id": name, "log_level": 0,
                   "reconnect.backoff.max.ms": 500, "topic.metadata.refresh.interval.ms": 10000}
@@ -32,14 +45,40 @@ class Librdkafka:
             "message.timeout.ms": DELIVERY_TIMEOUT_MS})
         self.consumer_settings = dict(common, **{
             "group.id": name, "enable.auto.commit": False, "auto.offset.reset": "earliest",
-            "check.crcs": True})
+            "check.crcs": True, "isolation.level": "read_committed"})
+        self.timeout_s = DELIVERY_TIMEOUT_MS / 1000
         self.producer = None
         self.consumer = None
 
-    def send(self, topic, partition, values):
+    def init(self, transaction_timeout_ms, request_timeout_ms):
+        self.timeout_s = int(transaction_timeout_ms) / 1000
+        self.producer = self.lib.Producer(dict(self.producer_settings, **{
+            "transactional.id": self.producer_settings["client.id"],
+            "transaction.timeout.ms": transaction_timeout_ms, "message.timeout.ms": transaction_timeout_ms,
+            "socket.timeout.ms": request_timeout_ms, "request.timeout.ms": request_timeout_ms}))
+        self.producer.init_transactions(self.timeout_s)
+
+    def begin(self):
+        self.producer.begin_transaction()
+
+    def offsets(self, group, *positions):
+        if self.consumer is None:
+            # Only a consumer can describe a group. This one never joins it.
+            self.consumer = self.lib.Consumer(dict(self.consumer_settings, **{"group.id": group}))
+        self.producer.send_offsets_to_transaction(
+            [self.lib.TopicPartition(*position) for position in parse(positions)],
+            self.consumer.consumer_group_metadata(), self.timeout_s)
+
+    def commit(self):
+        self.producer.commit_transaction(self.timeout_s)
+
+    def abort(self):
+        self.producer.abort_transaction(self.timeout_s)
+
+    def send(self, records):
         if self.producer is None:
             self.producer = self.lib.Producer(self.producer_settings)
-        results = ["-"] * len(values)
+        results = ["-"] * len(records)
         errors = []
 
         def delivery_callback(index):
@@ -50,13 +89,13 @@ class Librdkafka:
                     errors.append(str(error))
             return callback
 
-        for index, value in enumerate(values):
+        for index, (topic, partition, value) in enumerate(records):
             try:
                 self.producer.produce(topic, record(value), partition=partition, on_delivery=delivery_callback(index))
             except (BufferError, self.lib.KafkaException) as e:
                 results[index] = "!"
                 errors.append(str(e))
-        self.producer.flush(DELIVERY_TIMEOUT_MS / 1000 + 10)
+        self.producer.flush(self.timeout_s + 10)
         return results, errors
 
     def assign(self, positions):
@@ -87,13 +126,13 @@ class KafkaPython:
             bootstrap_servers=self.bootstrap, client_id=self.name, acks="all", retries=0,
             max_in_flight_requests_per_connection=1, max_block_ms=5000, metadata_max_age_ms=10000)
 
-    def send(self, topic, partition, values):
+    def send(self, records):
         if self.producer is None:
             self.producer = self.new_producer()
-        results = ["-"] * len(values)
+        results = ["-"] * len(records)
         errors = []
         futures = []
-        for index, value in enumerate(values):
+        for index, (topic, partition, value) in enumerate(records):
             try:
                 futures.append((index, self.producer.send(topic, record(value), partition=partition)))
             except Exception as e:
@@ -125,13 +164,15 @@ class KafkaPython:
 def handle_request(client, line):
     words = line.split()
     if words[0] == "send":
-        results, errors = client.send(words[1], int(words[2]), words[3:])
+        results, errors = client.send(parse(words[1:]))
         tail = " # " + errors[0].replace("\n", " ") if errors else ""
         return "sent " + " ".join(results) + tail
     if words[0] == "assign":
-        positions = [word.rsplit(":", 2) for word in words[1:]]
-        client.assign([(t, int(p), int(o)) for t, p, o in positions])
+        client.assign(parse(words[1:]))
         return "assigned"
+    if words[0] in ("init", "begin", "offsets", "commit", "abort"):
+        getattr(client, words[0])(*words[1:])
+        return "done"
     records = client.poll(int(words[1]))
     return "polled " + " ".join("%s:%d:%d=%s" % (t, p, o, v.decode().strip()) for t, p, o, v in records)
 

@@ -87,12 +87,13 @@ class FaultScheduleTest {
     }
 
     @Property(tries = 20)
-    void everyKindOccursOncePerRound(@ForAll long seed) {
+    void everyKindButTheCoordinatorPauseOccursOncePerRound(@ForAll long seed) {
         var counts = new EnumMap<FaultKind, Integer>(FaultKind.class);
         for (var episode : episodes(seed, 200)) {
             episode.faults().forEach(fault -> counts.merge(fault.kind(), 1, Integer::sum));
         }
         assertThat(counts).hasSize(ALL.size());
+        counts.remove(FaultKind.COORDINATOR_PAUSE);
         for (boolean major : List.of(true, false)) {
             var categoryStats =
                     counts.entrySet().stream()
@@ -101,6 +102,16 @@ class FaultScheduleTest {
                             .summaryStatistics();
             assertThat(categoryStats.getMax() - categoryStats.getMin()).isLessThanOrEqualTo(1);
         }
+    }
+
+    @Property(tries = 20)
+    void manyEpisodesPauseACoordinatorAndNoOtherProcess(@ForAll long seed) {
+        assertThat(episodes(seed, 200))
+                .filteredOn(episode ->
+                        episode.faults().stream()
+                                .anyMatch(fault -> fault.kind() == FaultKind.COORDINATOR_PAUSE))
+                .hasSizeBetween(50, 100)
+                .allMatch(episode -> count(episode, Family.PROCESS) == 1);
     }
 
     @Property(tries = 20)
@@ -149,7 +160,7 @@ class FaultScheduleTest {
         return switch (kind) {
             case ROLLING -> 3;
             case STALE_LOG, CLOCK -> 2;
-            case PAUSE, REASSIGN, VOTERS, DISK_FULL -> 0;
+            case PAUSE, COORDINATOR_PAUSE, REASSIGN, VOTERS, DISK_FULL -> 0;
             default -> kind.removesReplicas() ? 1 : 0;
         };
     }

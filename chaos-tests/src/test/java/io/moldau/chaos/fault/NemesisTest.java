@@ -8,6 +8,7 @@ import io.moldau.chaos.timeline.FaultSpan;
 import io.moldau.chaos.timeline.Outage;
 import io.moldau.chaos.timeline.Outage.Service;
 import io.moldau.chaos.timeline.RunClock;
+import io.moldau.chaos.workload.RequestGate;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -31,8 +32,10 @@ class NemesisTest {
                     () -> List.of(new Outage(Service.WRITES, "probe-4", 0, clock.nanos())),
                     Integer::toString,
                     Duration.ZERO);
+    private final RequestGate requests = new RequestGate(() -> List.of(2));
     private final FaultContext context =
-            new FaultContext(nodes, monitor, clock, _ -> "process 7", liveness, Optional.empty());
+            new FaultContext(
+                    nodes, monitor, clock, _ -> "process 7", requests, liveness, Optional.empty());
     private final RecordingListener listener = new RecordingListener();
     private final Nemesis nemesis = new Nemesis(context, listener);
 
@@ -204,6 +207,30 @@ class NemesisTest {
                 .anyMatch(event ->
                         event.matches("failed pause: node .*did not resume.*partition probe-4.*"));
         assertThat(nodes.calls.getLast()).startsWith("resume ");
+    }
+
+    @Test
+    void pausesACoordinatorUntilItsClientHasContinued() throws InterruptedException {
+        // given
+        var client =
+                Thread.ofPlatform()
+                        .start(() -> {
+                            while (!requests.pass(2, "EndTxn of a", this::requestIfPaused)) {
+                                Thread.onSpinWait();
+                            }
+                        });
+
+        // when
+        var spans = runEpisode(fault(FaultKind.COORDINATOR_PAUSE, FaultTarget.ONE, 0));
+        client.join();
+
+        // then
+        assertThat(nodes.calls).containsExactly("pause 2", "request 2", "resume 2");
+        assertThat(spans).extracting(FaultSpan::details).containsExactly("EndTxn of a");
+    }
+
+    private boolean requestIfPaused() {
+        return nodes.calls.contains("pause 2") && nodes.calls.add("request 2");
     }
 
     @Test

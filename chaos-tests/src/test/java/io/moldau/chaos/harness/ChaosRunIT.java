@@ -189,6 +189,8 @@ class ChaosRunIT {
                 .containsSubsequence(
                         "feature level has no balancer",
                         "upgraded node 3",
+                        "rolled back node 3",
+                        "upgraded node 3",
                         "finalized feature level",
                         "partitions lost a replica",
                         "chaos: passed");

@@ -46,6 +46,7 @@ class ChaosRunJsonTest {
                         Duration.ofSeconds(61),
                         "moldau chaos run --target-name 'a \"good\" one'",
                         List.of("assign"),
+                        List.of("Java 4.4.0 with idempotence"),
                         List.of("disk-full: no\nreason"),
                         Optional.empty(),
                         Optional.empty(),
@@ -87,7 +88,7 @@ class ChaosRunJsonTest {
                                 + "\"recoveryP50S\":1.000,"
                                 + "\"recoveryP99S\":2.000,\"recoveryMaxS\":2.000,"
                                 + "\"longestStallS\":3.000,"
-                                + "\"isrRecovery\":\"never\",\"problems\":[\"x\"],"
+                                + "\"isrRecovery\":\"never\",\"clients\":[\"Java 4.4.0 with idempotence\"],\"problems\":[\"x\"],"
                                 + "\"skipped\":[\"disk-full: no\\nreason\"],"
                                 + "\"replay\":\"moldau chaos run --target-name 'a \\\"good\\\" one'\","
                                 + "\"faults\":{\"cut\":1,\"kill\":2},\"wholeAgain\":\"never\"}");
