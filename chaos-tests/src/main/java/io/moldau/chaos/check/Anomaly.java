@@ -31,7 +31,8 @@ public record Anomaly(Kind kind, long index, String detail, List<String> excerpt
         PRECOMMITTED_READ("precommitted-read"),
         /// Only some of the records of a transaction are visible.
         TORN_TRANSACTION("torn-transaction"),
-        /// Transactions form a cycle in which each one read the records of another.
+        /// Operations form a cycle in which each one read the records of the previous one, or began
+        /// after it had completed.
         CIRCULAR_READ("G1c"),
         /// A record is not at its acknowledged offset, or two records have the same offset.
         INCONSISTENT_OFFSETS("inconsistent-offsets"),

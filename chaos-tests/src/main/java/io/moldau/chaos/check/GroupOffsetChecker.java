@@ -132,6 +132,10 @@ final class GroupOffsetChecker {
         }
     }
 
+    void onAssigned(Operation op) {
+        floors.computeIfPresent(op.process(), (_, floorsByKey) -> floorsByKey.select(op.keys()));
+    }
+
     void removeProcess(int process) {
         floors.remove(process);
     }

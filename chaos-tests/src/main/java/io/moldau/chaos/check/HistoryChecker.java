@@ -1,6 +1,8 @@
 package io.moldau.chaos.check;
 
+import io.moldau.chaos.history.HistoryFormat;
 import io.moldau.chaos.history.Operation;
+import io.moldau.chaos.history.OperationAnnotations;
 import io.moldau.chaos.history.OperationValue;
 import io.moldau.chaos.timeline.FaultSpan;
 import java.util.List;
@@ -8,7 +10,8 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /// Checks the history of producers and consumers one operation at a time, in roughly linear time.
-/// It retains about 17 bytes per record and nothing for a completed operation.
+/// It retains about 17 bytes per record, or 25 while transactions poll. Of the completed
+/// operations, it retains only the transactions that poll and the sends with an unknown outcome.
 ///
 /// An instance checks one history, whose operations must be passed in order.
 final class HistoryChecker {
@@ -16,17 +19,24 @@ final class HistoryChecker {
     private final KeyTable keys = new KeyTable();
     private final OperationTracker operationTracker = new OperationTracker(findings);
     private final SendChecker sends = new SendChecker(findings, keys);
+    private final SendOrderChecker sendOrder = new SendOrderChecker(findings, keys);
     private final PollChecker polls = new PollChecker(findings, keys, sends);
     private final GroupOffsetChecker groups = new GroupOffsetChecker(findings, keys);
     private final CircularReadChecker circularReads = new CircularReadChecker(findings);
-    private final TornTransactionChecker tornTransactions =
-            new TornTransactionChecker(findings, keys);
+    private final UnknownOutcomeChecker unknownOutcomes =
+            new UnknownOutcomeChecker(findings, keys, sends);
     private final MissingRecordChecker missingRecords = new MissingRecordChecker(findings, keys);
     private final AvailabilityTracker availability;
+    private HistoryFormat format = HistoryFormat.JEPSEN;
     private Map<String, Map<String, Long>> operations = Map.of();
 
     HistoryChecker(List<FaultSpan> faults) {
         availability = new AvailabilityTracker(keys, faults);
+    }
+
+    /// Must be called before the first operation, unless the format is Jepsen's.
+    void setFormat(HistoryFormat format) {
+        this.format = format;
     }
 
     void accept(Operation op) {
@@ -41,7 +51,7 @@ final class HistoryChecker {
             case INVOKE -> onInvoke(op);
             case OK -> onOk(invocation, withValue(op, invocation));
             case FAIL -> onFail(invocation, withValue(op, invocation));
-            case INFO -> onUnknownOutcome(invocation, op);
+            case INFO -> onUnknownOutcome(invocation, withValue(op, invocation));
         }
     }
 
@@ -52,9 +62,7 @@ final class HistoryChecker {
 
     private void onInvoke(Operation op) {
         sends.onInvoke(op);
-        if (op.f().equals("txn")) {
-            circularReads.onInvoke(op);
-        }
+        circularReads.onInvoke(op);
         availability.onInvoke(op);
     }
 
@@ -63,16 +71,16 @@ final class HistoryChecker {
             case "send", "poll", "txn" -> {
                 availability.onAcknowledged(invocation, op.timeNanos());
                 sends.onAcknowledged(op);
-                polls.onPolled(op);
-                if (op.f().equals("txn")) {
-                    circularReads.onCommitted(op);
-                } else {
+                sendOrder.onCompleted(op, true);
+                checkPolls(op);
+                if (!op.f().equals("txn")) {
                     groups.onPolled(op);
                 }
             }
             case "assign", "subscribe" -> {
                 polls.onAssigned(op);
-                groups.removeProcess(op.process());
+                groups.onAssigned(op);
+                resetUnrecordedPositions(op);
             }
             default -> {
                 // Other tools may record operations whose semantics are unknown.
@@ -83,29 +91,45 @@ final class HistoryChecker {
     private void onFail(Operation invocation, Operation op) {
         availability.onNotAcknowledged(invocation, op.timeNanos());
         sends.onFailed(op);
-        if (!op.f().equals("send")) {
-            polls.removeProcess(op.process()); // The records of a failed poll are read again.
-        }
+        checkPolls(op);
+        resetUnrecordedPositions(op);
     }
 
     private void onUnknownOutcome(Operation invocation, Operation op) {
-        availability.onNotAcknowledged(invocation, op.timeNanos());
-        if (op.f().equals("send")) {
-            sends.onPartlyAcknowledged(op);
-        } else if (op.f().equals("txn")) {
-            tornTransactions.onUnknownOutcome(op);
+        if (!op.annotations().equals(OperationAnnotations.ABANDONED)) {
+            availability.onNotAcknowledged(invocation, op.timeNanos());
         }
-        sends.removeProcess(op.process());
+        boolean outsideTransaction = op.f().equals("send") && !format.hasTransactionalSends();
+        if (outsideTransaction) {
+            sends.onPartlyAcknowledged(op);
+        } else {
+            unknownOutcomes.onUnknownOutcome(op);
+        }
+        sendOrder.onCompleted(op, outsideTransaction);
+        checkPolls(op);
+        sendOrder.removeProcess(op.process());
         polls.removeProcess(op.process());
         groups.removeProcess(op.process());
     }
 
+    private void checkPolls(Operation op) {
+        polls.onCompleted(op);
+        circularReads.onCompleted(op);
+    }
+
+    private void resetUnrecordedPositions(Operation op) {
+        if (!format.recordsAllPositionChanges()) {
+            polls.removeProcess(op.process());
+        }
+    }
+
     /// Runs the checks that need the complete history. Must be called once.
     void finish() {
+        unknownOutcomes.check();
+        sendOrder.checkDeferred();
         missingRecords.check();
         groups.checkSkippedRecords();
         circularReads.check();
-        tornTransactions.check();
         availability.finish();
         operations = operationTracker.counts();
     }

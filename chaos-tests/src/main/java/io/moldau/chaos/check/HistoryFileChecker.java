@@ -45,7 +45,7 @@ public final class HistoryFileChecker {
 
     private static HistoryChecker runChecker(Path history, List<FaultSpan> faults) {
         var checker = new HistoryChecker(faults);
-        HistoryReader.read(history, checker::accept);
+        HistoryReader.read(history, checker::setFormat, checker::accept);
         checker.finish();
         return checker;
     }

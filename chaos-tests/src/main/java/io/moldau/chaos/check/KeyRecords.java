@@ -14,11 +14,14 @@ final class KeyRecords {
     /// The send definitely failed.
     static final int FAILED = 1 << 2;
 
-    /// A consumer received the value.
+    /// A consumer received the value in an operation that succeeded.
     static final int READ = 1 << 3;
 
+    /// A consumer received the value in an operation with any outcome.
+    static final int POLLED = 1 << 4;
+
     /// The value was already reported as a duplicate.
-    static final int DUPLICATE_REPORTED = 1 << 4;
+    static final int DUPLICATE_REPORTED = 1 << 5;
 
     static final long ABSENT = PagedLongs.ABSENT;
 
@@ -86,7 +89,7 @@ final class KeyRecords {
         highestRead = Math.max(highestRead, offset);
     }
 
-    /// Returns the highest offset that a consumer received, or -1 if none did.
+    /// Returns the highest offset of a [#READ] value, or -1 if there is none.
     long highestRead() {
         return highestRead;
     }

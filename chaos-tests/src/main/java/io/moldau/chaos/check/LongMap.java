@@ -1,6 +1,7 @@
 package io.moldau.chaos.check;
 
 import java.util.Arrays;
+import java.util.List;
 
 /// A hash map from primitive longs to primitive longs, with open addressing and a load factor of at
 /// most 0.5.
@@ -27,6 +28,25 @@ final class LongMap {
         if (size * 2 > keys.length) {
             grow();
         }
+    }
+
+    LongMap copy() {
+        var copy = new LongMap();
+        copy.keys = keys.clone();
+        copy.values = values.clone();
+        copy.size = size;
+        return copy;
+    }
+
+    /// Returns a new map with the entries of the given keys.
+    LongMap select(List<Long> selectedKeys) {
+        var selection = new LongMap();
+        for (long key : selectedKeys) {
+            if (get(key) != ABSENT) {
+                selection.put(key, get(key));
+            }
+        }
+        return selection;
     }
 
     void clear() {

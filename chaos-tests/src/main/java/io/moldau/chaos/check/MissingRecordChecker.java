@@ -24,16 +24,24 @@ final class MissingRecordChecker {
         }
     }
 
-    /// Checks for a record that was acknowledged but never read. It is lost if a consumer read a
-    /// higher offset, and unseen otherwise.
+    /// Checks for a record that no successful operation read. If it was acknowledged, it is lost if
+    /// a consumer read a higher offset, and unseen otherwise. If an unsuccessful operation polled
+    /// it, it is lost on the same condition.
     private void onValue(KeyRecords records, long value, int flags) {
-        boolean missing = (flags & KeyRecords.ACKNOWLEDGED) != 0 && (flags & KeyRecords.READ) == 0;
-        if (!missing) {
+        if ((flags & KeyRecords.READ) != 0) {
             return;
         }
-        unseen++;
+        boolean acknowledged = (flags & KeyRecords.ACKNOWLEDGED) != 0;
+        boolean wasVisible =
+                (flags & (KeyRecords.INVOKED | KeyRecords.POLLED | KeyRecords.FAILED))
+                        == (KeyRecords.INVOKED | KeyRecords.POLLED);
         long offset = records.offsetOf(value);
         boolean readPast = offset != KeyRecords.ABSENT && offset < records.highestRead();
+        if (acknowledged) {
+            unseen++;
+        } else if (!wasVisible || !readPast) {
+            return;
+        }
         var kind = readPast ? Kind.LOST_WRITE : Kind.UNSEEN;
         if (!findings.wouldRetain(kind)) {
             findings.count(kind);
@@ -45,11 +53,12 @@ final class MissingRecordChecker {
                 List.of(
                         LineFilter.ofValue(records.key(), value),
                         LineFilter.ofOffset(records.key(), offset)),
-                "value %s of key %s was acknowledged%s but never read; the highest offset read is"
-                        + " %s",
+                "value %s of key %s was %s%s but never read%s; the highest offset read is %s",
                 value,
                 records.key(),
+                acknowledged ? "acknowledged" : "polled",
                 offset == KeyRecords.ABSENT ? "" : " at offset " + offset,
+                (flags & KeyRecords.POLLED) == 0 ? "" : " by a successful operation",
                 records.highestRead());
     }
 

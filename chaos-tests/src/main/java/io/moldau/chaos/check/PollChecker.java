@@ -4,12 +4,12 @@ import com.google.errorprone.annotations.FormatMethod;
 import io.moldau.chaos.check.Anomaly.Kind;
 import io.moldau.chaos.check.Finding.LineFilter;
 import io.moldau.chaos.history.MicroOp;
-import io.moldau.chaos.history.MicroOp.Poll;
 import io.moldau.chaos.history.MicroOp.Polled;
 import io.moldau.chaos.history.MicroOp.PolledRecord;
 import io.moldau.chaos.history.MicroOp.Send;
 import io.moldau.chaos.history.MicroOp.Sent;
 import io.moldau.chaos.history.Operation;
+import io.moldau.chaos.history.Operation.Stage;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -17,7 +17,8 @@ import java.util.Map;
 import java.util.Set;
 
 /// Checks the records that consumers received against the records that were sent, and checks their
-/// order.
+/// order. A poll must be correct whatever the outcome of its operation is, but only an operation
+/// that succeeds advances the consumer's positions: the records of a failed one are read again.
 final class PollChecker {
     private static final long NO_POSITION = -1;
 
@@ -37,32 +38,45 @@ final class PollChecker {
         this.sends = sends;
     }
 
-    /// Resets the positions of a process after `assign` or `subscribe`, so that it may continue at
-    /// any offset.
+    /// After `assign` or `subscribe`, a process keeps its positions in the keys that it names.
     void onAssigned(Operation op) {
-        positions.remove(op.process());
+        positions.computeIfPresent(
+                op.process(), (_, positionsByKey) -> positionsByKey.select(op.keys()));
     }
 
-    void onPolled(Operation op) {
-        var positionsByKey = positions.computeIfAbsent(op.process(), _ -> new LongMap());
-        for (var rebalance : op.annotations().rebalances()) {
-            rebalance.keys().forEach(key -> positionsByKey.put(key, NO_POSITION));
-        }
-        var ownSends = new HashSet<MicroOp.Send>();
+    /// @param op a completion with any outcome
+    void onCompleted(Operation op) {
+        var retained = positions.computeIfAbsent(op.process(), _ -> new LongMap());
+        resetRebalancedKeys(op, retained);
+        var positionsByKey = op.type() == Stage.OK ? retained : retained.copy();
+        var ownSends = sendsOf(op);
         for (var microOp : op.microOps()) {
-            switch (microOp) {
-                case Send send -> ownSends.add(send);
-                case Sent(var key, var value, _) -> ownSends.add(new Send(key, value));
-                case Poll() -> {
-                    // The poll has no result.
-                }
-                case Polled(var batches) -> {
-                    for (var batch : batches) {
-                        onBatch(op, positionsByKey, batch, ownSends);
-                    }
+            if (microOp instanceof Polled(var batches)) {
+                resetRebalancedKeys(op, positionsByKey);
+                for (var batch : batches) {
+                    onBatch(op, positionsByKey, batch, ownSends);
                 }
             }
         }
+    }
+
+    /// A history does not show which poll of an operation had the rebalance.
+    private static void resetRebalancedKeys(Operation op, LongMap positionsByKey) {
+        for (var rebalance : op.annotations().rebalances()) {
+            rebalance.keys().forEach(key -> positionsByKey.put(key, NO_POSITION));
+        }
+    }
+
+    private static Set<Send> sendsOf(Operation op) {
+        var sends = new HashSet<Send>();
+        for (var microOp : op.microOps()) {
+            if (microOp instanceof Send send) {
+                sends.add(send);
+            } else if (microOp instanceof Sent(var key, var value, _)) {
+                sends.add(new Send(key, value));
+            }
+        }
+        return sends;
     }
 
     private void onBatch(
@@ -85,13 +99,17 @@ final class PollChecker {
 
     private void onRecord(Operation op, KeyRecords records, PolledRecord record) {
         long value = record.value();
-        sends.checkOffset(op, records, value, record.offset());
-        records.onRead(record.offset());
-        int previousFlags = records.setFlag(value, KeyRecords.READ);
-        if ((previousFlags & KeyRecords.READ) != 0) {
-            return; // Already checked when it was first read.
+        sends.checkOffset(op.index(), records, value, record.offset());
+        int previousFlags = records.setFlag(value, KeyRecords.POLLED);
+        if (op.type() == Stage.OK) {
+            records.onRead(record.offset());
+            if ((records.setFlag(value, KeyRecords.READ) & KeyRecords.READ) == 0) {
+                readRecords++;
+            }
         }
-        readRecords++;
+        if ((previousFlags & KeyRecords.POLLED) != 0) {
+            return; // Already checked when it was first polled.
+        }
         if ((previousFlags & KeyRecords.INVOKED) == 0) {
             add(
                     Kind.UNEXPECTED_WRITE,
@@ -148,12 +166,12 @@ final class PollChecker {
         findings.add(kind, op.index(), List.of(filter), format, arguments);
     }
 
-    /// Discards the positions of a process that has ended or whose poll failed.
+    /// Discards the positions of a process that has ended or may continue at any offset.
     void removeProcess(int process) {
         positions.remove(process);
     }
 
-    /// Returns the number of distinct values that consumers received.
+    /// Returns the number of distinct values that successful operations read.
     long readRecords() {
         return readRecords;
     }

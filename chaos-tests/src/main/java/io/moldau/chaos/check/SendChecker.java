@@ -7,17 +7,12 @@ import io.moldau.chaos.history.MicroOp.Polled;
 import io.moldau.chaos.history.MicroOp.Send;
 import io.moldau.chaos.history.MicroOp.Sent;
 import io.moldau.chaos.history.Operation;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 
 /// Tracks sent records and checks the offsets in their acknowledgements.
 final class SendChecker {
     private final Findings findings;
     private final KeyTable keys;
-
-    /// For each process, the last acknowledged offset of each key.
-    private final Map<Integer, LongMap> lastOffsets = new HashMap<>();
 
     private long acknowledged;
 
@@ -48,8 +43,7 @@ final class SendChecker {
             switch (microOp) {
                 case Sent(var key, var value, var offset) -> {
                     acknowledge(key, value);
-                    checkOffset(op, keys.of(key), value, offset);
-                    checkOrder(op, key, offset);
+                    checkOffset(op.index(), keys.of(key), value, offset);
                 }
                 case Send(var key, var value) -> acknowledge(key, value);
                 case Poll(), Polled(_) -> {
@@ -65,8 +59,7 @@ final class SendChecker {
         for (var microOp : op.microOps()) {
             if (microOp instanceof Sent(var key, var value, var offset)) {
                 acknowledge(key, value);
-                checkOffset(op, keys.of(key), value, offset);
-                checkOrder(op, key, offset);
+                checkOffset(op.index(), keys.of(key), value, offset);
             }
         }
     }
@@ -92,7 +85,7 @@ final class SendChecker {
 
     private void fail(Operation op, long key, long value) {
         int previousFlags = keys.of(key).setFlag(value, KeyRecords.FAILED);
-        if ((previousFlags & KeyRecords.READ) != 0) {
+        if ((previousFlags & KeyRecords.POLLED) != 0) {
             findings.add(
                     Kind.ABORTED_READ,
                     op.index(),
@@ -105,7 +98,7 @@ final class SendChecker {
 
     /// Checks that a value has only one offset and an offset has only one value. The first
     /// observation is the reference.
-    void checkOffset(Operation op, KeyRecords records, long value, long offset) {
+    void checkOffset(long index, KeyRecords records, long value, long offset) {
         long key = records.key();
         long knownOffset = records.putOffsetIfAbsent(value, offset);
         if (knownOffset != KeyRecords.ABSENT
@@ -115,7 +108,7 @@ final class SendChecker {
                         == 0) {
             findings.add(
                     Kind.DUPLICATE,
-                    op.index(),
+                    index,
                     List.of(LineFilter.ofValue(key, value)),
                     "value %s of key %s is at both offset %s and offset %s",
                     value,
@@ -127,7 +120,7 @@ final class SendChecker {
         if (other != KeyRecords.ABSENT && other != value) {
             findings.add(
                     Kind.INCONSISTENT_OFFSETS,
-                    op.index(),
+                    index,
                     List.of(LineFilter.ofOffset(key, offset), LineFilter.ofValue(key, other)),
                     "offset %s of key %s holds both value %s and value %s",
                     offset,
@@ -135,31 +128,6 @@ final class SendChecker {
                     other,
                     value);
         }
-    }
-
-    /// Checks that the records of one process are in the order in which it sent them.
-    private void checkOrder(Operation op, long key, long offset) {
-        var offsets = lastOffsets.computeIfAbsent(op.process(), _ -> new LongMap());
-        long previousOffset = offsets.get(key);
-        if (previousOffset != LongMap.ABSENT && previousOffset >= offset) {
-            findings.add(
-                    Kind.NONMONOTONIC_SEND,
-                    op.index(),
-                    List.of(
-                            LineFilter.ofOffset(op.process(), key, previousOffset),
-                            LineFilter.ofOffset(op.process(), key, offset)),
-                    "process %s sent to key %s at offset %s after offset %s",
-                    op.process(),
-                    key,
-                    offset,
-                    previousOffset);
-        }
-        offsets.put(key, offset);
-    }
-
-    /// Discards the state of a process that has ended.
-    void removeProcess(int process) {
-        lastOffsets.remove(process);
     }
 
     long acknowledged() {

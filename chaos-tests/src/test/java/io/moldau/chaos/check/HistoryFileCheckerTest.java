@@ -2,6 +2,9 @@ package io.moldau.chaos.check;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.moldau.chaos.history.HistoryWriter;
+import io.moldau.chaos.history.MicroOp.Send;
+import io.moldau.chaos.history.OperationValue;
 import io.moldau.chaos.timeline.FaultSpan;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -9,14 +12,19 @@ import java.net.URISyntaxException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Each invalid history is a fixed test resource that contains exactly one kind of anomaly.
 class HistoryFileCheckerTest {
+    private static final String RELEASED_FIRST_LINE = "; key 0 is chaos-0-0";
+    private static final String CURRENT_FIRST_LINE = "; Moldau history, format 2";
+
     @TempDir private Path directory;
 
     @Test
@@ -51,6 +59,15 @@ class HistoryFileCheckerTest {
         "unexpected-write, unexpected-write, 1",
         "commit-went-back, commit-went-back, 5",
         "group-poll-skip, poll-skip, 3",
+        "read-before-commit, G1c, 5",
+        "G1c-with-unknown-outcomes, G1c, 3",
+        "G1c-in-real-time-through-two-transactions, G1c, 5",
+        "aborted-read-inside-an-aborted-transaction, aborted-read, 3",
+        "moved-with-unknown-outcome, duplicate, 1",
+        "reordered-with-unknown-outcome, nonmonotonic-send, 1",
+        "skip-after-an-abort, poll-skip, 11",
+        "skip-after-an-assign, poll-skip, 13",
+        "skip-inside-an-aborted-transaction, poll-skip, 7",
         "malformed-history, malformed-history, 2"
     })
     void reportsTheKindAndIndexOfAnAnomaly(String file, String label, long index) {
@@ -85,6 +102,70 @@ class HistoryFileCheckerTest {
 
         // then
         assertThat(result.counts()).containsOnlyKeys(kind.label());
+    }
+
+    @Test
+    void aSendWithAnUnknownOutcomeMayBeAnAbortedTransaction() {
+        // when
+        var result =
+                HistoryFileChecker.check(history("send-in-a-transaction-with-unknown-outcome"));
+
+        // then
+        assertThat(result.anomalies()).isEmpty();
+        assertThat(result.acknowledgedRecords()).isEqualTo(1);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {RELEASED_FIRST_LINE, CURRENT_FIRST_LINE})
+    void anOffsetInASendOfOurWorkloadsIsAnAcknowledgement(String firstLine) throws IOException {
+        // given
+        var file = withFirstLine(firstLine, "send-in-a-transaction-with-unknown-outcome");
+
+        // when
+        var result = HistoryFileChecker.check(file);
+
+        // then
+        assertThat(result.counts()).containsOnlyKeys("lost-write");
+    }
+
+    @Test
+    void aReleasedWorkloadMayMoveAfterAnAssignOrAnAbort() throws IOException {
+        // given
+        var file = withFirstLine(RELEASED_FIRST_LINE, "unrecorded-position-changes");
+
+        // when
+        var result = HistoryFileChecker.check(file);
+
+        // then
+        assertThat(result.anomalies()).isEmpty();
+    }
+
+    @Test
+    void theCurrentWorkloadMustRecordEveryPositionChange() throws IOException {
+        // given
+        var file = withFirstLine(CURRENT_FIRST_LINE, "unrecorded-position-changes");
+
+        // when
+        var result = HistoryFileChecker.check(file);
+
+        // then
+        assertThat(result.counts()).containsOnlyKeys("nonmonotonic-poll", "poll-skip");
+    }
+
+    @Test
+    void anOperationInFlightAtTheEndIsNoUnavailability() {
+        // given
+        var file = directory.resolve("history.edn");
+        var nanos = new AtomicLong();
+        try (var history = HistoryWriter.open(file, () -> nanos.addAndGet(10_000_000_000L))) {
+            history.invoke(0, "send", OperationValue.of(new Send(1, 7)));
+        }
+
+        // when
+        var result = HistoryFileChecker.check(file);
+
+        // then
+        assertThat(result.unavailableIntervals()).isEmpty();
     }
 
     @Test
@@ -197,6 +278,10 @@ class HistoryFileCheckerTest {
                 .containsExactly(
                         new HistoryCheckResult.Recovery(0, 2_600_000_000L),
                         new HistoryCheckResult.Recovery(1, HistoryCheckResult.Recovery.NEVER));
+    }
+
+    private Path withFirstLine(String firstLine, String name) throws IOException {
+        return writeHistory(firstLine + "\n" + Files.readString(history(name)));
     }
 
     private Path writeHistory(String text) throws IOException {
