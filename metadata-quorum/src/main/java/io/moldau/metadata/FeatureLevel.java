@@ -109,10 +109,13 @@ public enum FeatureLevel {
     STRICT_END_RETRIES(13),
 
     /// The first leader and ISR of a restored partition avoid impaired replicas.
-    IMPAIRMENTS_IN_RESTORES(14);
+    IMPAIRMENTS_IN_RESTORES(14),
+
+    /// A command carries the [Role] in which it was submitted, and is rejected if that has ended.
+    ROLE_EPOCHS(15);
 
     /// The highest level that this build supports. It also supports all lower levels.
-    public static final int NEWEST = 14;
+    public static final int NEWEST = 15;
 
     /// The name under which ApiVersions reports the level.
     public static final String FEATURE_NAME = "moldau.version";

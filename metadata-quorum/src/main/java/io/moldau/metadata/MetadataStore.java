@@ -18,7 +18,15 @@ public interface MetadataStore {
     /// Submits a command. The future completes once the command is durable and its effect is
     /// visible to local reads. The commands of one caller are applied in submission order, except
     /// that elections and changes of a node's state may overtake other commands.
-    CompletableFuture<Outcome> submit(MetadataCommand command);
+    ///
+    /// The command is rejected if this node no longer has `role` when the command is applied. Below
+    /// [FeatureLevel#ROLE_EPOCHS], a command without a role may overtake one with a role.
+    CompletableFuture<Outcome> submit(Role role, MetadataCommand command);
+
+    /// Submits a command that needs no [Role].
+    default CompletableFuture<Outcome> submit(MetadataCommand command) {
+        return submit(Role.NONE, command);
+    }
 
     /// Returns true if, as far as this node knows, the quorum has a leader.
     default boolean hasLeader() {

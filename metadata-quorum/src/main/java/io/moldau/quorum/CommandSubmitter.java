@@ -3,9 +3,10 @@ package io.moldau.quorum;
 import static io.moldau.env.Invariant.check;
 
 import io.moldau.metadata.FeatureLevel;
-import io.moldau.metadata.MetadataCommand;
 import io.moldau.metadata.Outcome;
+import io.moldau.metadata.SubmittedCommand;
 import io.moldau.metadata.codec.CommandCodec;
+import io.moldau.metadata.codec.RoleCodec;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -86,9 +87,9 @@ final class CommandSubmitter {
         this.featureLevel = featureLevel;
     }
 
-    CompletableFuture<Outcome> submit(MetadataCommand requested) {
-        var command = CommandCodec.forFeatureLevel(requested, featureLevel.getAsInt());
-        var encoded = CommandCodec.encode(command);
+    CompletableFuture<Outcome> submit(SubmittedCommand requested) {
+        var command = CommandCodec.forFeatureLevel(requested.command(), featureLevel.getAsInt());
+        var encoded = RoleCodec.encode(new SubmittedCommand(requested.role(), command));
         int maxBytes =
                 FeatureLevel.LARGE_COMMANDS.isIn(featureLevel.getAsInt())
                         ? MAX_LARGE_COMMAND_BYTES

@@ -9,7 +9,9 @@ import io.moldau.metadata.ImageListener;
 import io.moldau.metadata.MetadataCommand;
 import io.moldau.metadata.MetadataStore;
 import io.moldau.metadata.Outcome;
+import io.moldau.metadata.Role;
 import io.moldau.metadata.decision.BrokerOnlyPlacement;
+import io.moldau.metadata.machine.RoleSubmitter;
 import io.moldau.peer.PeerChannels;
 import io.moldau.peer.PeerServer;
 import io.moldau.quorum.divergence.DivergenceMonitor;
@@ -54,6 +56,8 @@ public final class MetadataQuorum implements MetadataStore, AutoCloseable {
     private final RaftLink link;
     private final CommandSubmitter submitter =
             new CommandSubmitter(this::leaderAppender, () -> image().featureLevel());
+    private final RoleSubmitter roles =
+            new RoleSubmitter(this::image, this::barrierBefore, submitter::submit);
     private final PeerAddressRegistry addresses =
             new PeerAddressRegistry(this::registeredAddress, this::nodeEpoch);
     private final QuorumRuntime runtime;
@@ -242,8 +246,13 @@ public final class MetadataQuorum implements MetadataStore, AutoCloseable {
     /// node's [#image()] and [#offsets()]. The future fails with [QuorumUnavailableException] if
     /// the command is not applied within 10 s.
     @Override
-    public CompletableFuture<Outcome> submit(MetadataCommand command) {
-        return BrokerOnlyPlacement.submit(command, image(), submitter::submit);
+    public CompletableFuture<Outcome> submit(Role role, MetadataCommand command) {
+        return BrokerOnlyPlacement.submit(command, image(), placed -> roles.submit(role, placed));
+    }
+
+    /// A barrier must not make an urgent command wait for the others.
+    private CompletableFuture<?> barrierBefore(MetadataCommand command) {
+        return Submission.isUrgent(command) ? urgentBarrier() : barrier();
     }
 
     /// Completes when [#image()] includes everything that any node acknowledged before this call.

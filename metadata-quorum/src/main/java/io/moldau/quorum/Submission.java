@@ -34,7 +34,7 @@ record Submission(
     }
 
     /// Returns true if the command moves leaderships, or must stay in order with one that does.
-    private static boolean isUrgent(@Nullable MetadataCommand command) {
+    static boolean isUrgent(@Nullable MetadataCommand command) {
         return command instanceof FenceNode
                 || command instanceof ElectLeaders
                 || command instanceof BeginControlledShutdown

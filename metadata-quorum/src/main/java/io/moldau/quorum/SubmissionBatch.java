@@ -1,8 +1,8 @@
 package io.moldau.quorum;
 
 import com.google.protobuf.CodedOutputStream;
-import io.moldau.metadata.MetadataCommand;
-import io.moldau.metadata.codec.CommandCodec;
+import io.moldau.metadata.SubmittedCommand;
+import io.moldau.metadata.codec.RoleCodec;
 import io.moldau.proto.metadata.CommandBatch;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -175,7 +175,7 @@ final class SubmissionBatch implements Message {
                     batch.substring(HEADER_BYTES));
         }
 
-        List<MetadataCommand> commands() {
+        List<SubmittedCommand> commands() {
             return decode(body);
         }
     }
@@ -234,16 +234,16 @@ final class SubmissionBatch implements Message {
         parts(entry(0, List.of(content))).forEach(Part::commands);
     }
 
-    private static List<MetadataCommand> decode(ByteString body) {
+    private static List<SubmittedCommand> decode(ByteString body) {
         try {
             var in =
                     com.google.protobuf.UnsafeByteOperations.unsafeWrap(body.toByteArray())
                             .newCodedInput();
             in.enableAliasing(true); // Avoids copying the commands' bytes fields.
             var batch = CommandBatch.parseFrom(in);
-            var commands = new ArrayList<MetadataCommand>(batch.getCommandsCount());
+            var commands = new ArrayList<SubmittedCommand>(batch.getCommandsCount());
             for (var command : batch.getCommandsList()) {
-                commands.add(CommandCodec.decode(command));
+                commands.add(RoleCodec.decode(command));
             }
             return commands;
         } catch (IOException corrupt) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.moldau.metadata.MetadataCommand;
 import io.moldau.metadata.MetadataCommand.CommitOffsets;
 import io.moldau.metadata.Outcome;
+import io.moldau.metadata.SubmittedCommand;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -76,7 +77,7 @@ class CommandSubmitterTest {
 
         var outcomes = new ArrayList<CompletableFuture<Outcome>>();
         for (int number = 1; number <= COMMANDS; number++) {
-            outcomes.add(submitter[0].submit(command(number)));
+            outcomes.add(submitter[0].submit(new SubmittedCommand(command(number))));
             if (number % 3 == 0) {
                 outcomes.getLast().orTimeout(30, TimeUnit.SECONDS).join();
             }
@@ -135,7 +136,7 @@ class CommandSubmitterTest {
 
     private void applyBatch(SubmissionBatch.Part part, CommandSubmitter submitter) {
         for (var command : part.commands()) {
-            applied.add(((CommitOffsets) command).commitTimestampMs());
+            applied.add(((CommitOffsets) command.command()).commitTimestampMs());
         }
         var own = submitter.localBatch(part.submitter(), part.sequence());
         if (own != null) {

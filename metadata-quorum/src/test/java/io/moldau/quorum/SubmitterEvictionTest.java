@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.moldau.metadata.MetadataCommand.CommitOffsets;
 import io.moldau.metadata.Outcome;
+import io.moldau.metadata.SubmittedCommand;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
@@ -79,7 +80,8 @@ class SubmitterEvictionTest {
     }
 
     private CompletableFuture<Outcome> submit(long number) {
-        return submitter.submit(new CommitOffsets("g", number, -1, List.of(), -1));
+        return submitter.submit(
+                new SubmittedCommand(new CommitOffsets("g", number, -1, List.of(), -1)));
     }
 
     private void evict() {
@@ -116,7 +118,8 @@ class SubmitterEvictionTest {
         boolean accepted = batches.tryAdvance(part.submitter(), part.sequence());
         if (accepted) {
             part.commands()
-                    .forEach(each -> applied.add(((CommitOffsets) each).commitTimestampMs()));
+                    .forEach(each ->
+                            applied.add(((CommitOffsets) each.command()).commitTimestampMs()));
         }
         return accepted;
     }

@@ -14,6 +14,7 @@ import io.moldau.metadata.MetadataStore;
 import io.moldau.metadata.OffsetAndMetadata;
 import io.moldau.metadata.Outcome;
 import io.moldau.metadata.PartitionCommit;
+import io.moldau.metadata.Role;
 import io.moldau.metadata.TopicPartitions;
 import io.moldau.metadata.machine.MetadataMachine;
 import java.util.HashMap;
@@ -89,10 +90,11 @@ enum ClassicGroupMutant implements MutationHooks {
         }
 
         @Override
-        public CompletableFuture<Outcome> submit(MetadataCommand command) {
+        public CompletableFuture<Outcome> submit(Role role, MetadataCommand command) {
             int any = MetadataCommand.ANY_COORDINATOR;
             if (command instanceof CommitOffsets commit) {
                 return store.submit(
+                        role,
                         new CommitOffsets(
                                 commit.group(),
                                 commit.commitTimestampMs(),
@@ -101,6 +103,7 @@ enum ClassicGroupMutant implements MutationHooks {
                                 any));
             }
             return store.submit(
+                    role,
                     command instanceof SaveGroup(var group, _)
                             ? new SaveGroup(group, any)
                             : command);
@@ -116,13 +119,13 @@ enum ClassicGroupMutant implements MutationHooks {
         }
 
         @Override
-        public CompletableFuture<Outcome> submit(MetadataCommand command) {
+        public CompletableFuture<Outcome> submit(Role role, MetadataCommand command) {
             if (command instanceof CommitOffsets commit) {
                 for (var topic : commit.topics()) {
                     topic.partitions().forEach(partition -> localCommits.add(partition.metadata()));
                 }
             }
-            return store.submit(command);
+            return store.submit(role, command);
         }
 
         @Override
@@ -159,11 +162,11 @@ enum ClassicGroupMutant implements MutationHooks {
         }
 
         @Override
-        public CompletableFuture<Outcome> submit(MetadataCommand command) {
+        public CompletableFuture<Outcome> submit(Role role, MetadataCommand command) {
             if (command instanceof SaveGroup(var group, _)) {
                 saved.add(group.groupId());
             }
-            return store.submit(command);
+            return store.submit(role, command);
         }
 
         @Override
@@ -214,7 +217,7 @@ enum ClassicGroupMutant implements MutationHooks {
         }
 
         @Override
-        public CompletableFuture<Outcome> submit(MetadataCommand command) {
+        public CompletableFuture<Outcome> submit(Role role, MetadataCommand command) {
             if (command instanceof CommitOffsets commit && ++commands % 10 == 0) {
                 var topics =
                         commit.topics().stream()
@@ -227,10 +230,11 @@ enum ClassicGroupMutant implements MutationHooks {
                                 .toList();
                 var _ =
                         store.submit(
+                                role,
                                 new DeleteOffsets(
                                         commit.group(), topics, commit.coordinatorEpoch()));
             }
-            return store.submit(command);
+            return store.submit(role, command);
         }
     }
 }

@@ -11,6 +11,7 @@ import io.moldau.metadata.MetadataCommand.ChangeConsumerGroup;
 import io.moldau.metadata.MetadataCommand.DeleteGroup;
 import io.moldau.metadata.MetadataStore;
 import io.moldau.metadata.Outcome;
+import io.moldau.metadata.Role;
 import io.moldau.metadata.machine.MetadataMachine;
 import java.util.HashSet;
 import java.util.List;
@@ -99,8 +100,9 @@ enum ConsumerGroupMutant implements MutationHooks {
         }
 
         @Override
-        public CompletableFuture<Outcome> submit(MetadataCommand command) {
+        public CompletableFuture<Outcome> submit(Role role, MetadataCommand command) {
             return store.submit(
+                    role,
                     command instanceof ChangeConsumerGroup change
                             ? new ChangeConsumerGroup(
                                     change.group(),
@@ -122,11 +124,11 @@ enum ConsumerGroupMutant implements MutationHooks {
         }
 
         @Override
-        public CompletableFuture<Outcome> submit(MetadataCommand command) {
+        public CompletableFuture<Outcome> submit(Role role, MetadataCommand command) {
             if (command instanceof ChangeConsumerGroup change) {
                 saved.add(change.group());
             }
-            return store.submit(command);
+            return store.submit(role, command);
         }
 
         @Override
@@ -182,8 +184,9 @@ enum ConsumerGroupMutant implements MutationHooks {
         }
 
         @Override
-        public CompletableFuture<Outcome> submit(MetadataCommand command) {
+        public CompletableFuture<Outcome> submit(Role role, MetadataCommand command) {
             return store.submit(
+                    role,
                     command instanceof ChangeConsumerGroup change
                             ? new ChangeConsumerGroup(
                                     change.group(),
@@ -263,10 +266,10 @@ enum ConsumerGroupMutant implements MutationHooks {
         }
 
         @Override
-        public CompletableFuture<Outcome> submit(MetadataCommand command) {
+        public CompletableFuture<Outcome> submit(Role role, MetadataCommand command) {
             return command instanceof ChangeConsumerGroup && ++saves % 5 == 0
                     ? CompletableFuture.completedFuture(new Outcome.OffsetsCommitted(List.of()))
-                    : store.submit(command);
+                    : store.submit(role, command);
         }
     }
 
@@ -278,11 +281,11 @@ enum ConsumerGroupMutant implements MutationHooks {
         }
 
         @Override
-        public CompletableFuture<Outcome> submit(MetadataCommand command) {
-            var future = store.submit(command);
+        public CompletableFuture<Outcome> submit(Role role, MetadataCommand command) {
+            var future = store.submit(role, command);
             if (command instanceof ChangeConsumerGroup change) {
                 if (last != null && last.group().equals(change.group())) {
-                    var _ = store.submit(last);
+                    var _ = store.submit(role, last);
                 }
                 last = change;
             }

@@ -5,6 +5,7 @@ import io.moldau.metadata.CommittedOffsets;
 import io.moldau.metadata.MetadataCommand;
 import io.moldau.metadata.MetadataStore;
 import io.moldau.metadata.Outcome;
+import io.moldau.metadata.Role;
 import java.util.concurrent.CompletableFuture;
 
 /// A metadata store that delegates all calls. Mutants override individual methods.
@@ -31,7 +32,7 @@ class DelegatingStore implements MetadataStore {
     }
 
     @Override
-    public CompletableFuture<Outcome> submit(MetadataCommand command) {
-        return store.submit(command);
+    public CompletableFuture<Outcome> submit(Role role, MetadataCommand command) {
+        return store.submit(role, command);
     }
 }

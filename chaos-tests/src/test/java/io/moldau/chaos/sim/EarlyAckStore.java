@@ -3,6 +3,7 @@ package io.moldau.chaos.sim;
 import io.moldau.metadata.MetadataCommand;
 import io.moldau.metadata.MetadataStore;
 import io.moldau.metadata.Outcome;
+import io.moldau.metadata.Role;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
@@ -16,8 +17,8 @@ final class EarlyAckStore extends DelegatingStore {
     }
 
     @Override
-    public CompletableFuture<Outcome> submit(MetadataCommand command) {
-        var future = store.submit(command);
+    public CompletableFuture<Outcome> submit(Role role, MetadataCommand command) {
+        var future = store.submit(role, command);
         return kind.isInstance(command)
                 ? CompletableFuture.completedFuture(new Outcome.OffsetsCommitted(List.of()))
                 : future;

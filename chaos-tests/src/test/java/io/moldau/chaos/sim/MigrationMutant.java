@@ -9,6 +9,7 @@ import io.moldau.metadata.MetadataCommand;
 import io.moldau.metadata.MetadataCommand.ChangeConsumerGroup;
 import io.moldau.metadata.MetadataStore;
 import io.moldau.metadata.Outcome;
+import io.moldau.metadata.Role;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -63,8 +64,9 @@ enum MigrationMutant implements MutationHooks {
         }
 
         @Override
-        public CompletableFuture<Outcome> submit(MetadataCommand command) {
+        public CompletableFuture<Outcome> submit(Role role, MetadataCommand command) {
             return store.submit(
+                    role,
                     command instanceof ChangeConsumerGroup change && change.replacesAllMembers()
                             ? new ChangeConsumerGroup(
                                     change.group(),

@@ -8,6 +8,7 @@ import io.moldau.metadata.MetadataCommand;
 import io.moldau.metadata.MetadataCommand.ChangeStreamsGroup;
 import io.moldau.metadata.MetadataStore;
 import io.moldau.metadata.Outcome;
+import io.moldau.metadata.Role;
 import io.moldau.metadata.streams.MemberTasks;
 import io.moldau.metadata.streams.StreamsGroupChange;
 import io.moldau.metadata.streams.StreamsGroupImage;
@@ -146,8 +147,9 @@ enum StreamsGroupMutant implements MutationHooks {
             MetadataStore delegate, UnaryOperator<ChangeStreamsGroup> rewrite) {
         return new DelegatingStore(delegate) {
             @Override
-            public CompletableFuture<Outcome> submit(MetadataCommand command) {
+            public CompletableFuture<Outcome> submit(Role role, MetadataCommand command) {
                 return store.submit(
+                        role,
                         command instanceof ChangeStreamsGroup change
                                 ? rewrite.apply(change)
                                 : command);

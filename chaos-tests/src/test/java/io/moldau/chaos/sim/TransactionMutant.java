@@ -14,6 +14,7 @@ import io.moldau.metadata.MetadataStore;
 import io.moldau.metadata.Outcome;
 import io.moldau.metadata.PartitionId;
 import io.moldau.metadata.ProducerEpoch;
+import io.moldau.metadata.Role;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.concurrent.CompletableFuture;
@@ -97,8 +98,18 @@ public enum TransactionMutant implements MutationHooks {
     public MetadataStore transactionStore(MetadataStore store) {
         return new DelegatingStore(store) {
             @Override
-            public CompletableFuture<Outcome> submit(MetadataCommand command) {
-                return submission.submit(store, command);
+            public CompletableFuture<Outcome> submit(Role role, MetadataCommand command) {
+                return submission.submit(inRole(role, store), command);
+            }
+        };
+    }
+
+    /// Returns a store that submits every command in `role`.
+    private static MetadataStore inRole(Role role, MetadataStore store) {
+        return new DelegatingStore(store) {
+            @Override
+            public CompletableFuture<Outcome> submit(Role replaced, MetadataCommand command) {
+                return store.submit(role, command);
             }
         };
     }

@@ -85,6 +85,10 @@ public final class CommandCodec {
     }
 
     public static Command encode(MetadataCommand command) {
+        return toBuilder(command).build();
+    }
+
+    static Command.Builder toBuilder(MetadataCommand command) {
         var proto = Command.newBuilder();
         switch (command) {
             case SetClusterId(var clusterId) ->
@@ -173,7 +177,7 @@ public final class CommandCodec {
                     proto.setChangeBalancer(BalancerCodec.encode(change));
             case AlterQuotas alter -> proto.setAlterQuotas(QuotaCodec.encode(alter));
         }
-        return proto.build();
+        return proto;
     }
 
     /// @throws IllegalArgumentException if a newer version of Moldau wrote a command that this one

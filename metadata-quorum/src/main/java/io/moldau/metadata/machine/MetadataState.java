@@ -11,6 +11,7 @@ import io.moldau.metadata.MetadataCommand.CommitOffsets;
 import io.moldau.metadata.OffsetTable;
 import io.moldau.metadata.Outcome;
 import io.moldau.metadata.Outcome.Rejected;
+import io.moldau.metadata.SubmittedCommand;
 import io.moldau.metadata.decision.FeatureLevelException;
 
 /// The complete state of the metadata quorum: the image and the committed offsets.
@@ -20,6 +21,12 @@ import io.moldau.metadata.decision.FeatureLevelException;
 public final class MetadataState {
     private final OffsetTable offsets = new OffsetTable();
     private volatile ClusterImage image = ClusterImage.empty();
+
+    /// Applies a command of the log, unless its node has lost its role.
+    public Outcome apply(SubmittedCommand submitted) {
+        var rejection = RoleFence.check(submitted.role(), image);
+        return rejection == null ? apply(submitted.command()) : rejection;
+    }
 
     /// Applies `command` and updates the state if it is accepted.
     ///

@@ -1,6 +1,7 @@
 package io.moldau.broker.coordinator;
 
 import io.moldau.metadata.ClusterImage;
+import io.moldau.metadata.CoordinatorPartition;
 import io.moldau.metadata.MetadataStore;
 import io.moldau.metadata.PartitionImage;
 import io.moldau.metadata.TopicImage;

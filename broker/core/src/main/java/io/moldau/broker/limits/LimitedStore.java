@@ -15,6 +15,7 @@ import io.moldau.metadata.MetadataCommand.InitProducerId;
 import io.moldau.metadata.MetadataCommand.IssueToken;
 import io.moldau.metadata.MetadataStore;
 import io.moldau.metadata.Outcome;
+import io.moldau.metadata.Role;
 import io.moldau.metadata.TopicImage;
 import java.util.EnumMap;
 import java.util.HashMap;
@@ -78,13 +79,13 @@ public final class LimitedStore implements MetadataStore {
     }
 
     @Override
-    public CompletableFuture<Outcome> submit(MetadataCommand command) {
+    public CompletableFuture<Outcome> submit(Role role, MetadataCommand command) {
         var image = store.image();
         var created = createdBy(command, image);
         if (created.isEmpty()) {
             var rejection = memory.admitGrowth(CommandGrowth.ofExistingState(command, image));
             return rejection == null
-                    ? store.submit(command)
+                    ? store.submit(role, command)
                     : CompletableFuture.completedFuture(rejection);
         }
         var config = settings.get();
@@ -99,7 +100,7 @@ public final class LimitedStore implements MetadataStore {
             release(created, true);
             return CompletableFuture.completedFuture(rejection);
         }
-        return store.submit(command)
+        return store.submit(role, command)
                 .whenComplete((outcome, _) -> {
                     boolean rejected = outcome instanceof Outcome.Rejected;
                     release(created, rejected);

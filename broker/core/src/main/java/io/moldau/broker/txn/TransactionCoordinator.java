@@ -1,6 +1,5 @@
 package io.moldau.broker.txn;
 
-import io.moldau.broker.coordinator.CoordinatorPartition;
 import io.moldau.broker.coordinator.SerialExecutor;
 import io.moldau.broker.partition.ReplicaManager;
 import io.moldau.broker.shard.Shard;
@@ -14,17 +13,19 @@ import io.moldau.metadata.MetadataCommand.EndTransaction;
 import io.moldau.metadata.MetadataCommand.ExpireTransactionalIds;
 import io.moldau.metadata.MetadataCommand.InitProducerId;
 import io.moldau.metadata.MetadataStore;
-import io.moldau.metadata.NodeImage;
 import io.moldau.metadata.Outcome;
 import io.moldau.metadata.PartitionId;
-import io.moldau.metadata.PartitionImage;
 import io.moldau.metadata.ProducerEpoch;
+import io.moldau.metadata.Role;
 import io.moldau.metadata.TransactionImage;
 import io.moldau.metadata.TransactionImage.OperationType;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
@@ -34,9 +35,10 @@ import org.slf4j.LoggerFactory;
 /// Submits the requests of transactional producers to the metadata quorum, which validates and
 /// applies them.
 ///
-/// Any node can submit any command. Each transactional id has one responsible node, which serves
-/// its producer's requests, aborts its transaction after the timeout and expires the id.
-/// Thread-safe.
+/// Each transactional id has one coordinator, which serves its producer's requests, aborts its
+/// transaction after the timeout and expires the id. Its commands carry that [Role], because a
+/// producer that keeps its epoch names all of its transactions alike: a late command of a former
+/// coordinator would apply to the next one. Thread-safe.
 public final class TransactionCoordinator implements ImageListener {
     private static final Logger LOGGER = LoggerFactory.getLogger(TransactionCoordinator.class);
 
@@ -119,34 +121,40 @@ public final class TransactionCoordinator implements ImageListener {
         return timeoutMs > 0 && timeoutMs <= limits.get().timeoutMsMax();
     }
 
-    /// Runs a client's request, or rejects it if another node is the id's coordinator. The client
-    /// may know a newer coordinator than this node does, so a rejection waits for the current
-    /// metadata.
+    /// Runs a client's request in this node's role as the id's coordinator, or rejects it if
+    /// another node is the coordinator. The client may know a newer coordinator than this node
+    /// does, so a rejection waits for the current metadata.
     public CompletableFuture<Outcome> asCoordinator(
-            String transactionalId, Supplier<CompletableFuture<Outcome>> request) {
-        if (!hasOtherCoordinator(transactionalId)) {
-            return request.get();
+            String transactionalId, Function<Role, CompletableFuture<Outcome>> request) {
+        var role = roleFor(transactionalId);
+        if (role != null) {
+            return request.apply(role);
         }
         return barrier()
-                .thenCompose(_ ->
-                        hasOtherCoordinator(transactionalId)
-                                ? CompletableFuture.completedFuture(
-                                        new Outcome.Rejected(
-                                                Errors.NOT_COORDINATOR,
-                                                "Another node coordinates the transactional ID."))
-                                : request.get());
+                .thenCompose(_ -> {
+                    var current = roleFor(transactionalId);
+                    return current == null
+                            ? CompletableFuture.completedFuture(
+                                    new Outcome.Rejected(
+                                            Errors.NOT_COORDINATOR,
+                                            "Another node coordinates the transactional ID."))
+                            : request.apply(current);
+                });
     }
 
-    /// Returns true if another node leads the id's partition of `__transaction_state`. While it has
-    /// no leader, every node serves the id. An empty id is invalid on every node.
+    /// Returns null if another node is the id's coordinator. Every node serves the id until
+    /// `__transaction_state` exists, and an empty id is invalid on every node.
+    private @Nullable Role roleFor(String transactionalId) {
+        var role = Role.TransactionCoordinator.of(transactionalId, metadata.image());
+        return isThisNode(role) || !role.hasPartition() || transactionalId.isEmpty() ? role : null;
+    }
+
+    private boolean isThisNode(Role.TransactionCoordinator coordinator) {
+        return coordinator.nodeId() == replicaManager.nodeId();
+    }
+
     public boolean hasOtherCoordinator(String transactionalId) {
-        int leader =
-                CoordinatorPartition.ofTransactions(transactionalId, metadata.image())
-                        .map(CoordinatorPartition::node)
-                        .orElse(PartitionImage.NO_LEADER);
-        return leader != PartitionImage.NO_LEADER
-                && leader != replicaManager.nodeId()
-                && !transactionalId.isEmpty();
+        return roleFor(transactionalId) == null;
     }
 
     /// Returns true if the partition exists and this node is not its leader.
@@ -164,9 +172,16 @@ public final class TransactionCoordinator implements ImageListener {
     /// @param currentProducer the producer's current id and epoch; null for a new producer
     public CompletableFuture<Outcome> initProducer(
             String transactionalId, int timeoutMs, @Nullable ProducerEpoch currentProducer) {
-        return submit(
-                        new InitProducerId(
-                                transactionalId, timeoutMs, currentProducer, clock.wallMs()))
+        return asCoordinator(
+                        transactionalId,
+                        role ->
+                                submit(
+                                        role,
+                                        new InitProducerId(
+                                                transactionalId,
+                                                timeoutMs,
+                                                currentProducer,
+                                                clock.wallMs())))
                 .thenCompose(outcome ->
                         outcome instanceof Outcome.Rejected
                                 ? CompletableFuture.completedFuture(outcome)
@@ -179,9 +194,9 @@ public final class TransactionCoordinator implements ImageListener {
 
     /// Rejects the command until all nodes support transactions, because an older node would halt
     /// on it.
-    private CompletableFuture<Outcome> submit(MetadataCommand command) {
+    private CompletableFuture<Outcome> submit(Role role, MetadataCommand command) {
         return isSupported()
-                ? metadata.submit(command)
+                ? metadata.submit(role, command)
                 : CompletableFuture.completedFuture(
                         new Outcome.Rejected(
                                 Errors.UNSUPPORTED_VERSION,
@@ -203,9 +218,22 @@ public final class TransactionCoordinator implements ImageListener {
             ProducerEpoch producer,
             List<PartitionId> partitions,
             List<String> groups) {
+        return asCoordinator(
+                transactionalId,
+                role -> addToTransaction(role, transactionalId, producer, partitions, groups));
+    }
+
+    /// Adds partitions or groups in the given role, which need not be that of the id's coordinator.
+    public CompletableFuture<Outcome> addToTransaction(
+            Role role,
+            String transactionalId,
+            ProducerEpoch producer,
+            List<PartitionId> partitions,
+            List<String> groups) {
         return whenMayBegin(transactionalId, producer)
                 .thenCompose(_ ->
                         submit(
+                                role,
                                 new AddPartitionsToTxn(
                                         transactionalId,
                                         producer,
@@ -244,7 +272,23 @@ public final class TransactionCoordinator implements ImageListener {
     /// @param bumpEpoch whether the producer epoch is bumped (KIP-890)
     public CompletableFuture<Outcome> end(
             String transactionalId, ProducerEpoch producer, boolean isCommit, boolean bumpEpoch) {
+        return asCoordinator(
+                transactionalId, role -> end(role, transactionalId, producer, isCommit, bumpEpoch));
+    }
+
+    /// Aborts a transaction and fences its producer, without a request of that producer.
+    public CompletableFuture<Outcome> abort(Role role, TransactionImage transaction) {
+        return end(role, transaction.transactionalId(), transaction.producer(), false, true);
+    }
+
+    private CompletableFuture<Outcome> end(
+            Role role,
+            String transactionalId,
+            ProducerEpoch producer,
+            boolean isCommit,
+            boolean bumpEpoch) {
         return submit(
+                role,
                 new EndTransaction(transactionalId, producer, isCommit, bumpEpoch, clock.wallMs()));
     }
 
@@ -279,54 +323,44 @@ public final class TransactionCoordinator implements ImageListener {
     public List<TransactionImage> ownedTransactions() {
         var image = metadata.image();
         return image.transactions().all().stream()
-                .filter(transaction -> isOwned(transaction, image))
+                .filter(transaction -> isThisNode(coordinatorOf(transaction, image)))
                 .toList();
     }
 
-    /// The leader of the id's partition of `__transaction_state` is responsible. Producers can
-    /// continue without that leader, so the live broker with the lowest id is responsible if the
-    /// partition has none.
-    private boolean isOwned(TransactionImage transaction, ClusterImage image) {
-        int responsible =
-                CoordinatorPartition.ofTransactions(transaction.transactionalId(), image)
-                        .map(CoordinatorPartition::node)
-                        .filter(leader -> leader != PartitionImage.NO_LEADER)
-                        .orElseGet(() -> firstLiveBroker(image));
-        return responsible == replicaManager.nodeId();
-    }
-
-    private static int firstLiveBroker(ClusterImage image) {
-        return image.brokers().stream()
-                .filter(node -> !node.fenced())
-                .mapToInt(NodeImage::id)
-                .min()
-                .orElse(PartitionImage.NO_LEADER);
+    private static Role.TransactionCoordinator coordinatorOf(
+            TransactionImage transaction, ClusterImage image) {
+        return Role.TransactionCoordinator.of(transaction.transactionalId(), image);
     }
 
     void abortTimedOut(long nowMs) {
         var image = metadata.image();
         for (var transaction : image.transactions().active()) {
-            if (transaction.isTimedOut(nowMs) && isOwned(transaction, image)) {
+            if (transaction.isTimedOut(nowMs) && isThisNode(coordinatorOf(transaction, image))) {
                 LOGGER.atInfo()
                         .addKeyValue("transactionalId", transaction.transactionalId())
                         .addKeyValue("producer", transaction.producer())
                         .addKeyValue("timeoutMs", transaction.timeoutMs())
                         .log("aborting transaction that has timed out");
-                var _ = end(transaction.transactionalId(), transaction.producer(), false, true);
+                var _ = abort(coordinatorOf(transaction, image), transaction);
             }
         }
     }
 
     private void expireIdleIds() {
         long cutoffMs = clock.wallMs() - limits.get().idExpirationMs();
-        var idle =
-                ownedTransactions().stream()
-                        .filter(transaction ->
-                                transaction.open() == null && transaction.changedAtMs() <= cutoffMs)
-                        .map(TransactionImage::transactionalId)
-                        .toList();
-        if (!idle.isEmpty()) {
-            var _ = metadata.submit(new ExpireTransactionalIds(idle, cutoffMs));
+        var image = metadata.image();
+        var idle = new LinkedHashMap<Role, List<String>>();
+        for (var transaction : image.transactions().all()) {
+            if (transaction.open() == null && transaction.changedAtMs() <= cutoffMs) {
+                var coordinator = coordinatorOf(transaction, image);
+                if (isThisNode(coordinator)) {
+                    idle.computeIfAbsent(coordinator, _ -> new ArrayList<>())
+                            .add(transaction.transactionalId());
+                }
+            }
         }
+        idle.forEach((role, ids) -> {
+            var _ = metadata.submit(role, new ExpireTransactionalIds(ids, cutoffMs));
+        });
     }
 }

@@ -4,6 +4,7 @@ import io.moldau.broker.partition.DelayedRequest;
 import io.moldau.metadata.Outcome;
 import io.moldau.metadata.PartitionId;
 import io.moldau.metadata.ProducerEpoch;
+import io.moldau.metadata.Role;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -127,7 +128,8 @@ public final class TxnPartitionVerifier {
                 led.isEmpty()
                         ? CompletableFuture.completedFuture(Errors.NONE)
                         : transactions
-                                .addToTransaction(transactionalId, producer, led, List.of())
+                                .addToTransaction(
+                                        Role.NONE, transactionalId, producer, led, List.of())
                                 .thenApply(TxnPartitionVerifier::errorOf);
         return error.thenApply(added -> new Result(added, isElsewhere.get(true)));
     }

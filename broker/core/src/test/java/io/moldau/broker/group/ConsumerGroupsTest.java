@@ -16,6 +16,7 @@ import io.moldau.metadata.MetadataCommand.CreatePartitions;
 import io.moldau.metadata.MetadataStore;
 import io.moldau.metadata.Outcome;
 import io.moldau.metadata.PartitionId;
+import io.moldau.metadata.Role;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -105,8 +106,8 @@ class ConsumerGroupsTest {
         }
 
         @Override
-        public CompletableFuture<Outcome> submit(MetadataCommand command) {
-            return store.submit(command);
+        public CompletableFuture<Outcome> submit(Role role, MetadataCommand command) {
+            return store.submit(role, command);
         }
     }
 

@@ -15,7 +15,10 @@ import io.moldau.metadata.MetadataCommand.UnfenceNode;
 import io.moldau.metadata.MetadataStore;
 import io.moldau.metadata.NodeEndpoint;
 import io.moldau.metadata.Outcome;
+import io.moldau.metadata.Role;
+import io.moldau.metadata.SubmittedCommand;
 import io.moldau.metadata.machine.MetadataState;
+import io.moldau.metadata.machine.RoleSubmitter;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -25,6 +28,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.protocol.Errors;
@@ -174,7 +178,11 @@ public final class InMemoryMetadataStore implements MetadataStore {
     }
 
     @Override
-    public synchronized CompletableFuture<Outcome> submit(MetadataCommand command) {
+    public CompletableFuture<Outcome> submit(Role role, MetadataCommand command) {
+        return new RoleSubmitter(this::image, _ -> barrier(), this::append).submit(role, command);
+    }
+
+    private synchronized CompletableFuture<Outcome> append(SubmittedCommand command) {
         var done = new CompletableFuture<Outcome>();
         inFlight.add(done);
         held.add(() -> done.complete(apply(command)));
@@ -236,10 +244,18 @@ public final class InMemoryMetadataStore implements MetadataStore {
         return List.copyOf(applied);
     }
 
-    public synchronized Outcome apply(MetadataCommand command) {
+    public Outcome apply(MetadataCommand command) {
+        return apply(command, () -> state.apply(command));
+    }
+
+    private Outcome apply(SubmittedCommand submitted) {
+        return apply(submitted.command(), () -> state.apply(submitted));
+    }
+
+    private synchronized Outcome apply(MetadataCommand command, Supplier<Outcome> change) {
         var before = state.image();
         applied.add(command);
-        var outcome = state.apply(command);
+        var outcome = change.get();
         state.advanceTo(applied.size());
         listeners.forEach(listener -> listener.onImageChanged(before, state.image()));
         return outcome;

@@ -31,6 +31,7 @@ import io.moldau.metadata.MetadataStore;
 import io.moldau.metadata.NodeEndpoint;
 import io.moldau.metadata.Outcome;
 import io.moldau.metadata.PartitionImage;
+import io.moldau.metadata.Role;
 import io.moldau.metadata.decision.PartitionRules;
 import io.moldau.metadata.machine.MetadataMachine;
 import io.moldau.metadata.machine.MetadataState;
@@ -205,7 +206,7 @@ final class ReplicationTestCluster implements AutoCloseable {
         }
 
         @Override
-        public CompletableFuture<Outcome> submit(MetadataCommand command) {
+        public CompletableFuture<Outcome> submit(Role role, MetadataCommand command) {
             return applyAsync(command);
         }
 

@@ -1,6 +1,6 @@
 package io.moldau.broker.offsetstopic;
 
-import io.moldau.broker.coordinator.CoordinatorPartition;
+import io.moldau.metadata.CoordinatorPartition;
 import io.moldau.metadata.MetadataStore;
 import java.util.HashMap;
 import java.util.HashSet;

@@ -1,8 +1,8 @@
 package io.moldau.broker.offsetstopic;
 
-import io.moldau.broker.coordinator.CoordinatorPartition;
 import io.moldau.env.Clock;
 import io.moldau.env.RateLimitedLogger;
+import io.moldau.metadata.CoordinatorPartition;
 import io.moldau.metadata.MetadataStore;
 import java.util.HashMap;
 import java.util.Map;

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
-import io.moldau.broker.coordinator.CoordinatorPartition;
 import io.moldau.env.Clock;
 import io.moldau.log.LogSummary;
+import io.moldau.metadata.CoordinatorPartition;
 import io.moldau.metadata.GroupImage;
 import io.moldau.metadata.MetadataCommand.CreatePartitions;
 import io.moldau.metadata.MetadataCommand.DeleteGroup;

@@ -35,6 +35,7 @@ import io.moldau.metadata.CommittedOffsets;
 import io.moldau.metadata.FeatureLevel;
 import io.moldau.metadata.MetadataCommand;
 import io.moldau.metadata.Outcome;
+import io.moldau.metadata.SubmittedCommand;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Executor;
@@ -246,7 +247,7 @@ final class RestoreNode implements BackupHost {
     }
 
     @Override
-    public void submitInOrder(MetadataCommand command, Consumer<Outcome> reply) {
+    public void submitInOrder(SubmittedCommand command, Consumer<Outcome> reply) {
         commands.submit(command, reply);
     }
 

@@ -3,8 +3,8 @@ package io.moldau.chaos.sim.cluster;
 import io.moldau.chaos.sim.metadata.MetadataFollower;
 import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.CommittedOffsets;
-import io.moldau.metadata.MetadataCommand;
 import io.moldau.metadata.Outcome;
+import io.moldau.metadata.SubmittedCommand;
 import java.util.function.Consumer;
 
 /// The services that [SimBackupService] needs from its node.
@@ -21,7 +21,7 @@ public interface BackupHost extends MetadataFollower {
 
     /// Submits a command that is committed at most once and in submission order. The reply is null
     /// if the outcome is unknown.
-    void submitInOrder(MetadataCommand command, Consumer<Outcome> reply);
+    void submitInOrder(SubmittedCommand command, Consumer<Outcome> reply);
 
     /// Runs the due tasks of the shards.
     void drive();

@@ -18,8 +18,8 @@ import io.moldau.chaos.sim.world.SimContext;
 import io.moldau.chaos.sim.world.SimRandom;
 import io.moldau.chaos.sim.world.StepFaults;
 import io.moldau.log.LogConfig;
-import io.moldau.metadata.MetadataCommand;
 import io.moldau.metadata.Outcome;
+import io.moldau.metadata.SubmittedCommand;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Map;
@@ -104,14 +104,17 @@ public final class SimBackupService {
         }
     }
 
-    private void submit(MetadataCommand command, Consumer<Outcome> reply) {
+    private void submit(SubmittedCommand submitted, Consumer<Outcome> reply) {
+        var command = submitted.command();
         runOffShard(() -> {
             var fault = faultAt(BackupStep.of(command));
             if (fault == StepFaults.Fault.KILL_BEFORE) {
                 isKilled = true;
                 return;
             }
-            node.submitInOrder(context.hooks().backupCommand(command), reply);
+            node.submitInOrder(
+                    new SubmittedCommand(submitted.role(), context.hooks().backupCommand(command)),
+                    reply);
             if (fault == StepFaults.Fault.KILL_AFTER) {
                 context.scheduler()
                         .schedule(

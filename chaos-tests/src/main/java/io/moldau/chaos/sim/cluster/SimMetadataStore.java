@@ -5,6 +5,9 @@ import io.moldau.metadata.CommittedOffsets;
 import io.moldau.metadata.MetadataCommand;
 import io.moldau.metadata.MetadataStore;
 import io.moldau.metadata.Outcome;
+import io.moldau.metadata.Role;
+import io.moldau.metadata.SubmittedCommand;
+import io.moldau.metadata.machine.RoleSubmitter;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -17,7 +20,7 @@ public record SimMetadataStore(
         Supplier<ClusterImage> currentImage,
         Supplier<CommittedOffsets> currentOffsets,
         Consumer<Consumer<Outcome>> catchUp,
-        BiConsumer<MetadataCommand, Consumer<Outcome>> submitter,
+        BiConsumer<SubmittedCommand, Consumer<Outcome>> submitter,
         Runnable drive)
         implements MetadataStore {
     @Override
@@ -36,7 +39,11 @@ public record SimMetadataStore(
     }
 
     @Override
-    public CompletableFuture<Outcome> submit(MetadataCommand command) {
+    public CompletableFuture<Outcome> submit(Role role, MetadataCommand command) {
+        return new RoleSubmitter(currentImage, _ -> barrier(), this::append).submit(role, command);
+    }
+
+    private CompletableFuture<Outcome> append(SubmittedCommand command) {
         return outcomeOf(reply -> submitter.accept(command, reply));
     }
 

@@ -15,10 +15,10 @@ import io.moldau.env.DiskErrorType;
 import io.moldau.env.HostPort;
 import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.FeatureLevel;
-import io.moldau.metadata.MetadataCommand;
 import io.moldau.metadata.MetadataCommand.RegisterNode;
 import io.moldau.metadata.OffsetTable;
 import io.moldau.metadata.Outcome;
+import io.moldau.metadata.SubmittedCommand;
 import io.moldau.metadata.balancer.NodeLoad;
 import io.moldau.quorum.controller.ProgressReport;
 import java.io.UncheckedIOException;
@@ -114,7 +114,7 @@ public final class SimNode implements BrokerHost, ControlledNode {
     }
 
     @Override
-    public void submitInOrder(MetadataCommand command, Consumer<Outcome> reply) {
+    public void submitInOrder(SubmittedCommand command, Consumer<Outcome> reply) {
         commands.submit(command, reply);
     }
 
@@ -424,7 +424,10 @@ public final class SimNode implements BrokerHost, ControlledNode {
                         clean || !hooks.reportsUncleanShutdown());
         environment
                 .metadata()
-                .submit(this, command, outcome -> onRegistered(expectedIncarnation, outcome));
+                .submit(
+                        this,
+                        new SubmittedCommand(command),
+                        outcome -> onRegistered(expectedIncarnation, outcome));
     }
 
     private void onRegistered(long expectedIncarnation, Outcome outcome) {

@@ -13,6 +13,7 @@ import io.moldau.chaos.sim.world.TieringScenario;
 import io.moldau.metadata.MetadataCommand;
 import io.moldau.metadata.MetadataCommand.ChangeTiering;
 import io.moldau.metadata.Outcome;
+import io.moldau.metadata.SubmittedCommand;
 import java.util.function.Consumer;
 import org.apache.kafka.common.Uuid;
 
@@ -78,13 +79,16 @@ final class SimTieredStorage {
     }
 
     /// The delay is that of the store's response to the request that precedes the command.
-    private void submit(MetadataCommand command, Consumer<Outcome> reply) {
+    private void submit(SubmittedCommand submitted, Consumer<Outcome> reply) {
+        var command = submitted.command();
         var metadata = environment.metadata();
         var hooks = environment.context().hooks();
         afterStoreDelay(() ->
                 metadata.submit(
                         node,
-                        hooks.tieringCommand(command, metadata.latestImage()),
+                        new SubmittedCommand(
+                                submitted.role(),
+                                hooks.tieringCommand(command, metadata.latestImage())),
                         outcome -> {
                             environment
                                     .context()

@@ -11,6 +11,7 @@ import io.moldau.chaos.sim.world.SimRandom;
 import io.moldau.metadata.BalancerCommand.MoveReplicas;
 import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.MetadataCommand.ChangeBalancer;
+import io.moldau.metadata.SubmittedCommand;
 import io.moldau.metadata.balancer.BalancerStatus;
 import io.moldau.quorum.balancer.BalancerCore;
 import io.moldau.quorum.balancer.BalancerEffect;
@@ -115,7 +116,10 @@ public final class SimBalancer {
                 if (command instanceof ChangeBalancer(MoveReplicas(var moves))) {
                     diskLimit.onSubmitted(moves, image);
                 }
-                metadata.submit(host, command, _ -> step(new BalancerEvent.CommandCompleted()));
+                metadata.submit(
+                        host,
+                        new SubmittedCommand(command),
+                        _ -> step(new BalancerEvent.CommandCompleted()));
             }
         }
     }

@@ -8,6 +8,7 @@ import io.moldau.chaos.sim.world.Scenario;
 import io.moldau.chaos.sim.world.SimContext;
 import io.moldau.chaos.sim.world.SimRandom;
 import io.moldau.metadata.Outcome;
+import io.moldau.metadata.SubmittedCommand;
 import io.moldau.quorum.controller.ControllerCore;
 import io.moldau.quorum.controller.ControllerEffect;
 import io.moldau.quorum.controller.ControllerEvent;
@@ -233,7 +234,7 @@ public final class SimController {
             case ControllerEffect.Submit(var id, var command) ->
                     metadata.submit(
                             host,
-                            hooks.controllerCommand(command),
+                            new SubmittedCommand(hooks.controllerCommand(command)),
                             outcome -> onCommandCompleted(sourceCore, id, outcome));
             case ControllerEffect.Probe(var id, var nodeId, _, var afterMs) ->
                     scheduler.schedule(afterMs, () -> probe(sourceCore, id, nodeId));

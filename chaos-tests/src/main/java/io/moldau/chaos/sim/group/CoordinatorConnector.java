@@ -1,9 +1,9 @@
 package io.moldau.chaos.sim.group;
 
-import io.moldau.broker.coordinator.CoordinatorPartition;
 import io.moldau.chaos.sim.cluster.SimCluster;
 import io.moldau.chaos.sim.cluster.SimNode;
 import io.moldau.chaos.sim.world.SimRandom;
+import io.moldau.metadata.CoordinatorPartition;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;

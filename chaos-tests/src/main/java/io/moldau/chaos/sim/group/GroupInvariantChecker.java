@@ -2,13 +2,13 @@ package io.moldau.chaos.sim.group;
 
 import static io.moldau.chaos.sim.world.InvariantViolation.require;
 
-import io.moldau.broker.coordinator.CoordinatorPartition;
 import io.moldau.chaos.sim.cluster.SimCluster;
 import io.moldau.chaos.sim.cluster.SimNode;
 import io.moldau.chaos.sim.metadata.SimMetadataQuorum.CommandListener;
 import io.moldau.chaos.sim.world.Scenario;
 import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.CommittedOffsets;
+import io.moldau.metadata.CoordinatorPartition;
 import io.moldau.metadata.GroupImage;
 import io.moldau.metadata.MetadataCommand;
 import io.moldau.metadata.MetadataCommand.CommitOffsets;

@@ -1,6 +1,5 @@
 package io.moldau.chaos.sim.group;
 
-import io.moldau.broker.coordinator.CoordinatorPartition;
 import io.moldau.broker.group.GroupCoordinator;
 import io.moldau.broker.group.GroupCoordinatorSettings;
 import io.moldau.broker.shard.Shards;
@@ -11,6 +10,7 @@ import io.moldau.chaos.sim.cluster.SimMetadataStore;
 import io.moldau.chaos.sim.cluster.SimNode;
 import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.CommittedOffsets;
+import io.moldau.metadata.CoordinatorPartition;
 import io.moldau.metadata.MetadataStore;
 import io.moldau.metadata.Outcome;
 import io.moldau.metadata.machine.MetadataState;

@@ -1,6 +1,5 @@
 package io.moldau.chaos.sim.group;
 
-import io.moldau.broker.coordinator.CoordinatorPartition;
 import io.moldau.broker.group.GroupCoordinatorSettings;
 import io.moldau.broker.group.consumer.Assignors;
 import io.moldau.broker.group.consumer.ConsumerGroupSettings;
@@ -12,6 +11,7 @@ import io.moldau.chaos.sim.world.Scenario;
 import io.moldau.chaos.sim.world.SimFault;
 import io.moldau.chaos.sim.world.SimRandom;
 import io.moldau.metadata.ClusterImage;
+import io.moldau.metadata.CoordinatorPartition;
 import io.moldau.metadata.MetadataCommand;
 import io.moldau.metadata.MetadataCommand.ChangeConsumerGroup;
 import io.moldau.metadata.MetadataCommand.CommitOffsets;

@@ -2,9 +2,9 @@ package io.moldau.chaos.sim.group;
 
 import static io.moldau.metadata.MetadataCommand.ANY_COORDINATOR;
 
-import io.moldau.broker.coordinator.CoordinatorPartition;
 import io.moldau.chaos.sim.cluster.SimCluster;
 import io.moldau.chaos.sim.world.Scenario;
+import io.moldau.metadata.CoordinatorPartition;
 import io.moldau.metadata.MetadataCommand.CommitOffsets;
 import io.moldau.metadata.Outcome;
 import io.moldau.metadata.PartitionCommit;

@@ -3,8 +3,8 @@ package io.moldau.chaos.sim.metadata;
 import io.moldau.chaos.sim.world.EventScheduler;
 import io.moldau.chaos.sim.world.SimContext;
 import io.moldau.chaos.sim.world.SimRandom;
-import io.moldau.metadata.MetadataCommand;
 import io.moldau.metadata.Outcome;
+import io.moldau.metadata.SubmittedCommand;
 import java.util.ArrayDeque;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -17,7 +17,7 @@ public final class SimCommandSubmitter {
     private static final long TIMEOUT_MS = 400;
 
     /// @param command null for a read barrier
-    private record Entry(@Nullable MetadataCommand command, Reply reply) {}
+    private record Entry(@Nullable SubmittedCommand command, Reply reply) {}
 
     private final MetadataFollower sender;
     private final long incarnation;
@@ -40,7 +40,7 @@ public final class SimCommandSubmitter {
     }
 
     /// @param onReply receives null if the outcome of the command is unknown
-    public void submit(@Nullable MetadataCommand command, Consumer<@Nullable Outcome> onReply) {
+    public void submit(@Nullable SubmittedCommand command, Consumer<@Nullable Outcome> onReply) {
         var reply = new Reply(onReply);
         var entry = new Entry(command, reply);
         entries.add(entry);

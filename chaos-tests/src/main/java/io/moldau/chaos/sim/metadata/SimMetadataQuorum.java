@@ -16,7 +16,10 @@ import io.moldau.metadata.MetadataCommand.DeleteGroup;
 import io.moldau.metadata.MetadataCommand.DeleteOffsets;
 import io.moldau.metadata.MetadataCommand.SaveGroup;
 import io.moldau.metadata.Outcome;
+import io.moldau.metadata.SubmittedCommand;
+import io.moldau.metadata.decision.Decision;
 import io.moldau.metadata.machine.MetadataMachine;
+import io.moldau.metadata.machine.RoleFence;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiConsumer;
@@ -125,7 +128,7 @@ public final class SimMetadataQuorum {
     /// @param sender receives the response only after it has applied the command
     /// @param reply receives null if the outcome of the command is unknown
     public void submit(
-            MetadataFollower sender, MetadataCommand command, Consumer<@Nullable Outcome> reply) {
+            MetadataFollower sender, SubmittedCommand command, Consumer<@Nullable Outcome> reply) {
         long incarnation = sender.incarnation();
         if (shouldInject(SimFault.COMMAND_LOSS, 0.15) || sender.isIsolated()) {
             timeOut(sender, incarnation, reply);
@@ -183,9 +186,20 @@ public final class SimMetadataQuorum {
                 TIMEOUT_MS, () -> sender.deliverOffShard(incarnation, () -> reply.accept(null)));
     }
 
+    /// Commits a command from outside the nodes, which needs no role.
     public Outcome commit(MetadataCommand command) {
+        return commit(command, MetadataMachine.decide(command, latestImage()));
+    }
+
+    Outcome commit(SubmittedCommand submitted) {
+        var rejection = RoleFence.check(submitted.role(), latestImage());
+        return rejection == null
+                ? commit(submitted.command())
+                : commit(submitted.command(), new Decision(latestImage(), rejection));
+    }
+
+    private Outcome commit(MetadataCommand command, Decision decision) {
         var before = latestImage();
-        var decision = MetadataMachine.decide(command, before);
         scheduler.recordEvent(
                 1,
                 images.size(),

@@ -2,13 +2,13 @@ package io.moldau.chaos.sim.group;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.moldau.broker.coordinator.CoordinatorPartition;
 import io.moldau.broker.group.GroupCoordinatorSettings;
 import io.moldau.broker.group.consumer.ConsumerGroupSettings;
 import io.moldau.chaos.sim.cluster.SimCluster;
 import io.moldau.chaos.sim.world.MutationHooks;
 import io.moldau.chaos.sim.world.Scenario;
 import io.moldau.chaos.sim.world.SimFault;
+import io.moldau.metadata.CoordinatorPartition;
 import io.moldau.metadata.MetadataCommand.FenceNode;
 import java.util.ArrayList;
 import java.util.EnumSet;

@@ -9,6 +9,7 @@ import io.moldau.chaos.sim.world.Scenario;
 import io.moldau.chaos.sim.world.SimFault;
 import io.moldau.metadata.MetadataCommand;
 import io.moldau.metadata.MetadataCommand.DeleteGroup;
+import io.moldau.metadata.SubmittedCommand;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.Locale;
@@ -47,7 +48,8 @@ class SimCommandSubmitterTest {
         start();
 
         // when
-        IntStream.range(0, COMMANDS).forEach(i -> node.submitInOrder(command(i), _ -> {}));
+        IntStream.range(0, COMMANDS)
+                .forEach(i -> node.submitInOrder(new SubmittedCommand(command(i)), _ -> {}));
         cluster.scheduler().runUntil(cluster.scheduler().nowMs() + 350);
 
         // then
@@ -62,11 +64,12 @@ class SimCommandSubmitterTest {
         var outcomes = new ArrayList<Object>();
 
         // when
-        IntStream.range(0, COMMANDS).forEach(i -> node.submitInOrder(command(i), outcomes::add));
+        IntStream.range(0, COMMANDS)
+                .forEach(i -> node.submitInOrder(new SubmittedCommand(command(i)), outcomes::add));
         cluster.scheduler().runUntil(cluster.scheduler().nowMs() + 500);
         int committedBefore = committed.size();
         node.setIsolated(false);
-        node.submitInOrder(command(COMMANDS), _ -> {});
+        node.submitInOrder(new SubmittedCommand(command(COMMANDS)), _ -> {});
         cluster.scheduler().runUntil(cluster.scheduler().nowMs() + 350);
 
         // then

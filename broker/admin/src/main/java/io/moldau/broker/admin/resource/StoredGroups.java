@@ -2,9 +2,9 @@ package io.moldau.broker.admin.resource;
 
 import io.moldau.broker.admin.cluster.ApiCall;
 import io.moldau.broker.admin.route.ApiException;
-import io.moldau.broker.coordinator.CoordinatorPartition;
 import io.moldau.broker.group.common.GroupView;
 import io.moldau.metadata.CommittedOffsets;
+import io.moldau.metadata.CoordinatorPartition;
 import io.moldau.metadata.PartitionImage;
 import java.util.HashMap;
 import java.util.HashSet;

@@ -7,7 +7,7 @@ import io.moldau.broker.admin.model.Page;
 import io.moldau.broker.admin.model.PageQuery;
 import io.moldau.broker.admin.route.ApiException;
 import io.moldau.broker.admin.route.ApiRoutes;
-import io.moldau.broker.coordinator.CoordinatorPartition;
+import io.moldau.metadata.CoordinatorPartition;
 import io.moldau.metadata.PartitionImage;
 import io.moldau.metadata.TransactionImage;
 import java.util.ArrayList;

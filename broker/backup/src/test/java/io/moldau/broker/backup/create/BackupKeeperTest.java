@@ -28,6 +28,7 @@ import io.moldau.metadata.ImageEdit;
 import io.moldau.metadata.MetadataCommand;
 import io.moldau.metadata.MetadataStore;
 import io.moldau.metadata.Outcome;
+import io.moldau.metadata.Role;
 import io.moldau.metadata.backup.Backups;
 import io.moldau.metadata.decision.ClusterRecovery;
 import io.moldau.metadata.machine.MetadataState;
@@ -174,7 +175,7 @@ class BackupKeeperTest {
         }
 
         @Override
-        public CompletableFuture<Outcome> submit(MetadataCommand command) {
+        public CompletableFuture<Outcome> submit(Role role, MetadataCommand command) {
             commands++;
             return CompletableFuture.completedFuture(state.apply(command));
         }

@@ -6,7 +6,7 @@ import io.moldau.broker.api.MetadataAccess;
 import io.moldau.broker.api.NodeAddresses;
 import io.moldau.broker.api.RequestContext;
 import io.moldau.broker.api.RequestHandler;
-import io.moldau.broker.coordinator.CoordinatorPartition;
+import io.moldau.metadata.CoordinatorPartition;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;

@@ -25,11 +25,7 @@ public record AddOffsetsToTxnHandler(TransactionCoordinator transactions)
         var id = request.transactionalId();
         var producer = new ProducerEpoch(request.producerId(), request.producerEpoch());
         return transactions
-                .asCoordinator(
-                        id,
-                        () ->
-                                transactions.addToTransaction(
-                                        id, producer, List.of(), List.of(request.groupId())))
+                .addToTransaction(id, producer, List.of(), List.of(request.groupId()))
                 .thenApply(outcome ->
                         response(
                                 TransactionErrors.forVersion(

@@ -108,11 +108,15 @@ public record AddPartitionsToTxnHandler(
         return transactions
                 .asCoordinator(
                         transactionalId,
-                        () ->
+                        role ->
                                 verifyOnly
                                         ? verify(transactionalId, producer, partitions)
                                         : transactions.addToTransaction(
-                                                transactionalId, producer, partitions, List.of()))
+                                                role,
+                                                transactionalId,
+                                                producer,
+                                                partitions,
+                                                List.of()))
                 .thenApply(outcome -> {
                     var versionedError =
                             TransactionErrors.forVersion(

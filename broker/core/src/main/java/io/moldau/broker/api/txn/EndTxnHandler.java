@@ -34,14 +34,7 @@ public final class EndTxnHandler implements RequestHandler<EndTxnRequestData, En
         boolean bumpsEpoch = context.apiVersion() >= EPOCH_BUMP_VERSION;
         var sender = new ProducerEpoch(request.producerId(), request.producerEpoch());
         return transactions
-                .asCoordinator(
-                        request.transactionalId(),
-                        () ->
-                                transactions.end(
-                                        request.transactionalId(),
-                                        sender,
-                                        request.committed(),
-                                        bumpsEpoch))
+                .end(request.transactionalId(), sender, request.committed(), bumpsEpoch)
                 .thenApply(outcome -> {
                     var response = new EndTxnResponseData();
                     return switch (outcome) {

@@ -71,13 +71,7 @@ public record InitProducerIdHandler(ProducerIdManager ids, TransactionCoordinato
                         ? null
                         : new ProducerEpoch(request.producerId(), request.producerEpoch());
         return transactions
-                .asCoordinator(
-                        request.transactionalId(),
-                        () ->
-                                transactions.initProducer(
-                                        request.transactionalId(),
-                                        request.transactionTimeoutMs(),
-                                        current))
+                .initProducer(request.transactionalId(), request.transactionTimeoutMs(), current)
                 .thenApply(outcome ->
                         switch (outcome) {
                             case Outcome.ProducerEpochAssigned(var producer) -> response(producer);

@@ -3,16 +3,17 @@ package io.moldau.broker.api.txn;
 import io.moldau.broker.api.RequestContext;
 import io.moldau.broker.api.RequestHandler;
 import io.moldau.broker.api.group.ParsedOffsetCommit;
-import io.moldau.broker.coordinator.CoordinatorPartition;
 import io.moldau.broker.group.GroupCoordinator;
 import io.moldau.broker.txn.TransactionCoordinator;
 import io.moldau.env.Clock;
+import io.moldau.metadata.CoordinatorPartition;
 import io.moldau.metadata.MetadataCommand;
 import io.moldau.metadata.MetadataCommand.CommitOffsets;
 import io.moldau.metadata.MetadataCommand.TxnOffsetCommit;
 import io.moldau.metadata.MetadataStore;
 import io.moldau.metadata.Outcome;
 import io.moldau.metadata.ProducerEpoch;
+import io.moldau.metadata.Role;
 import io.moldau.metadata.machine.MetadataMachine;
 import java.util.List;
 import java.util.Optional;
@@ -157,7 +158,11 @@ public record TxnOffsetCommitHandler(
         }
         var producer = new ProducerEpoch(request.producerId(), request.producerEpoch());
         return transactions.addToTransaction(
-                request.transactionalId(), producer, List.of(), List.of(request.groupId()));
+                Role.NONE,
+                request.transactionalId(),
+                producer,
+                List.of(),
+                List.of(request.groupId()));
     }
 
     /// A producer can recover from a group that is not part of its transaction by aborting.

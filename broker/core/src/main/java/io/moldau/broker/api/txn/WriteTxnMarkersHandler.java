@@ -10,6 +10,7 @@ import io.moldau.log.AppendResult;
 import io.moldau.metadata.DecidedTransaction;
 import io.moldau.metadata.PartitionId;
 import io.moldau.metadata.ProducerEpoch;
+import io.moldau.metadata.Role;
 import io.moldau.metadata.TransactionImage;
 import java.util.ArrayList;
 import java.util.List;
@@ -82,7 +83,7 @@ public record WriteTxnMarkersHandler(
             return marker.transactionResult()
                     ? CompletableFuture.completedFuture(result(name, Errors.INVALID_TXN_STATE))
                     : transactions
-                            .end(transaction.transactionalId(), producer, false, true)
+                            .abort(Role.NONE, transaction)
                             .thenApply(outcome -> result(name, TransactionErrors.of(outcome)));
         }
         return switch (replicaManager.findLeader(name, -1)) {

@@ -14,6 +14,7 @@ import io.moldau.metadata.CommittedOffsets;
 import io.moldau.metadata.MetadataCommand;
 import io.moldau.metadata.MetadataStore;
 import io.moldau.metadata.Outcome;
+import io.moldau.metadata.Role;
 import io.moldau.metadata.machine.MetadataState;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -65,7 +66,7 @@ final class FetchHandlers {
         }
 
         @Override
-        public CompletableFuture<Outcome> submit(MetadataCommand command) {
+        public CompletableFuture<Outcome> submit(Role role, MetadataCommand command) {
             throw new UnsupportedOperationException("a fetch must not submit metadata commands");
         }
 

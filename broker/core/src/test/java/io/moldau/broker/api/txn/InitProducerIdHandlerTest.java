@@ -14,6 +14,7 @@ import io.moldau.metadata.MetadataCommand;
 import io.moldau.metadata.MetadataCommand.AllocateProducerIds;
 import io.moldau.metadata.MetadataStore;
 import io.moldau.metadata.Outcome;
+import io.moldau.metadata.Role;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -131,7 +132,7 @@ class InitProducerIdHandlerTest {
                     }
 
                     @Override
-                    public CompletableFuture<Outcome> submit(MetadataCommand command) {
+                    public CompletableFuture<Outcome> submit(Role role, MetadataCommand command) {
                         return CompletableFuture.completedFuture(
                                 new Outcome.Rejected(Errors.STALE_BROKER_EPOCH, "restarted"));
                     }

@@ -1,6 +1,5 @@
-package io.moldau.broker.coordinator;
+package io.moldau.metadata;
 
-import io.moldau.metadata.ClusterImage;
 import java.util.Optional;
 import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.utils.Utils;
@@ -25,7 +24,8 @@ public record CoordinatorPartition(int partition, int node, int epoch) {
         return inTopic(Topic.TRANSACTION_STATE_TOPIC_NAME, transactionalId, image);
     }
 
-    static Optional<CoordinatorPartition> inTopic(String topicName, String id, ClusterImage image) {
+    public static Optional<CoordinatorPartition> inTopic(
+            String topicName, String id, ClusterImage image) {
         var topic = image.topic(topicName);
         if (topic == null) {
             return Optional.empty();

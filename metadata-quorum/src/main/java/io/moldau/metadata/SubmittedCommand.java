@@ -1,0 +1,13 @@
+package io.moldau.metadata;
+
+import org.jspecify.annotations.NullMarked;
+
+/// A command as it is stored in the metadata log, with the role in which it was submitted.
+///
+/// @param role always [Role#NONE] below [FeatureLevel#ROLE_EPOCHS]
+@NullMarked
+public record SubmittedCommand(Role role, MetadataCommand command) {
+    public SubmittedCommand(MetadataCommand command) {
+        this(Role.NONE, command);
+    }
+}
