@@ -33,12 +33,15 @@ public final class ClusterImage {
 
     /// The replicated part of the image. It is equal on any two nodes at the same applied index.
     ///
+    /// @param firstBrokerEpoch rises with each change of [#firstLiveBroker()] and each of its
+    ///   restarts; 0 below [FeatureLevel#ROLE_EPOCHS]
     /// @param namesByCollisionKey the names of topics that contain '.' or '_', keyed by the name
     ///   with each '.' replaced by '_'
     public record Parts(
             String clusterId,
             int featureLevel,
             long lastNodeEpoch,
+            long firstBrokerEpoch,
             long nextProducerId,
             PMap<Integer, NodeImage> nodes,
             HashTrie<String, TopicImage> topics,
@@ -65,6 +68,7 @@ public final class ClusterImage {
                 new Parts(
                         "",
                         FeatureLevel.INITIAL.number(),
+                        0,
                         0,
                         0,
                         HashTreePMap.empty(),
@@ -143,6 +147,7 @@ public final class ClusterImage {
                         none.clusterId,
                         none.featureLevel,
                         none.lastNodeEpoch,
+                        none.firstBrokerEpoch,
                         none.nextProducerId,
                         parts.nodes,
                         parts.topics,

@@ -23,6 +23,7 @@ public final class ImageEdit {
     private String clusterId;
     private int featureLevel;
     private long lastNodeEpoch;
+    private long firstBrokerEpoch;
     private long nextProducerId;
     private PMap<Integer, NodeImage> nodes;
     private HashTrie<String, TopicImage> topics;
@@ -54,6 +55,7 @@ public final class ImageEdit {
         clusterId = parts.clusterId();
         featureLevel = parts.featureLevel();
         lastNodeEpoch = parts.lastNodeEpoch();
+        firstBrokerEpoch = parts.firstBrokerEpoch();
         nextProducerId = parts.nextProducerId();
         nodes = parts.nodes();
         topics = parts.topics();
@@ -106,6 +108,11 @@ public final class ImageEdit {
     public ImageEdit nextProducerId(long id) {
         check(id >= nextProducerId, "next producer ID decreased from %s to %s", nextProducerId, id);
         nextProducerId = id;
+        return this;
+    }
+
+    public ImageEdit firstBrokerEpoch(long epoch) {
+        firstBrokerEpoch = epoch;
         return this;
     }
 
@@ -339,6 +346,7 @@ public final class ImageEdit {
                         clusterId,
                         featureLevel,
                         lastNodeEpoch,
+                        firstBrokerEpoch,
                         nextProducerId,
                         nodes,
                         topics,

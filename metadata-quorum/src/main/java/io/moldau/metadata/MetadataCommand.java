@@ -24,6 +24,8 @@ import org.pcollections.HashTreePMap;
 
 /// A metadata change requested by an operator, a node or a coordinator. A command carries all
 /// inputs needed to apply it deterministically, including the time and random seeds.
+///
+/// `RequiredRole` lists the [Role] in which each command must be submitted.
 public sealed interface MetadataCommand {
 
     /// Sets the cluster ID. This is the first command of every cluster; a different ID is rejected
@@ -241,6 +243,12 @@ public sealed interface MetadataCommand {
     /// Allocates a block of [ClusterImage#PRODUCER_ID_BLOCK_SIZE] producer IDs to a node.
     record AllocateProducerIds(int nodeId, long nodeEpoch) implements MetadataCommand {}
 
+    /// A command of a group's coordinator. It contains the coordinator's epoch at every feature
+    /// level, and is rejected if that is stale.
+    sealed interface GroupCommand extends MetadataCommand {
+        Role.GroupCoordinator coordinator();
+    }
+
     /// Commits offsets of one group. The outcome lists the topics that no longer exist.
     ///
     /// @param expireTimestampMs the expiry time that the client requested (OffsetCommit v2–4), or
@@ -253,7 +261,12 @@ public sealed interface MetadataCommand {
             long expireTimestampMs,
             List<TopicCommits> topics,
             int coordinatorEpoch)
-            implements MetadataCommand {
+            implements GroupCommand {
+        @Override
+        public Role.GroupCoordinator coordinator() {
+            return new Role.GroupCoordinator(group, coordinatorEpoch);
+        }
+
         public OffsetBlock toBlock() {
             return OffsetBlock.of(
                     group, commitTimestampMs, expireTimestampMs, topics, coordinatorEpoch);
@@ -261,23 +274,43 @@ public sealed interface MetadataCommand {
     }
 
     /// The compact representation of [CommitOffsets], used from feature level 2.
-    record CommitBlock(OffsetBlock offsets) implements MetadataCommand {}
+    record CommitBlock(OffsetBlock offsets) implements GroupCommand {
+        @Override
+        public Role.GroupCoordinator coordinator() {
+            return new Role.GroupCoordinator(offsets.group(), offsets.coordinatorEpoch());
+        }
+    }
 
     /// Deletes committed offsets of one group. Offsets that do not exist are ignored.
     ///
     /// @param coordinatorEpoch see [CommitOffsets]
     record DeleteOffsets(String group, List<TopicPartitions> topics, int coordinatorEpoch)
-            implements MetadataCommand {}
+            implements GroupCommand {
+        @Override
+        public Role.GroupCoordinator coordinator() {
+            return new Role.GroupCoordinator(group, coordinatorEpoch);
+        }
+    }
 
     /// Saves the state of a classic group.
     ///
     /// @param coordinatorEpoch see [CommitOffsets]
-    record SaveGroup(GroupImage group, int coordinatorEpoch) implements MetadataCommand {}
+    record SaveGroup(GroupImage group, int coordinatorEpoch) implements GroupCommand {
+        @Override
+        public Role.GroupCoordinator coordinator() {
+            return new Role.GroupCoordinator(group.groupId(), coordinatorEpoch);
+        }
+    }
 
     /// Deletes a group and its committed offsets.
     ///
     /// @param coordinatorEpoch see [CommitOffsets]
-    record DeleteGroup(String group, int coordinatorEpoch) implements MetadataCommand {}
+    record DeleteGroup(String group, int coordinatorEpoch) implements GroupCommand {
+        @Override
+        public Role.GroupCoordinator coordinator() {
+            return new Role.GroupCoordinator(group, coordinatorEpoch);
+        }
+    }
 
     /// Saves the changes to a consumer group (KIP-848) since its coordinator last saved it. Creates
     /// the group if it does not exist, and replaces a classic group with the same ID.
@@ -294,7 +327,12 @@ public sealed interface MetadataCommand {
             List<String> removed,
             boolean replacesAllMembers,
             int coordinatorEpoch)
-            implements MetadataCommand {
+            implements GroupCommand {
+        @Override
+        public Role.GroupCoordinator coordinator() {
+            return new Role.GroupCoordinator(group, coordinatorEpoch);
+        }
+
         public ConsumerGroupImage applyTo(ConsumerGroupImage before) {
             var members =
                     replacesAllMembers
@@ -312,14 +350,24 @@ public sealed interface MetadataCommand {
     ///
     /// @param coordinatorEpoch see [CommitOffsets]
     record ChangeStreamsGroup(StreamsGroupChange change, int coordinatorEpoch)
-            implements MetadataCommand {}
+            implements GroupCommand {
+        @Override
+        public Role.GroupCoordinator coordinator() {
+            return new Role.GroupCoordinator(change.groupId(), coordinatorEpoch);
+        }
+    }
 
     /// A change to share groups (KIP-932), which requires [FeatureLevel#SHARE_GROUPS].
     sealed interface ShareCommand extends MetadataCommand {}
 
     /// Saves the changes to a share group, and creates the group if it does not exist.
     record ChangeShareGroup(ShareGroupChange change, int coordinatorEpoch)
-            implements ShareCommand {}
+            implements ShareCommand, GroupCommand {
+        @Override
+        public Role.GroupCoordinator coordinator() {
+            return new Role.GroupCoordinator(change.groupId(), coordinatorEpoch);
+        }
+    }
 
     /// Resets or deletes share partitions of an empty group.
     record AlterShareOffsets(
@@ -327,7 +375,12 @@ public sealed interface MetadataCommand {
             List<ShareStartOffset> offsets,
             List<Uuid> deletedTopics,
             int coordinatorEpoch)
-            implements ShareCommand {}
+            implements ShareCommand, GroupCommand {
+        @Override
+        public Role.GroupCoordinator coordinator() {
+            return new Role.GroupCoordinator(group, coordinatorEpoch);
+        }
+    }
 
     /// Saves share partitions for their leader. Each is accepted or rejected separately.
     record SaveSharePartitions(List<SharePartitionUpdate> updates) implements ShareCommand {}
@@ -447,7 +500,12 @@ public sealed interface MetadataCommand {
             boolean addsGroup,
             OffsetBlock offsets,
             long nowMs)
-            implements MetadataCommand {}
+            implements GroupCommand {
+        @Override
+        public Role.GroupCoordinator coordinator() {
+            return new Role.GroupCoordinator(offsets.group(), offsets.coordinatorEpoch());
+        }
+    }
 
     /// Commits or aborts a transaction. Its offsets take effect or are discarded immediately. Its
     /// committed records become visible to `read_committed` consumers once the partition leaders

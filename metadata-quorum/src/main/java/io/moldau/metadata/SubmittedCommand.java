@@ -10,4 +10,10 @@ public record SubmittedCommand(Role role, MetadataCommand command) {
     public SubmittedCommand(MetadataCommand command) {
         this(Role.NONE, command);
     }
+
+    /// Omits the role if the feature level of `image` cannot store it.
+    public static SubmittedCommand at(ClusterImage image, Role role, MetadataCommand command) {
+        return new SubmittedCommand(
+                image.supports(FeatureLevel.ROLE_EPOCHS) ? role : Role.NONE, command);
+    }
 }

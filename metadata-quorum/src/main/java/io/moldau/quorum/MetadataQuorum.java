@@ -57,7 +57,7 @@ public final class MetadataQuorum implements MetadataStore, AutoCloseable {
     private final CommandSubmitter submitter =
             new CommandSubmitter(this::leaderAppender, () -> image().featureLevel());
     private final RoleSubmitter roles =
-            new RoleSubmitter(this::image, this::barrierBefore, submitter::submit);
+            new RoleSubmitter(this::image, this::term, this::barrierBefore, submitter::submit);
     private final PeerAddressRegistry addresses =
             new PeerAddressRegistry(this::registeredAddress, this::nodeEpoch);
     private final QuorumRuntime runtime;
@@ -339,6 +339,14 @@ public final class MetadataQuorum implements MetadataStore, AutoCloseable {
     /// committed.
     public boolean isLeader() {
         return runtime.node().isReadyLeader();
+    }
+
+    /// Returns this node's role if it [is the leader][#isLeader()]. Call this before reading the
+    /// image from which a command is derived.
+    public Optional<Role.Controller> controllerRole() {
+        // In the other order, the term could be that of this node's successor.
+        long term = term();
+        return isLeader() ? Optional.of(new Role.Controller(term)) : Optional.empty();
     }
 
     /// Returns the current Raft term.

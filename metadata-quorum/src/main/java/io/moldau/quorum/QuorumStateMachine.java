@@ -242,7 +242,7 @@ final class QuorumStateMachine extends BaseStateMachine implements CommittedEntr
             var part = parts.get(i);
             if (appliedBatches.tryAdvance(part.submitter(), part.sequence())) {
                 accepted.set(i);
-                applyBatch(part, completions);
+                applyBatch(part, entry.getTerm(), completions);
             }
         }
         markApplied(entry);
@@ -259,16 +259,18 @@ final class QuorumStateMachine extends BaseStateMachine implements CommittedEntr
 
     /// The submitter also applies the decoded commands, because they can differ from its own: the
     /// encoding sorts some lists, and replaces unpaired surrogates in strings.
-    private void applyBatch(Part part, List<Completion> completions) {
+    private void applyBatch(Part part, long term, List<Completion> completions) {
         var own = context.submitter().localBatch(part.submitter(), part.sequence());
         if (own == null) {
-            part.commands().forEach(state::apply);
+            part.commands().forEach(command -> state.apply(command, term));
             return;
         }
         var commands = part.commands().iterator();
         for (var submission : own.submissions()) {
             var outcome =
-                    submission.command() == null ? BARRIER_OUTCOME : state.apply(commands.next());
+                    submission.command() == null
+                            ? BARRIER_OUTCOME
+                            : state.apply(commands.next(), term);
             completions.add(new Completion(submission, outcome));
         }
     }

@@ -93,7 +93,8 @@ public final class StoredMetadata {
         if (entry.hasStateMachineLogEntry()) {
             for (var part : SubmissionBatch.parts(entry.getStateMachineLogEntry().getLogData())) {
                 if (content.appliedBatches().tryAdvance(part.submitter(), part.sequence())) {
-                    part.commands().forEach(content.state()::apply);
+                    part.commands()
+                            .forEach(command -> content.state().apply(command, entry.getTerm()));
                 }
             }
         }

@@ -229,6 +229,7 @@ public final class SnapshotCodec {
                 .setClusterId(image.clusterId())
                 .setFeatureLevel(image.featureLevel())
                 .setLastNodeEpoch(image.parts().lastNodeEpoch())
+                .setFirstBrokerEpoch(image.parts().firstBrokerEpoch())
                 .setNextProducerId(image.parts().nextProducerId())
                 .build();
     }

@@ -75,6 +75,7 @@ final class SnapshotReader {
                 .clusterId(header.getClusterId())
                 .featureLevel(header.getFeatureLevel())
                 .lastNodeEpoch(header.getLastNodeEpoch())
+                .firstBrokerEpoch(header.getFirstBrokerEpoch())
                 .nextProducerId(header.getNextProducerId());
     }
 

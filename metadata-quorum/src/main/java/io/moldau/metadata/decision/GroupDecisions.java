@@ -5,7 +5,6 @@ import static io.moldau.metadata.decision.Decision.done;
 import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.ConsumerGroupImage;
 import io.moldau.metadata.ImageEdit;
-import io.moldau.metadata.MetadataCommand;
 import io.moldau.metadata.MetadataCommand.ChangeConsumerGroup;
 import io.moldau.metadata.MetadataCommand.DeleteGroup;
 import io.moldau.metadata.MetadataCommand.DeleteOffsets;
@@ -16,24 +15,18 @@ import io.moldau.metadata.Outcome.Rejected;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.kafka.common.Uuid;
-import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.protocol.Errors;
-import org.apache.kafka.common.utils.Utils;
 import org.jspecify.annotations.Nullable;
 
-/// Applies the commands of group coordinators. A command from a former coordinator is rejected,
-/// because it carries a stale leader epoch of the group's `__consumer_offsets` partition.
+/// Applies the commands of group coordinators, after `RoleFence` has rejected those of a former
+/// one.
 public final class GroupDecisions {
     private static final Outcome ALL_COMMITTED = new Outcome.OffsetsCommitted(List.of());
 
     private GroupDecisions() {}
 
     public static Decision commit(OffsetBlock block, ClusterImage image) {
-        var rejection = checkCoordinatorEpoch(block.group(), block.coordinatorEpoch(), image);
-        return rejection == null
-                ? new Decision(
-                        PendingOffsets.afterCommit(block, image), commitOutcome(block, image))
-                : new Decision(image, rejection);
+        return new Decision(PendingOffsets.afterCommit(block, image), commitOutcome(block, image));
     }
 
     /// Returns the outcome of a commit, which lists the topics that were deleted while the commit
@@ -51,22 +44,19 @@ public final class GroupDecisions {
     }
 
     public static Decision delete(DeleteOffsets command, ClusterImage image) {
-        var rejection = checkCoordinatorEpoch(command.group(), command.coordinatorEpoch(), image);
-        return rejection == null
-                ? done(PendingOffsets.afterOffsetDeletion(command, image))
-                : new Decision(image, rejection);
+        return done(PendingOffsets.afterOffsetDeletion(command, image));
     }
 
     public static Decision save(SaveGroup command, ClusterImage image) {
         var group = command.group();
-        var rejection = checkGroupChange(group.groupId(), command.coordinatorEpoch(), image);
+        var rejection = checkGroupId(group.groupId());
         return rejection == null
                 ? done(new ImageEdit(image).put(group).build())
                 : new Decision(image, rejection);
     }
 
     public static Decision change(ChangeConsumerGroup command, ClusterImage image) {
-        var rejection = checkGroupChange(command.group(), command.coordinatorEpoch(), image);
+        var rejection = checkGroupId(command.group());
         if (rejection != null) {
             return new Decision(image, rejection);
         }
@@ -78,10 +68,6 @@ public final class GroupDecisions {
     /// Accepts a group that is not in the image, because it may have committed offsets without ever
     /// having had members.
     public static Decision delete(DeleteGroup command, ClusterImage image) {
-        var rejection = checkCoordinatorEpoch(command.group(), command.coordinatorEpoch(), image);
-        if (rejection != null) {
-            return new Decision(image, rejection);
-        }
         var after = PendingOffsets.afterGroupDeletion(command.group(), image);
         return done(
                 image.hasGroup(command.group())
@@ -90,37 +76,9 @@ public final class GroupDecisions {
     }
 
     /// Checks a command that may create the group.
-    public static @Nullable Rejected checkGroupChange(
-            String group, int coordinatorEpoch, ClusterImage image) {
+    public static @Nullable Rejected checkGroupId(String group) {
         return group.isEmpty()
                 ? new Rejected(Errors.INVALID_GROUP_ID, "The group id is empty.")
-                : checkCoordinatorEpoch(group, coordinatorEpoch, image);
-    }
-
-    public static @Nullable Rejected checkCoordinatorEpoch(
-            String group, int coordinatorEpoch, ClusterImage image) {
-        if (coordinatorEpoch == MetadataCommand.ANY_COORDINATOR) {
-            return null;
-        }
-        var topic = image.topic(Topic.GROUP_METADATA_TOPIC_NAME);
-        if (topic == null) {
-            return new Rejected(
-                    Errors.NOT_COORDINATOR,
-                    "No coordinator is available because the topic %s does not exist."
-                            .formatted(Topic.GROUP_METADATA_TOPIC_NAME));
-        }
-        int partition = Utils.abs(group.hashCode()) % topic.partitions().size();
-        int currentEpoch = topic.partitions().get(partition).leaderEpoch();
-        return currentEpoch == coordinatorEpoch
-                ? null
-                : new Rejected(
-                        Errors.NOT_COORDINATOR,
-                        "The coordinator epoch of group %s is %s (the leader epoch of %s-%s), not %s."
-                                .formatted(
-                                        group,
-                                        currentEpoch,
-                                        topic.name(),
-                                        partition,
-                                        coordinatorEpoch));
+                : null;
     }
 }

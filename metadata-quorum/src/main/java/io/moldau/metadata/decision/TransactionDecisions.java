@@ -212,11 +212,6 @@ public final class TransactionDecisions {
         var block = command.offsets();
         var rejection =
                 checkProducer(existing, command.transactionalId(), command.producer(), image);
-        if (rejection == null) {
-            rejection =
-                    GroupDecisions.checkCoordinatorEpoch(
-                            block.group(), block.coordinatorEpoch(), image);
-        }
         if (existing == null || rejection != null) {
             return new Decision(image, rejection);
         }

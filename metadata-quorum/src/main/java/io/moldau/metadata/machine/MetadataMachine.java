@@ -73,7 +73,12 @@ public final class MetadataMachine {
     ///
     /// A "validate only" request calls this method without submitting the command.
     public static Decision decide(MetadataCommand command, ClusterImage image) {
-        return TieredTopicTracker.update(command, image, dispatch(command, image));
+        var rejection = RoleFence.checkOwnRole(command, image);
+        if (rejection != null) {
+            return new Decision(image, rejection);
+        }
+        var decision = TieredTopicTracker.update(command, image, dispatch(command, image));
+        return FirstBrokerTracker.update(image, decision);
     }
 
     private static Decision dispatch(MetadataCommand command, ClusterImage image) {

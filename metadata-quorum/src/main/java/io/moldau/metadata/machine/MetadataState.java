@@ -23,8 +23,10 @@ public final class MetadataState {
     private volatile ClusterImage image = ClusterImage.empty();
 
     /// Applies a command of the log, unless its node has lost its role.
-    public Outcome apply(SubmittedCommand submitted) {
-        var rejection = RoleFence.check(submitted.role(), image);
+    ///
+    /// @param term the Raft term of the command's log entry
+    public Outcome apply(SubmittedCommand submitted, long term) {
+        var rejection = RoleFence.check(submitted, image, term);
         return rejection == null ? apply(submitted.command()) : rejection;
     }
 

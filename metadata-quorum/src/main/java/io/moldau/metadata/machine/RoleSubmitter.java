@@ -8,6 +8,7 @@ import io.moldau.metadata.Role;
 import io.moldau.metadata.SubmittedCommand;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
 
@@ -17,12 +18,14 @@ import org.jspecify.annotations.NullMarked;
 /// log and checks the role itself. That stops a request that has waited in a paused node, but not a
 /// command whose node is paused or isolated between the check and the write.
 ///
+/// @param term returns the latest Raft term that this node knows
 /// @param catchUp completes when `image` has all that was committed before the call, in time for a
 ///   command of this kind
 /// @param log appends a command, and completes with its outcome
 @NullMarked
 public record RoleSubmitter(
         Supplier<ClusterImage> image,
+        LongSupplier term,
         Function<MetadataCommand, CompletableFuture<?>> catchUp,
         Function<SubmittedCommand, CompletableFuture<Outcome>> log) {
 
@@ -36,10 +39,16 @@ public record RoleSubmitter(
         if (storesRoles()) {
             return submit(role, command);
         }
-        var rejection = RoleFence.check(role, image.get());
-        return rejection == null
-                ? log.apply(new SubmittedCommand(command))
-                : CompletableFuture.completedFuture(rejection);
+        var rejection = RoleFence.check(role, image.get(), term.getAsLong());
+        if (rejection != null) {
+            return CompletableFuture.completedFuture(rejection);
+        }
+        // If the level is finalized first, the command is rejected for lack of a role.
+        return log.apply(new SubmittedCommand(command))
+                .thenCompose(outcome ->
+                        outcome instanceof Outcome.Rejected && storesRoles()
+                                ? submit(role, command)
+                                : CompletableFuture.completedFuture(outcome));
     }
 
     private boolean storesRoles() {

@@ -4,12 +4,9 @@ import io.moldau.env.FailureCauses;
 import io.moldau.env.RateLimitedLogger;
 import io.moldau.env.Tasks;
 import io.moldau.metadata.ClusterImage;
-import io.moldau.metadata.MetadataCommand;
-import io.moldau.metadata.MetadataCommand.FenceNode;
-import io.moldau.metadata.MetadataCommand.SetImpairments;
 import io.moldau.metadata.NodeMemory;
-import io.moldau.metadata.Outcome;
 import io.moldau.metadata.PartitionId;
+import io.moldau.metadata.Role;
 import io.moldau.peer.PeerChannels;
 import io.moldau.peer.ProbeResult;
 import io.moldau.proto.replication.Hello;
@@ -84,6 +81,10 @@ public final class QuorumController implements SessionHost, AutoCloseable {
 
     private volatile boolean isLeader;
     private @Nullable ControllerCore core;
+
+    /// The role in which `core` was activated.
+    private Role role = Role.NONE;
+
     private @Nullable ScheduledFuture<?> tickTask;
     private @Nullable FormerController formerController;
     private final Map<Long, HostedSession> sessions = new HashMap<>();
@@ -283,6 +284,7 @@ public final class QuorumController implements SessionHost, AutoCloseable {
         var currentSettings = settings.get();
         appliedSettings = currentSettings;
         core = new ControllerCore(nodeId, currentSettings);
+        role = new Role.Controller(term);
         membership = members();
         lastImage = image();
         step(new ControllerEvent.Elected(lastImage, membership));
@@ -415,31 +417,13 @@ public final class QuorumController implements SessionHost, AutoCloseable {
     private void submit(Submit submit, ControllerCore requester) {
         var command = submit.command();
         LOGGER.atDebug().addKeyValue("command", command).log("submitting a controller command");
-        var submitted =
-                command instanceof FenceNode || command instanceof SetImpairments
-                        ? submitIfStillLeader(command)
-                        : quorum.submit(command);
         var _ =
-                submitted.whenComplete((outcome, _) ->
-                        deliver(
-                                requester,
-                                new ControllerEvent.CommandCompleted(submit.id(), outcome)));
-    }
-
-    /// A slow controller may have been replaced without knowing it. All nodes have then left it,
-    /// and its commands would be forwarded to the new leader and fence them. It therefore first
-    /// commits an entry in its own term.
-    private CompletableFuture<Outcome> submitIfStillLeader(MetadataCommand command) {
-        long term = quorum.term();
-        return quorum.urgentBarrier()
-                .thenComposeAsync(
-                        _ ->
-                                quorum.isLeader() && quorum.term() == term
-                                        ? quorum.submit(command)
-                                        : CompletableFuture.failedFuture(
-                                                new IllegalStateException(
-                                                        "this node is no longer the controller")),
-                        thread);
+                quorum.submit(role, command)
+                        .whenComplete((outcome, _) ->
+                                deliver(
+                                        requester,
+                                        new ControllerEvent.CommandCompleted(
+                                                submit.id(), outcome)));
     }
 
     private void probe(ControllerEffect.Probe probe, ControllerCore requester) {

@@ -5,6 +5,7 @@ import io.moldau.metadata.FeatureLevel;
 import io.moldau.metadata.MetadataCommand;
 import io.moldau.metadata.MetadataStore;
 import io.moldau.metadata.Outcome;
+import io.moldau.metadata.Role;
 import io.moldau.metadata.decision.FeatureDecisions;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -19,23 +20,24 @@ final class FeatureLevelGate {
 
     private FeatureLevelGate() {}
 
-    static CompletableFuture<Outcome> submit(MetadataStore store, MetadataCommand command) {
-        return submit(store, command, POLLS_MAX);
+    static CompletableFuture<Outcome> submit(
+            MetadataStore store, Role role, MetadataCommand command) {
+        return submit(store, role, command, POLLS_MAX);
     }
 
     private static CompletableFuture<Outcome> submit(
-            MetadataStore store, MetadataCommand command, int pollsLeft) {
+            MetadataStore store, Role role, MetadataCommand command, int pollsLeft) {
         var image = store.image();
         var rejection = FeatureDecisions.checkSupported(command, image);
         if (rejection == null && !awaitsPinning(command, image, pollsLeft)) {
-            return store.submit(command);
+            return store.submit(role, command);
         }
         if (rejection != null && (pollsLeft == 0 || !image.isNew())) {
             return CompletableFuture.completedFuture(rejection);
         }
         return new CompletableFuture<Void>()
                 .completeOnTimeout(null, POLL_INTERVAL_MS, TimeUnit.MILLISECONDS)
-                .thenCompose(_ -> submit(store, command, pollsLeft - 1));
+                .thenCompose(_ -> submit(store, role, command, pollsLeft - 1));
     }
 
     /// A manual assignment is accepted at any level, but is pinned only from

@@ -5,6 +5,7 @@ import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.MetadataCommand;
 import io.moldau.metadata.MetadataStore;
 import io.moldau.metadata.Outcome;
+import io.moldau.metadata.Role;
 import io.moldau.metadata.decision.BrokerOnlyPlacement;
 import io.moldau.metadata.decision.ReplicaLoadCounter;
 import io.moldau.metadata.decision.TopicPlacement;
@@ -32,7 +33,12 @@ public final class MetadataAccess {
     /// is not committed in time yields a retriable error, so that one item of a request does not
     /// fail the others.
     public CompletableFuture<Outcome> submit(MetadataCommand command) {
-        return FeatureLevelGate.submit(store, command)
+        return submit(Role.NONE, command);
+    }
+
+    /// Like [#submit(MetadataCommand)], for the work of a role.
+    public CompletableFuture<Outcome> submit(Role role, MetadataCommand command) {
+        return FeatureLevelGate.submit(store, role, command)
                 .exceptionally(MetadataAccess::unknownOutcome);
     }
 

@@ -5,6 +5,7 @@ import io.moldau.metadata.BalancerCommand;
 import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.MetadataCommand;
 import io.moldau.metadata.MetadataCommand.ChangeBalancer;
+import io.moldau.metadata.Role;
 import io.moldau.metadata.balancer.BalancerStatus;
 import io.moldau.metadata.balancer.NodeLoad;
 import io.moldau.quorum.MetadataQuorum;
@@ -45,7 +46,7 @@ final class BalancerRunner implements AutoCloseable {
     private final Map<Integer, CompletableFuture<?>> loadRequests = new HashMap<>();
 
     private @Nullable BalancerCore core;
-    private long term;
+    private Role role = Role.NONE;
 
     /// @param loads requests a node's load; the future must complete within seconds
     BalancerRunner(
@@ -121,12 +122,13 @@ final class BalancerRunner implements AutoCloseable {
     }
 
     private void tick() {
-        if (!quorum.isLeader()) {
+        var current = quorum.controllerRole();
+        if (current.isEmpty()) {
             core = null;
             return;
         }
-        if (core == null || term != quorum.term()) {
-            term = quorum.term();
+        if (core == null || !role.equals(current.get())) {
+            role = current.get();
             core = new BalancerCore(settings.get());
         }
         step(core, new BalancerEvent.Tick(quorum.image(), settings.get()));
@@ -152,7 +154,7 @@ final class BalancerRunner implements AutoCloseable {
                 log(command);
                 var _ =
                         onCompletion(
-                                () -> quorum.submit(command),
+                                () -> quorum.submit(role, command),
                                 requester,
                                 _ -> new BalancerEvent.CommandCompleted());
             }

@@ -8,6 +8,7 @@ import io.moldau.env.Clock;
 import io.moldau.metadata.MetadataCommand.AddPartitionsToTxn;
 import io.moldau.metadata.MetadataStore;
 import io.moldau.metadata.PartitionId;
+import io.moldau.metadata.Role;
 import io.moldau.metadata.TransactionImage;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -53,6 +54,7 @@ record OpenTransactionReconciler(
         if (partition.hasOpenTransaction(transaction.producer())) {
             var _ =
                     metadata.submit(
+                            new Role.PartitionLeader(id, partition.replica().leaderEpoch()),
                             new AddPartitionsToTxn(
                                     transaction.transactionalId(),
                                     transaction.producer(),

@@ -5,6 +5,7 @@ import io.moldau.broker.partition.ReplicaManager;
 import io.moldau.broker.shard.Shard;
 import io.moldau.env.Clock;
 import io.moldau.metadata.ClusterImage;
+import io.moldau.metadata.CoordinatorPartition;
 import io.moldau.metadata.FeatureLevel;
 import io.moldau.metadata.ImageListener;
 import io.moldau.metadata.MetadataCommand;
@@ -134,10 +135,7 @@ public final class TransactionCoordinator implements ImageListener {
                 .thenCompose(_ -> {
                     var current = roleFor(transactionalId);
                     return current == null
-                            ? CompletableFuture.completedFuture(
-                                    new Outcome.Rejected(
-                                            Errors.NOT_COORDINATOR,
-                                            "Another node coordinates the transactional ID."))
+                            ? notCoordinator("transactional ID")
                             : request.apply(current);
                 });
     }
@@ -164,6 +162,20 @@ public final class TransactionCoordinator implements ImageListener {
                 && topic.hasPartition(partition.partition())
                 && topic.partitions().get(partition.partition()).leader()
                         != replicaManager.nodeId();
+    }
+
+    /// Returns this node's role as the leader of the partitions, or null unless it leads them all.
+    public @Nullable Role asLeaderOf(List<PartitionId> partitions) {
+        var image = metadata.image();
+        var led = new ArrayList<Role.Leadership>(partitions.size());
+        for (var partition : partitions) {
+            var leadership = Role.Leadership.of(replicaManager.nodeId(), partition, image);
+            if (leadership == null) {
+                return null;
+            }
+            led.add(leadership);
+        }
+        return new Role.PartitionLeader(led);
     }
 
     /// Processes InitProducerId. Completes once the markers of the previous producer's transaction
@@ -240,6 +252,28 @@ public final class TransactionCoordinator implements ImageListener {
                                         partitions,
                                         groups,
                                         clock.wallMs())));
+    }
+
+    /// Adds a group of which this node is the coordinator to the producer's transaction.
+    public CompletableFuture<Outcome> addOwnGroup(
+            String transactionalId, ProducerEpoch producer, String groupId) {
+        return CoordinatorPartition.of(groupId, metadata.image())
+                .filter(coordinator -> coordinator.node() == replicaManager.nodeId())
+                .map(coordinator ->
+                        addToTransaction(
+                                new Role.GroupCoordinator(groupId, coordinator.epoch()),
+                                transactionalId,
+                                producer,
+                                List.of(),
+                                List.of(groupId)))
+                .orElseGet(() -> notCoordinator("group"));
+    }
+
+    private static CompletableFuture<Outcome> notCoordinator(String subject) {
+        return CompletableFuture.completedFuture(
+                new Outcome.Rejected(
+                        Errors.NOT_COORDINATOR,
+                        "Another node coordinates the %s.".formatted(subject)));
     }
 
     /// A producer that keeps its epoch can begin its next transaction only after all markers of the

@@ -6,25 +6,33 @@ import io.moldau.broker.partition.PartitionLookup;
 import io.moldau.broker.partition.ReplicaManager;
 import io.moldau.log.AppendResult;
 import io.moldau.metadata.ClusterImage;
-import io.moldau.metadata.DecidedTransaction;
 import io.moldau.metadata.MetadataCommand.ConfirmTxnMarkers;
 import io.moldau.metadata.MetadataCommand.TxnMarker;
 import io.moldau.metadata.MetadataStore;
+import io.moldau.metadata.Outcome;
 import io.moldau.metadata.ProducerEpoch;
+import io.moldau.metadata.Role;
 import io.moldau.metadata.TransactionImage.OperationType;
 import io.moldau.metadata.TransactionsImage;
 import java.util.ArrayList;
+import java.util.List;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.apache.kafka.common.protocol.Errors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Writes the markers of committed and aborted transactions to the partitions that this node leads,
 /// and reports the written markers to the metadata quorum. The metadata lists the missing markers,
 /// so a new leader continues where the previous one stopped. Thread-safe.
+///
+/// The transactions of a producer that keeps its epoch all have the same [TxnMarker]. A late write
+/// would end the next transaction, and a late report would leave it without a marker. The outcome
+/// is therefore read on the shard, a report carries the leader epoch of the write, and a marker is
+/// not written again while a report of it may still be applied.
 final class TxnMarkerWriter {
     private static final Logger LOGGER = LoggerFactory.getLogger(TxnMarkerWriter.class);
     private static final int REPORT_MARKERS_MAX = 1_000;
@@ -48,9 +56,11 @@ final class TxnMarkerWriter {
     /// The markers that are being written, or are written and not yet reported.
     private final Set<TxnMarker> inFlight = ConcurrentHashMap.newKeySet();
 
-    private final Queue<TxnMarker> written = new ConcurrentLinkedQueue<>();
+    private final Queue<Written> written = new ConcurrentLinkedQueue<>();
     private final AtomicBoolean reportInFlight = new AtomicBoolean();
     private final AtomicBoolean reportScheduled = new AtomicBoolean();
+
+    private record Written(TxnMarker marker, Role.Leadership leadership) {}
 
     /// @param executor runs the timers
     TxnMarkerWriter(
@@ -66,24 +76,36 @@ final class TxnMarkerWriter {
             for (var partition : ended.pendingMarkers()) {
                 if (replicaManager.findLeader(partition.topicId(), partition.partition(), -1)
                         instanceof PartitionLookup.Found(var ledPartition)) {
-                    write(ended, ledPartition, new TxnMarker(ended.producer(), partition));
+                    write(ledPartition, new TxnMarker(ended.producer(), partition));
                 }
             }
         }
         reportIfAwaited(image.transactions());
     }
 
-    private void write(DecidedTransaction ended, Partition partition, TxnMarker marker) {
+    private void write(Partition partition, TxnMarker marker) {
         if (inFlight.add(marker)) {
-            partition
-                    .shard()
-                    .execute(() ->
-                            partition.writeMarker(
-                                    ended, result -> onWriteCompleted(marker, result)));
+            partition.execute(() -> writeIfPending(partition, marker));
         }
     }
 
-    private void onWriteCompleted(TxnMarker marker, AppendResult result) {
+    /// Runs on the shard, which checks the first batch of a transaction against the same image.
+    private void writeIfPending(Partition partition, TxnMarker marker) {
+        var image = replicaManager.image();
+        var ended = image.transactions().decided(marker.producer());
+        var leadership = new Role.Leadership(marker.partition(), partition.replica().leaderEpoch());
+        if (ended != null
+                && ended.pendingMarkers().contains(marker.partition())
+                && leadership.isCurrentIn(image)) {
+            partition.writeMarker(
+                    ended, result -> onWriteCompleted(new Written(marker, leadership), result));
+        } else {
+            inFlight.remove(marker);
+        }
+    }
+
+    private void onWriteCompleted(Written write, AppendResult result) {
+        var marker = write.marker();
         if (result instanceof AppendResult.Rejected(var error, var message, _)) {
             LOGGER.atDebug()
                     .addKeyValue("marker", marker)
@@ -92,7 +114,7 @@ final class TxnMarkerWriter {
                     .log("writing transaction marker failed; will retry");
             inFlight.remove(marker);
         } else {
-            written.add(marker);
+            written.add(write);
             if (isAwaited(marker.producer(), metadata.image().transactions())) {
                 report();
             } else {
@@ -103,8 +125,8 @@ final class TxnMarkerWriter {
 
     /// Reports immediately if a producer has started to wait for a marker that is already written.
     private void reportIfAwaited(TransactionsImage transactions) {
-        for (var marker : written) {
-            if (isAwaited(marker.producer(), transactions)) {
+        for (var write : written) {
+            if (isAwaited(write.marker().producer(), transactions)) {
                 report();
                 return;
             }
@@ -149,24 +171,67 @@ final class TxnMarkerWriter {
         if (written.isEmpty() || !reportInFlight.compareAndSet(false, true)) {
             return;
         }
-        var batch = new ArrayList<TxnMarker>();
-        for (var next = written.poll(); next != null; next = written.poll()) {
-            batch.add(next);
-            if (batch.size() == REPORT_MARKERS_MAX) {
-                break;
+        var image = metadata.image();
+        var batch = new ArrayList<Written>();
+        while (batch.size() < REPORT_MARKERS_MAX && !written.isEmpty()) {
+            var next = written.remove();
+            if (next.leadership().isCurrentIn(image)) {
+                batch.add(next);
+            } else {
+                inFlight.remove(next.marker());
             }
         }
+        if (batch.isEmpty()) {
+            onReportEnded();
+            return;
+        }
+        var role =
+                new Role.PartitionLeader(
+                        batch.stream().map(Written::leadership).distinct().toList());
         var _ =
-                metadata.submit(new ConfirmTxnMarkers(batch))
-                        .whenComplete((_, _) -> {
-                            // If the command failed, the markers are still missing in the metadata
-                            // and are written again.
-                            batch.forEach(inFlight::remove);
-                            reportInFlight.set(false);
-                            reportIfAwaited(metadata.image().transactions());
-                            if (!written.isEmpty()) {
-                                scheduleReport();
+                metadata.submit(
+                                role,
+                                new ConfirmTxnMarkers(batch.stream().map(Written::marker).toList()))
+                        .whenComplete((outcome, failure) -> {
+                            if (failure != null) {
+                                releaseAfterBarrier(batch);
+                            } else if (outcome instanceof Outcome.Rejected(var error, _)
+                                    && error == Errors.NOT_LEADER_OR_FOLLOWER) {
+                                written.addAll(
+                                        batch); // The next report omits the partitions with a new
+                                // epoch.
+                                onReportEnded();
+                            } else {
+                                release(batch);
                             }
                         });
+    }
+
+    /// A command with an unknown outcome is applied before this node's next barrier, or never. The
+    /// markers that the metadata then lacks are written again.
+    private void releaseAfterBarrier(List<Written> batch) {
+        var _ =
+                metadata.barrier()
+                        .whenComplete((_, failure) -> {
+                            if (failure == null) {
+                                release(batch);
+                            } else {
+                                executor.schedule(
+                                        REPORT_LINGER_MS, () -> releaseAfterBarrier(batch));
+                            }
+                        });
+    }
+
+    private void release(List<Written> batch) {
+        batch.forEach(write -> inFlight.remove(write.marker()));
+        onReportEnded();
+    }
+
+    private void onReportEnded() {
+        reportInFlight.set(false);
+        reportIfAwaited(metadata.image().transactions());
+        if (!written.isEmpty()) {
+            scheduleReport();
+        }
     }
 }

@@ -4,7 +4,6 @@ import io.moldau.broker.partition.DelayedRequest;
 import io.moldau.metadata.Outcome;
 import io.moldau.metadata.PartitionId;
 import io.moldau.metadata.ProducerEpoch;
-import io.moldau.metadata.Role;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -124,12 +123,13 @@ public final class TxnPartitionVerifier {
                 partitions.stream()
                         .collect(Collectors.partitioningBy(transactions::isLedElsewhere));
         var led = isElsewhere.get(false);
+        var role = transactions.asLeaderOf(led);
         var error =
-                led.isEmpty()
-                        ? CompletableFuture.completedFuture(Errors.NONE)
+                led.isEmpty() || role == null
+                        ? CompletableFuture.completedFuture(
+                                role == null ? Errors.NOT_LEADER_OR_FOLLOWER : Errors.NONE)
                         : transactions
-                                .addToTransaction(
-                                        Role.NONE, transactionalId, producer, led, List.of())
+                                .addToTransaction(role, transactionalId, producer, led, List.of())
                                 .thenApply(TxnPartitionVerifier::errorOf);
         return error.thenApply(added -> new Result(added, isElsewhere.get(true)));
     }

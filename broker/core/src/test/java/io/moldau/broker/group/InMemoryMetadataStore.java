@@ -47,6 +47,7 @@ public final class InMemoryMetadataStore implements MetadataStore {
     private final List<CompletableFuture<Outcome>> inFlight = new ArrayList<>();
     private final List<CompletableFuture<?>> barriers = new ArrayList<>();
     private boolean holding;
+    private volatile long term = 1;
     private boolean hasLeader = true;
 
     /// Creates a cluster with node 1, which listens on `PLAINTEXT` at `broker:9092`.
@@ -143,6 +144,15 @@ public final class InMemoryMetadataStore implements MetadataStore {
         return new IsrMember(id, image().node(id).nodeEpoch());
     }
 
+    public Role.Controller controllerRole() {
+        return new Role.Controller(term);
+    }
+
+    /// Starts a new term, in which the held commands are then applied.
+    public synchronized void electController() {
+        term = term + 1;
+    }
+
     public void loseMajority() {
         hasLeader = false;
     }
@@ -179,7 +189,8 @@ public final class InMemoryMetadataStore implements MetadataStore {
 
     @Override
     public CompletableFuture<Outcome> submit(Role role, MetadataCommand command) {
-        return new RoleSubmitter(this::image, _ -> barrier(), this::append).submit(role, command);
+        return new RoleSubmitter(this::image, () -> term, _ -> barrier(), this::append)
+                .submit(role, command);
     }
 
     private synchronized CompletableFuture<Outcome> append(SubmittedCommand command) {
@@ -249,7 +260,7 @@ public final class InMemoryMetadataStore implements MetadataStore {
     }
 
     private Outcome apply(SubmittedCommand submitted) {
-        return apply(submitted.command(), () -> state.apply(submitted));
+        return apply(submitted.command(), () -> state.apply(submitted, term));
     }
 
     private synchronized Outcome apply(MetadataCommand command, Supplier<Outcome> change) {

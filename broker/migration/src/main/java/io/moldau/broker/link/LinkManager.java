@@ -7,14 +7,16 @@ import io.moldau.broker.link.sync.LinkController;
 import io.moldau.broker.partition.ReplicaManager;
 import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.ImageListener;
+import io.moldau.metadata.Role;
 import io.moldau.proto.link.Link;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.BooleanSupplier;
+import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /// Starts and stops the threads of each link on this node. A cluster without links has none.
 /// Thread-safe.
@@ -41,7 +43,7 @@ public final class LinkManager implements ImageListener, AutoCloseable {
 
     private final Function<String, LinkContext> contexts;
     private final ReplicaManager replicaManager;
-    private final BooleanSupplier isController;
+    private final Supplier<Optional<Role.Controller>> controllerRole;
     private final Map<String, Running> running = new HashMap<>();
     private boolean closed;
 
@@ -49,10 +51,10 @@ public final class LinkManager implements ImageListener, AutoCloseable {
     public LinkManager(
             Function<String, LinkContext> contexts,
             ReplicaManager replicaManager,
-            BooleanSupplier isController) {
+            Supplier<Optional<Role.Controller>> controllerRole) {
         this.contexts = contexts;
         this.replicaManager = replicaManager;
-        this.isController = isController;
+        this.controllerRole = controllerRole;
     }
 
     /// Starts the links of the node's first image.
@@ -88,7 +90,7 @@ public final class LinkManager implements ImageListener, AutoCloseable {
     private Running startLink(String name) {
         var context = contexts.apply(name);
         var worker = new LinkWorker(context, replicaManager);
-        var controller = new LinkController(context, isController);
+        var controller = new LinkController(context, controllerRole);
         var threads = Thread.ofPlatform().daemon(true);
         return new Running(
                 worker,

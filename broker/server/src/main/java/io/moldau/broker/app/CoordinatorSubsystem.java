@@ -57,7 +57,7 @@ record CoordinatorSubsystem(
                         shards.all().getLast(),
                         node.clock());
         node.quorum().onPublished(transactions);
-        var tokens = new ExpiredTokenRemover(node.quorum(), node.nodeId(), node.clock());
+        var tokens = new ExpiredTokenRemover(node.quorum(), node.clock());
         long tokenCheckMs = node.config().getLong(TokenSettings.EXPIRY_CHECK_INTERVAL_MS);
         shards.all().getFirst().repeat(() -> tokenCheckMs, tokens::removeExpired);
         shards.all().getFirst().repeat(() -> MetadataMemory.TICK_MS, node.metadataMemory()::tick);

@@ -6,14 +6,15 @@ import io.moldau.quorum.MetadataQuorum;
 
 /// Removes expired delegation tokens from the metadata. Authentication rejects an expired token
 /// even before it is removed.
-record ExpiredTokenRemover(MetadataQuorum quorum, int nodeId, Clock clock) {
+record ExpiredTokenRemover(MetadataQuorum quorum, Clock clock) {
     /// Only the controller submits the removal.
     void removeExpired() {
-        var image = quorum.image();
+        var role = quorum.controllerRole();
         long nowMs = clock.wallMs();
-        if (image.controllerId() == nodeId
-                && image.tokens().values().stream().anyMatch(token -> token.hasExpired(nowMs))) {
-            var _ = quorum.submit(new RemoveExpiredTokens(nowMs));
+        if (role.isPresent()
+                && quorum.image().tokens().values().stream()
+                        .anyMatch(token -> token.hasExpired(nowMs))) {
+            var _ = quorum.submit(role.get(), new RemoveExpiredTokens(nowMs));
         }
     }
 }

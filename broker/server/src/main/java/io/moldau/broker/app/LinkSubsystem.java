@@ -36,7 +36,7 @@ final class LinkSubsystem implements Subsystem {
                                         settings::current,
                                         node.clock()),
                         replicaManager,
-                        quorum::isLeader);
+                        quorum::controllerRole);
         this.service = new LinkService(replicaManager);
     }
 
@@ -64,9 +64,10 @@ final class LinkSubsystem implements Subsystem {
         return new LinkContext(
                 name,
                 node.quorum(),
-                request.hasDelete()
-                        ? command -> auditor.submitForLinkDeletion(actor, name, command, metadata)
-                        : metadata::submitAndPropagate,
+                (_, command) ->
+                        request.hasDelete()
+                                ? auditor.submitForLinkDeletion(actor, name, command, metadata)
+                                : metadata.submitAndPropagate(command),
                 node.settings()::current,
                 node.clock());
     }

@@ -203,7 +203,10 @@ final class StorageSubsystem implements Subsystem {
     private void watchDisks() {
         var trash =
                 new TrashPurger(
-                        node.nodeId(), node.quorum(), replicaManager.logManager(), node.clock());
+                        node.quorum()::controllerRole,
+                        node.quorum(),
+                        replicaManager.logManager(),
+                        node.clock());
         var descriptors = new FileDescriptorWarning(FileDescriptors.limit());
         node.components()
                 .add(

@@ -8,13 +8,16 @@ import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.MetadataCommand.PurgeTopic;
 import io.moldau.metadata.MetadataStore;
 import io.moldau.metadata.Outcome;
+import io.moldau.metadata.Role;
 import io.moldau.metadata.TrashedTopic;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
 import org.apache.kafka.common.Uuid;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -26,14 +29,18 @@ import org.slf4j.LoggerFactory;
 final class TrashPurger {
     private static final Logger LOGGER = LoggerFactory.getLogger(TrashPurger.class);
 
-    private final int nodeId;
+    private final Supplier<Optional<Role.Controller>> controllerRole;
     private final MetadataStore metadata;
     private final LogManager logManager;
     private final Clock clock;
     private final Set<Uuid> inFlight = ConcurrentHashMap.newKeySet();
 
-    TrashPurger(int nodeId, MetadataStore metadata, LogManager logManager, Clock clock) {
-        this.nodeId = nodeId;
+    TrashPurger(
+            Supplier<Optional<Role.Controller>> controllerRole,
+            MetadataStore metadata,
+            LogManager logManager,
+            Clock clock) {
+        this.controllerRole = controllerRole;
         this.metadata = metadata;
         this.logManager = logManager;
         this.clock = clock;
@@ -42,19 +49,21 @@ final class TrashPurger {
     /// Runs one check of a directory. May block on its disk.
     void check(DataDir directory) {
         logManager.deletePurgedLogs(directory);
+        var controller = controllerRole.get();
         var image = metadata.image();
         if (image.trash().all().isEmpty()) {
             return;
         }
-        if (image.controllerId() == nodeId) {
+        if (controller.isPresent()) {
             long nowMs = clock.wallMs();
             image.trash().all().stream()
                     .filter(topic -> topic.expiresAtMs() <= nowMs)
-                    .forEach(topic -> purge(topic, "topic.trash.retention.ms has passed"));
+                    .forEach(topic ->
+                            purge(controller.get(), topic, "topic.trash.retention.ms has passed"));
         }
         if (needsSpace(directory)) {
             for (var topic : firstToPurge(logManager.trash().topicsIn(directory), image)) {
-                purge(topic, "the disk of %s is nearly full".formatted(directory));
+                purge(Role.NONE, topic, "the disk of %s is nearly full".formatted(directory));
             }
         }
     }
@@ -84,12 +93,12 @@ final class TrashPurger {
                         || directory.freeBytes() < directory.thresholds().resume());
     }
 
-    private void purge(TrashedTopic topic, String reason) {
+    private void purge(Role role, TrashedTopic topic, String reason) {
         if (!inFlight.add(topic.id())) {
             return;
         }
         var _ =
-                metadata.submit(new PurgeTopic(topic.id()))
+                metadata.submit(role, new PurgeTopic(topic.id()))
                         .whenComplete((outcome, _) -> {
                             inFlight.remove(topic.id());
                             if (outcome instanceof Outcome.Accepted) {

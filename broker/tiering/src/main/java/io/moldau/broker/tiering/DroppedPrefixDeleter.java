@@ -2,6 +2,8 @@ package io.moldau.broker.tiering;
 
 import io.moldau.broker.tiering.format.SegmentKey;
 import io.moldau.env.Invariant;
+import io.moldau.metadata.ClusterImage;
+import io.moldau.metadata.Role;
 import io.moldau.metadata.backup.Backups;
 import io.moldau.metadata.tier.KeyPrefixes;
 import io.moldau.proto.tiering.TieredLog;
@@ -65,7 +67,7 @@ final class DroppedPrefixDeleter {
             var last = passes.get(prefix);
             boolean isFirst = last == null || last.backups() != backups;
             if (isFirst || isRepetitionDue(last)) {
-                deletion.start(() -> delete(prefix, image.backups(), !isFirst), this::tick);
+                deletion.start(() -> delete(prefix, image, !isFirst), this::tick);
                 return;
             }
         }
@@ -83,7 +85,8 @@ final class DroppedPrefixDeleter {
                         >= context.options().deletionDelayMs();
     }
 
-    private CompletableFuture<?> delete(String prefix, Backups backups, boolean isRepetition) {
+    private CompletableFuture<?> delete(String prefix, ClusterImage image, boolean isRepetition) {
+        var backups = image.backups();
         long pinning = countBackups(prefix, backups);
         Predicate<String> isKept = key -> pinning > 0 && mayBePinned(prefix, key, backups);
         return Activity.call(context.workers().maintenance(), () -> deleteAll(prefix, isKept))
@@ -91,8 +94,10 @@ final class DroppedPrefixDeleter {
                     boolean isFinal = isRepetition && count == 0;
                     passes.put(prefix, new Pass(pinning, context.clock().monotonicMs(), isFinal));
                     return isFinal && pinning == 0
-                            ? context.commands()
-                                    .submit(TieringChange.newBuilder().setForgetPrefix(prefix))
+                            ? LogCommands.submit(
+                                    context.commands().metadata(),
+                                    Role.FirstBroker.of(image),
+                                    TieringChange.newBuilder().setForgetPrefix(prefix))
                             : CompletableFuture.completedFuture(null);
                 });
     }

@@ -6,6 +6,7 @@ import io.moldau.metadata.FeatureLevel;
 import io.moldau.metadata.MetadataCommand.ChangeTiering;
 import io.moldau.metadata.MetadataStore;
 import io.moldau.metadata.Outcome;
+import io.moldau.metadata.Role;
 import io.moldau.proto.tiering.LogChange;
 import io.moldau.proto.tiering.MoveStart;
 import io.moldau.proto.tiering.TieredLog;
@@ -26,12 +27,12 @@ public record LogCommands(MetadataStore metadata, SegmentReader reader) {
     }
 
     CompletableFuture<Outcome> submit(TieringChange.Builder change) {
-        return submit(metadata, change);
+        return submit(metadata, Role.NONE, change);
     }
 
     public static CompletableFuture<Outcome> submit(
-            MetadataStore metadata, TieringChange.Builder change) {
-        return metadata.submit(new ChangeTiering(change.build()))
+            MetadataStore metadata, Role role, TieringChange.Builder change) {
+        return metadata.submit(role, new ChangeTiering(change.build()))
                 .thenApply(outcome -> {
                     if (outcome instanceof Outcome.Rejected(var error, var message)) {
                         throw error.exception(message);

@@ -23,6 +23,9 @@ public record SimMetadataStore(
         BiConsumer<SubmittedCommand, Consumer<Outcome>> submitter,
         Runnable drive)
         implements MetadataStore {
+    /// The controller does not use this class.
+    private static final long NO_TERM = -1;
+
     @Override
     public ClusterImage image() {
         return currentImage.get();
@@ -40,7 +43,8 @@ public record SimMetadataStore(
 
     @Override
     public CompletableFuture<Outcome> submit(Role role, MetadataCommand command) {
-        return new RoleSubmitter(currentImage, _ -> barrier(), this::append).submit(role, command);
+        return new RoleSubmitter(currentImage, () -> NO_TERM, _ -> barrier(), this::append)
+                .submit(role, command);
     }
 
     private CompletableFuture<Outcome> append(SubmittedCommand command) {

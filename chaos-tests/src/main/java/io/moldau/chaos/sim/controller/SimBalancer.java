@@ -11,6 +11,7 @@ import io.moldau.chaos.sim.world.SimRandom;
 import io.moldau.metadata.BalancerCommand.MoveReplicas;
 import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.MetadataCommand.ChangeBalancer;
+import io.moldau.metadata.Role;
 import io.moldau.metadata.SubmittedCommand;
 import io.moldau.metadata.balancer.BalancerStatus;
 import io.moldau.quorum.balancer.BalancerCore;
@@ -31,6 +32,7 @@ public final class SimBalancer {
     private final SimMetadataQuorum metadata;
     private final List<ControlledNode> nodes;
     private final ControlledNode host;
+    private final Role role;
     private final long incarnation;
     private final BalancerSettings settings;
     private final BalancerCore core;
@@ -44,7 +46,9 @@ public final class SimBalancer {
             SimNetwork network,
             SimMetadataQuorum metadata,
             List<ControlledNode> nodes,
-            ControlledNode host) {
+            ControlledNode host,
+            Role role) {
+        this.role = role;
         this.scheduler = context.scheduler();
         this.network = network;
         this.metadata = metadata;
@@ -118,7 +122,7 @@ public final class SimBalancer {
                 }
                 metadata.submit(
                         host,
-                        new SubmittedCommand(command),
+                        SubmittedCommand.at(image, role, command),
                         _ -> step(new BalancerEvent.CommandCompleted()));
             }
         }

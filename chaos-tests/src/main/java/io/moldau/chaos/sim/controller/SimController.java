@@ -8,6 +8,7 @@ import io.moldau.chaos.sim.world.Scenario;
 import io.moldau.chaos.sim.world.SimContext;
 import io.moldau.chaos.sim.world.SimRandom;
 import io.moldau.metadata.Outcome;
+import io.moldau.metadata.Role;
 import io.moldau.metadata.SubmittedCommand;
 import io.moldau.quorum.controller.ControllerCore;
 import io.moldau.quorum.controller.ControllerEffect;
@@ -47,6 +48,7 @@ public final class SimController {
     private long hostHealthyAtMs;
     private long lastSession;
     private int currentTerm;
+    private Role role = Role.NONE;
 
     public SimController(SimContext context, SimNetwork network, SimMetadataQuorum metadata) {
         this.context = context;
@@ -178,6 +180,7 @@ public final class SimController {
         hostIncarnation = node.incarnation();
         hostHealthyAtMs = scheduler.nowMs();
         currentTerm++;
+        role = metadata.startTerm();
         sessions.values().forEach(ControllerSession::onControllerChanged);
         sessions.clear();
         core = new ControllerCore(node.id(), settings);
@@ -190,7 +193,7 @@ public final class SimController {
         node.apply(metadata.latestIndex()); // A new leader applies all earlier terms.
         step(new ControllerEvent.Elected(node.image(), Membership.NONE));
         if (scenario.hasBalancer()) {
-            balancer = new SimBalancer(context, network, metadata, nodes, node);
+            balancer = new SimBalancer(context, network, metadata, nodes, node, role);
         }
     }
 
@@ -234,7 +237,8 @@ public final class SimController {
             case ControllerEffect.Submit(var id, var command) ->
                     metadata.submit(
                             host,
-                            new SubmittedCommand(hooks.controllerCommand(command)),
+                            SubmittedCommand.at(
+                                    host.image(), role, hooks.controllerCommand(command)),
                             outcome -> onCommandCompleted(sourceCore, id, outcome));
             case ControllerEffect.Probe(var id, var nodeId, _, var afterMs) ->
                     scheduler.schedule(afterMs, () -> probe(sourceCore, id, nodeId));

@@ -16,6 +16,7 @@ import io.moldau.metadata.MetadataCommand.DeleteGroup;
 import io.moldau.metadata.MetadataCommand.DeleteOffsets;
 import io.moldau.metadata.MetadataCommand.SaveGroup;
 import io.moldau.metadata.Outcome;
+import io.moldau.metadata.Role;
 import io.moldau.metadata.SubmittedCommand;
 import io.moldau.metadata.decision.Decision;
 import io.moldau.metadata.machine.MetadataMachine;
@@ -46,6 +47,7 @@ public final class SimMetadataQuorum {
     private BiConsumer<ClusterImage, MetadataCommand> imageChecker = (_, _) -> {};
     private final List<CommandListener> listeners = new ArrayList<>();
     private boolean healed;
+    private long term;
 
     /// Receives every committed command, whether it was accepted or rejected.
     public interface CommandListener {
@@ -102,6 +104,11 @@ public final class SimMetadataQuorum {
     /// Returns whether a command after `before`, up to and including `index`, affects replicas.
     public boolean affectsReplicas(int before, int index) {
         return replicaChanges.get(index) > before;
+    }
+
+    /// Returns the role of a controller that has just been elected.
+    public Role.Controller startTerm() {
+        return new Role.Controller(++term);
     }
 
     public void heal() {
@@ -192,7 +199,7 @@ public final class SimMetadataQuorum {
     }
 
     Outcome commit(SubmittedCommand submitted) {
-        var rejection = RoleFence.check(submitted.role(), latestImage());
+        var rejection = RoleFence.check(submitted, latestImage(), term);
         return rejection == null
                 ? commit(submitted.command())
                 : commit(submitted.command(), new Decision(latestImage(), rejection));

@@ -3,6 +3,7 @@ package io.moldau.metadata.link.command;
 import static io.moldau.metadata.decision.Decision.done;
 
 import io.moldau.metadata.ClusterImage;
+import io.moldau.metadata.FeatureLevel;
 import io.moldau.metadata.ImageEdit;
 import io.moldau.metadata.MetadataCommand.ChangeLink;
 import io.moldau.metadata.decision.Decision;
@@ -230,6 +231,10 @@ public final class LinkDecisions {
                         .filter(topic -> names.isEmpty() || selected.contains(topic.getName()))
                         .toList();
         var forced = cancelCutover(link.toBuilder(), "a forced promotion replaced it");
+        if (image.supports(FeatureLevel.ROLE_EPOCHS)) {
+            // This rejects what the link's controller has read in the source and not yet copied.
+            forced.setCutoverId(link.getCutoverId() + 1);
+        }
         return promote(forced, topics, names.isEmpty(), image);
     }
 

@@ -40,9 +40,7 @@ public final class ShareGroupDecisions {
 
     private static Decision change(ChangeShareGroup command, ClusterImage image) {
         var change = command.change();
-        var rejection =
-                GroupDecisions.checkGroupChange(
-                        change.groupId(), command.coordinatorEpoch(), image);
+        var rejection = GroupDecisions.checkGroupId(change.groupId());
         if (rejection != null) {
             return new Decision(image, rejection);
         }
@@ -81,12 +79,7 @@ public final class ShareGroupDecisions {
     }
 
     private static Decision alterOffsets(AlterShareOffsets command, ClusterImage image) {
-        var rejection =
-                GroupDecisions.checkCoordinatorEpoch(
-                        command.group(), command.coordinatorEpoch(), image);
-        if (rejection != null) {
-            return new Decision(image, rejection);
-        }
+
         var group = image.shareGroups().group(command.group());
         if (group == null) {
             return notAShareGroup(command.group(), image);

@@ -13,7 +13,7 @@ public final class StreamsGroupDecisions {
 
     public static Decision decide(ChangeStreamsGroup command, ClusterImage image) {
         var groupId = command.change().groupId();
-        var rejection = GroupDecisions.checkGroupChange(groupId, command.coordinatorEpoch(), image);
+        var rejection = GroupDecisions.checkGroupId(groupId);
         if (rejection != null) {
             return new Decision(image, rejection);
         }

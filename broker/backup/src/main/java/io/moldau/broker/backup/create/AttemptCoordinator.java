@@ -13,6 +13,8 @@ import io.moldau.metadata.FeatureLevel;
 import io.moldau.metadata.Impairment;
 import io.moldau.metadata.NodeImage;
 import io.moldau.metadata.OffsetCapture;
+import io.moldau.metadata.Outcome;
+import io.moldau.metadata.Role;
 import io.moldau.metadata.TopicImage;
 import io.moldau.metadata.backup.Backups;
 import io.moldau.metadata.tier.TieredLogs;
@@ -71,6 +73,10 @@ final class AttemptCoordinator {
                         .thenCompose(snapshot -> context.call(() -> storeMetadata(snapshot)));
     }
 
+    private CompletableFuture<Outcome> submit(BackupChange.Builder change) {
+        return context.submit(new Role.BackupCoordinator(number()), change);
+    }
+
     private long number() {
         return state.getAttempt().getNumber();
     }
@@ -99,9 +105,9 @@ final class AttemptCoordinator {
         var problem = problem(image, reports);
         var lackedKey = lackedKey(image);
         if (lackedKey != null) {
-            ending.start(() -> context.submit(failure(state, lackedKey, true, context)), () -> {});
+            ending.start(() -> submit(failure(state, lackedKey, true, context)), () -> {});
         } else if (problem != null) {
-            ending.start(() -> context.submit(failure(state, problem, false, context)), () -> {});
+            ending.start(() -> submit(failure(state, problem, false, context)), () -> {});
         } else if (withMetadata.state() == Future.State.SUCCESS
                 && withUnconfirmedKeys(image).isEmpty()
                 && reports.stream().filter(NodeReport::getComplete).count() == leaders.size()) {
@@ -114,7 +120,7 @@ final class AttemptCoordinator {
                                                     BackupException.describe(cause),
                                                     false,
                                                     context))
-                                    .thenCompose(context::submit),
+                                    .thenCompose(this::submit),
                     () -> {});
         }
     }

@@ -8,6 +8,7 @@ import io.moldau.broker.backup.work.Lanes;
 import io.moldau.broker.tiering.Activity;
 import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.FeatureLevel;
+import io.moldau.metadata.Role;
 import io.moldau.metadata.StoreClaims;
 import io.moldau.metadata.backup.Backups;
 import io.moldau.proto.backup.Adoption;
@@ -61,7 +62,8 @@ public final class BackupKeeper {
     /// One thread at a time may call this.
     public void tick(ClusterImage image) {
         var backups = image.backups();
-        if (context.store() == null || image.firstLiveBroker() != context.nodeId()) {
+        var role = Role.FirstBroker.of(image);
+        if (context.store() == null || role.nodeId() != context.nodeId()) {
             activities().forEach(Activity::clearFailure);
             expiring.clear();
             sweepDueMs = Long.MIN_VALUE;
@@ -77,7 +79,7 @@ public final class BackupKeeper {
                                                     changes,
                                                     1,
                                                     change ->
-                                                            context.submit(change)
+                                                            context.submit(role, change)
                                                                     .thenApply(_ -> true))),
                     () -> {});
         } else if (backups.state().getLastNumber() > 0) {
@@ -86,8 +88,8 @@ public final class BackupKeeper {
                     onForgotten(each.backup());
                 }
             }
-            publish(backups);
-            expire(backups);
+            publish(role, backups);
+            expire(role, backups);
             // The target of a move may have had earlier copies of objects that were deleted since.
             long moveId = new StoreClaims(image).state().getCompletedMove().getId();
             sweepDueMs = moveId == sweptMoveId ? sweepDueMs : Long.MIN_VALUE;
@@ -95,7 +97,7 @@ public final class BackupKeeper {
             if (!context.access().mayDelete()) {
                 return;
             }
-            delete(backups);
+            delete(role, backups);
             if (context.clock().monotonicMs() >= sweepDueMs && sweep.isReady()) {
                 sweepDueMs = context.clock().monotonicMs() + context.options().sweepIntervalMs();
                 sweep.start(
@@ -149,7 +151,7 @@ public final class BackupKeeper {
         return changes;
     }
 
-    private void publish(Backups backups) {
+    private void publish(Role role, Backups backups) {
         inState(backups, Backup.State.PUBLISHING)
                 .findFirst()
                 .ifPresentOrElse(
@@ -165,7 +167,8 @@ public final class BackupKeeper {
                                                                                     backup
                                                                                             .getNumber());
                                                                 })
-                                                        .thenCompose(context::submit),
+                                                        .thenCompose(change ->
+                                                                context.submit(role, change)),
                                         () ->
                                                 LOGGER.atInfo()
                                                         .addKeyValue("id", BackupKeys.idOf(backup))
@@ -181,7 +184,7 @@ public final class BackupKeeper {
     }
 
     /// Changes only the metadata, so that backups continue while nothing may be deleted.
-    private void expire(Backups backups) {
+    private void expire(Role role, Backups backups) {
         if (!deletion.isReady()) {
             return;
         }
@@ -196,12 +199,13 @@ public final class BackupKeeper {
             deletion.start(
                     () ->
                             context.submit(
+                                    role,
                                     BackupChange.newBuilder().setDelete(expired.get().getNumber())),
                     () -> {});
         }
     }
 
-    private void delete(Backups backups) {
+    private void delete(Role role, Backups backups) {
         if (!deletion.isReady()) {
             return;
         }
@@ -209,6 +213,7 @@ public final class BackupKeeper {
             deletion.start(
                     () ->
                             context.submit(
+                                    role,
                                     BackupChange.newBuilder()
                                             .setSettle(backups.state().getLastNumber())),
                     () -> sweepDueMs = Long.MIN_VALUE);
@@ -230,12 +235,12 @@ public final class BackupKeeper {
             deleting.stream()
                     .filter(this::hasNoWritesInFlight)
                     .findFirst()
-                    .ifPresent(backup -> deletion.start(() -> forget(backup), () -> {}));
+                    .ifPresent(backup -> deletion.start(() -> forget(role, backup), () -> {}));
         }
     }
 
     /// The leaders' periodic sweeps delete the tiered objects of an expired backup.
-    private CompletableFuture<?> forget(Backup backup) {
+    private CompletableFuture<?> forget(Role role, Backup backup) {
         return unlist(backup)
                 .thenCompose(_ ->
                         expiring.contains(backup.getNumber())
@@ -248,6 +253,7 @@ public final class BackupKeeper {
                 .thenCompose(isReleased ->
                         isReleased
                                 ? context.submit(
+                                        role,
                                         BackupChange.newBuilder().setForget(backup.getNumber()))
                                 : CompletableFuture.completedFuture(null));
     }

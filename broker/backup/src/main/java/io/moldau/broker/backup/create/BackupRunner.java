@@ -11,6 +11,7 @@ import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.FeatureLevel;
 import io.moldau.metadata.OffsetCapture;
 import io.moldau.metadata.Outcome;
+import io.moldau.metadata.Role;
 import io.moldau.metadata.TopicImage;
 import io.moldau.proto.backup.Attempt;
 import io.moldau.proto.backup.Backup;
@@ -101,7 +102,10 @@ public final class BackupRunner {
             } else if (state.getRequest().getFailures() == 0
                     || context.clock().monotonicMs() >= retryAtMs) {
                 beginning.start(
-                        () -> context.call(() -> begin(image)).thenCompose(context::submit),
+                        () ->
+                                context.call(() -> begin(image))
+                                        .thenCompose(change ->
+                                                context.submit(Role.FirstBroker.of(image), change)),
                         () -> {});
             }
         }
@@ -134,10 +138,13 @@ public final class BackupRunner {
                                     .thenCompose(_ ->
                                             hasSeenCut(state)
                                                     ? CompletableFuture.completedFuture(null)
-                                                    : failOrphan(state)),
+                                                    : failOrphan(
+                                                            new Role.BackupCoordinator(
+                                                                    state.getAttempt().getNumber()),
+                                                            state)),
                     () -> {});
         } else if (image.firstLiveBroker() == context.nodeId() && (node == null || node.fenced())) {
-            beginning.start(() -> failOrphan(state), () -> {});
+            beginning.start(() -> failOrphan(Role.FirstBroker.of(image), state), () -> {});
         }
     }
 
@@ -146,11 +153,11 @@ public final class BackupRunner {
         return part != null && part.number() == state.getAttempt().getNumber();
     }
 
-    private CompletableFuture<Outcome> failOrphan(BackupState state) {
+    private CompletableFuture<Outcome> failOrphan(Role role, BackupState state) {
         var reason =
                 "Node %s stopped before it had completed the backup."
                         .formatted(state.getAttempt().getCoordinator());
-        return context.submit(AttemptCoordinator.failure(state, reason, false, context));
+        return context.submit(role, AttemptCoordinator.failure(state, reason, false, context));
     }
 
     private BackupChange.Builder begin(ClusterImage image) {
@@ -246,7 +253,11 @@ public final class BackupRunner {
                             .setScheduled(true)
                             .addAllTopics(pattern == null ? List.of() : names);
             beginning.start(
-                    () -> context.submit(BackupChange.newBuilder().setRequest(request)), () -> {});
+                    () ->
+                            context.submit(
+                                    Role.FirstBroker.of(image),
+                                    BackupChange.newBuilder().setRequest(request)),
+                    () -> {});
         }
     }
 

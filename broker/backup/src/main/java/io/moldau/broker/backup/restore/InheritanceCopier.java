@@ -11,6 +11,7 @@ import io.moldau.broker.tiering.format.CorruptObjectException;
 import io.moldau.broker.tiering.format.SegmentKey;
 import io.moldau.broker.tiering.format.SegmentReader;
 import io.moldau.metadata.ClusterImage;
+import io.moldau.metadata.Role;
 import io.moldau.metadata.tier.KeyPrefixes;
 import io.moldau.proto.backup.Backup;
 import io.moldau.proto.backup.BackupChange;
@@ -72,7 +73,12 @@ public final class InheritanceCopier {
                                                 writeName(inheritance, image, store);
                                                 return neededLogs(inheritance, image);
                                             })
-                                    .thenCompose(logs -> copy(inheritance, logs, store)),
+                                    .thenCompose(logs ->
+                                            copy(
+                                                    Role.FirstBroker.of(image),
+                                                    inheritance,
+                                                    logs,
+                                                    store)),
                     () -> {});
         }
     }
@@ -126,7 +132,7 @@ public final class InheritanceCopier {
     }
 
     private CompletableFuture<?> copy(
-            Inheritance inheritance, Deque<TieredLog> logs, ObjectStore own) {
+            Role role, Inheritance inheritance, Deque<TieredLog> logs, ObjectStore own) {
         var clusterId = context.metadata().image().clusterId();
         var reader =
                 new SegmentReader(
@@ -152,6 +158,7 @@ public final class InheritanceCopier {
                                         .thenApply(_ -> true))
                 .thenCompose(_ ->
                         context.submit(
+                                role,
                                 BackupChange.newBuilder()
                                         .setEndInheritance(inheritance.getGeneration())));
     }

@@ -9,6 +9,7 @@ import io.moldau.broker.backup.work.Lanes;
 import io.moldau.broker.tiering.Activity;
 import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.MetadataCommand;
+import io.moldau.metadata.Role;
 import io.moldau.metadata.backup.command.RestoreDecisions;
 import io.moldau.proto.backup.BackupChange;
 import io.moldau.proto.backup.EndRestore;
@@ -68,22 +69,23 @@ public final class RestoreRunner {
     }
 
     private void coordinate(Restore restore, ClusterImage image) {
+        var role = Role.FirstBroker.of(image);
         var obstacle = restore.getPublished() ? null : RestoreDecisions.obstacleTo(restore, image);
         if (obstacle != null) {
-            completion.start(() -> context.submit(end(restore, obstacle, context)), () -> {});
+            completion.start(() -> context.submit(role, end(restore, obstacle, context)), () -> {});
         } else if (restore.getPublished()
                 || RestoreDecisions.awaitedNodes(restore, image).isEmpty()) {
-            completion.start(() -> complete(restore), () -> {});
+            completion.start(() -> complete(role, restore), () -> {});
         }
     }
 
-    private CompletableFuture<?> complete(Restore restore) {
+    private CompletableFuture<?> complete(Role role, Restore restore) {
         return context.call(() -> commandsOf(restore))
                 .thenCompose(commands ->
                         Lanes.run(
                                 commands,
                                 1,
-                                command -> context.submit(command).thenApply(_ -> true)))
+                                command -> context.submit(role, command).thenApply(_ -> true)))
                 .thenRun(() ->
                         LOGGER.atInfo()
                                 .addKeyValue("backup", restore.getSource().getBackupId())

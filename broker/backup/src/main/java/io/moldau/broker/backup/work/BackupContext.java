@@ -16,6 +16,7 @@ import io.moldau.metadata.FeatureLevel;
 import io.moldau.metadata.MetadataCommand;
 import io.moldau.metadata.MetadataStore;
 import io.moldau.metadata.Outcome;
+import io.moldau.metadata.Role;
 import io.moldau.proto.backup.BackupChange;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -115,12 +116,16 @@ public record BackupContext(
     }
 
     public CompletableFuture<Outcome> submit(BackupChange.Builder change) {
-        return submit(new MetadataCommand.ChangeBackups(change.build()));
+        return submit(Role.NONE, change);
+    }
+
+    public CompletableFuture<Outcome> submit(Role role, BackupChange.Builder change) {
+        return submit(role, new MetadataCommand.ChangeBackups(change.build()));
     }
 
     /// A rejection fails the future with an `ApiException`.
-    public CompletableFuture<Outcome> submit(MetadataCommand command) {
-        return metadata.submit(command)
+    public CompletableFuture<Outcome> submit(Role role, MetadataCommand command) {
+        return metadata.submit(role, command)
                 .thenApply(outcome -> {
                     if (outcome instanceof Outcome.Rejected(var error, var message)) {
                         throw error.exception(message);

@@ -13,9 +13,7 @@ import io.moldau.metadata.MetadataCommand.TxnOffsetCommit;
 import io.moldau.metadata.MetadataStore;
 import io.moldau.metadata.Outcome;
 import io.moldau.metadata.ProducerEpoch;
-import io.moldau.metadata.Role;
 import io.moldau.metadata.machine.MetadataMachine;
-import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -157,12 +155,7 @@ public record TxnOffsetCommitHandler(
                     .thenApply(_ -> MetadataMachine.decide(commit, store.image()).outcome());
         }
         var producer = new ProducerEpoch(request.producerId(), request.producerEpoch());
-        return transactions.addToTransaction(
-                Role.NONE,
-                request.transactionalId(),
-                producer,
-                List.of(),
-                List.of(request.groupId()));
+        return transactions.addOwnGroup(request.transactionalId(), producer, request.groupId());
     }
 
     /// A producer can recover from a group that is not part of its transaction by aborting.

@@ -10,7 +10,6 @@ import io.moldau.log.AppendResult;
 import io.moldau.metadata.DecidedTransaction;
 import io.moldau.metadata.PartitionId;
 import io.moldau.metadata.ProducerEpoch;
-import io.moldau.metadata.Role;
 import io.moldau.metadata.TransactionImage;
 import java.util.ArrayList;
 import java.util.List;
@@ -82,9 +81,7 @@ public record WriteTxnMarkersHandler(
                 && (transaction.open() != null || mayWriteTo(transaction, name))) {
             return marker.transactionResult()
                     ? CompletableFuture.completedFuture(result(name, Errors.INVALID_TXN_STATE))
-                    : transactions
-                            .abort(Role.NONE, transaction)
-                            .thenApply(outcome -> result(name, TransactionErrors.of(outcome)));
+                    : abort(transaction, name).thenApply(error -> result(name, error));
         }
         return switch (replicaManager.findLeader(name, -1)) {
             case PartitionLookup.Unavailable(var error, _, _) ->
@@ -107,6 +104,17 @@ public record WriteTxnMarkersHandler(
                                         : Errors.NONE));
             }
         };
+    }
+
+    private CompletableFuture<Errors> abort(TransactionImage transaction, TopicPartition name) {
+        var topic = replicaManager.image().topic(name.topic());
+        if (topic == null || !topic.hasPartition(name.partition())) {
+            return CompletableFuture.completedFuture(Errors.UNKNOWN_TOPIC_OR_PARTITION);
+        }
+        var role = transactions.asLeaderOf(List.of(new PartitionId(topic.id(), name.partition())));
+        return role == null
+                ? CompletableFuture.completedFuture(Errors.NOT_LEADER_OR_FOLLOWER)
+                : transactions.abort(role, transaction).thenApply(TransactionErrors::of);
     }
 
     private static WritableTxnMarkerPartitionResult result(TopicPartition name, Errors error) {

@@ -9,6 +9,7 @@ import io.moldau.metadata.MetadataCommand;
 import io.moldau.metadata.MetadataCommand.ChangeLink;
 import io.moldau.metadata.MetadataStore;
 import io.moldau.metadata.Outcome;
+import io.moldau.metadata.Role;
 import io.moldau.metadata.machine.MetadataMachine;
 import io.moldau.proto.link.FailTopic;
 import io.moldau.proto.link.Link;
@@ -20,7 +21,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Function;
+import java.util.function.BiFunction;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.apache.kafka.common.TopicPartition;
@@ -36,7 +37,7 @@ import org.slf4j.LoggerFactory;
 public record LinkContext(
         String name,
         MetadataStore store,
-        Function<MetadataCommand, CompletableFuture<Outcome>> submitter,
+        BiFunction<Role, MetadataCommand, CompletableFuture<Outcome>> submitter,
         Supplier<BrokerConfig> settings,
         Clock clock) {
     /// The remedy if [#storesComparisons()] is false.
@@ -44,6 +45,12 @@ public record LinkContext(
             "upgrade every node, then run 'moldau cluster upgrade finalize'";
 
     private static final Logger LOGGER = LoggerFactory.getLogger(LinkContext.class);
+
+    /// Returns a context that submits every command in `role`.
+    public LinkContext as(Role role) {
+        return new LinkContext(
+                name, store, (_, command) -> submitter.apply(role, command), settings, clock);
+    }
 
     public ClusterImage image() {
         return store.image();
@@ -91,7 +98,7 @@ public record LinkContext(
     }
 
     public CompletableFuture<Outcome> submit(MetadataCommand command) {
-        return submitter.apply(command);
+        return submitter.apply(Role.NONE, command);
     }
 
     public CompletableFuture<Outcome> submit(LinkChange.Builder change) {

@@ -160,7 +160,7 @@ abstract class BrokerSession<P extends BrokerSession.Assignment> {
     /// Fails the partition's topic, because a retry cannot succeed.
     final void fail(P assignment, String reason) {
         var message = "partition %s: %s".formatted(assignment.task.name().partition(), reason);
-        context.link.fail(assignment.task.topic, message);
+        context.link.as(assignment.task.role()).fail(assignment.task.topic, message);
         release(assignment, reason);
     }
 

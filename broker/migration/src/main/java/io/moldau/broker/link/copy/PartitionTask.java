@@ -4,12 +4,15 @@ import io.moldau.broker.client.RemoteMetadata.Leader;
 import io.moldau.broker.partition.LinkedLog;
 import io.moldau.broker.partition.Partition;
 import io.moldau.env.ExponentialBackoff;
+import io.moldau.metadata.PartitionId;
+import io.moldau.metadata.Role;
 import io.moldau.metadata.link.Links;
 import io.moldau.proto.link.LinkedTopic;
 import io.moldau.proto.link.Progress;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
 
 /// The copying of one partition in one direction, during one local leader epoch.
@@ -47,6 +50,13 @@ final class PartitionTask {
 
     TopicPartition name() {
         return partition.name();
+    }
+
+    /// Returns the role in which this task runs.
+    Role role() {
+        return new Role.PartitionLeader(
+                new PartitionId(Uuid.fromString(topic.getTopicId()), name().partition()),
+                leaderEpoch);
     }
 
     boolean isReversed() {

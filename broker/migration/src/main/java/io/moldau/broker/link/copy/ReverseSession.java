@@ -262,7 +262,9 @@ final class ReverseSession extends BrokerSession<ReverseSession.Reverse> {
                         .setFromOffset(each.next)
                         .setToOffset(each.localStart);
         try {
-            context.link.apply(LinkChange.newBuilder().setReportUnwritten(report));
+            context.link
+                    .as(each.task.role())
+                    .apply(LinkChange.newBuilder().setReportUnwritten(report));
             return true;
         } catch (LinkException e) {
             release(

@@ -7,6 +7,7 @@ import io.moldau.broker.link.common.Signal;
 import io.moldau.broker.link.source.SourceCluster;
 import io.moldau.broker.link.source.SourceGroups;
 import io.moldau.env.Tasks;
+import io.moldau.metadata.Role;
 import io.moldau.metadata.link.Links;
 import io.moldau.proto.link.CutoverResult;
 import io.moldau.proto.link.EndCutover;
@@ -17,8 +18,9 @@ import io.moldau.proto.link.LinkedTopic;
 import io.moldau.proto.link.LinkedTopic.State;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -37,10 +39,17 @@ public final class LinkController implements Runnable {
     private static final long WAITING_REPORT_INTERVAL_MS = 1_000;
     private static final int NOTICES_MAX = 20;
 
-    private final LinkContext link;
-    private final BooleanSupplier isController;
+    /// Has no role, and serves only to read the metadata.
+    private final LinkContext node;
+
+    private final Supplier<Optional<Role.Controller>> controllerRole;
     private final Signal signal = new Signal();
-    private final TopicSync topicSync;
+
+    /// The role in which `link` submits its commands.
+    private Role role = Role.NONE;
+
+    private LinkContext link;
+    private TopicSync topicSync;
     private volatile @Nullable SourceCluster source;
 
     /// The client of the periodic synchronization while that runs and can be aborted.
@@ -51,9 +60,10 @@ public final class LinkController implements Runnable {
     private long nextWaitingReportMs;
     private boolean isFenceRemovalPending;
 
-    public LinkController(LinkContext link, BooleanSupplier isController) {
+    public LinkController(LinkContext link, Supplier<Optional<Role.Controller>> controllerRole) {
+        this.node = link;
         this.link = link;
-        this.isController = isController;
+        this.controllerRole = controllerRole;
         this.topicSync = new TopicSync(link);
         this.nextSyncMs = link.nowMs();
         this.nextWaitingReportMs = nextSyncMs;
@@ -62,8 +72,12 @@ public final class LinkController implements Runnable {
     @Override
     public void run() {
         while (!signal.isStopped()) {
-            var current = link.link();
-            if (current != null && isController.getAsBoolean()) {
+            var controller = controllerRole.get();
+            var current = node.link();
+            if (current != null && controller.isPresent()) {
+                assume(
+                        new Role.LinkController(
+                                controller.get().term(), node.name(), current.getCutoverId()));
                 Tasks.runSafely(() -> runOnce(current), LOGGER, "link controller failed");
             } else {
                 cutover = null;
@@ -72,6 +86,16 @@ public final class LinkController implements Runnable {
             signal.await(cutover != null ? CUTOVER_TICK_MS : TICK_MS);
         }
         disconnect();
+    }
+
+    /// What the controller has observed in an earlier role may be outdated.
+    private void assume(Role current) {
+        if (!current.equals(role)) {
+            role = current;
+            link = node.as(current);
+            topicSync = new TopicSync(link);
+            cutover = null;
+        }
     }
 
     private void runOnce(Link current) {
@@ -136,7 +160,7 @@ public final class LinkController implements Runnable {
     /// A request to a broker that has just failed takes until its timeout, and writes are paused
     /// while a cutover waits for it.
     private void abortForCutover() {
-        var current = link.link();
+        var current = node.link();
         var cluster = current != null && current.hasCutover() ? abortable.getAndSet(null) : null;
         if (cluster != null) {
             Thread.ofVirtual().start(cluster::close);
@@ -171,7 +195,7 @@ public final class LinkController implements Runnable {
     }
 
     private void continueCutover(Link current) {
-        if (cutover == null || cutover.id() != current.getCutoverId()) {
+        if (cutover == null) {
             cutover = new CutoverRun(link, topicSync, current.getCutoverId());
         }
         var report = current.getReport().toBuilder();

@@ -7,6 +7,7 @@ import io.moldau.broker.tiering.TieringWorkers;
 import io.moldau.broker.tiering.read.StoreCalls;
 import io.moldau.metadata.MetadataStore;
 import io.moldau.metadata.Outcome;
+import io.moldau.metadata.Role;
 import io.moldau.metadata.StoreClaims;
 import io.moldau.proto.tiering.MoveChange;
 import io.moldau.proto.tiering.StoreChange;
@@ -52,7 +53,7 @@ public record OwnerContext(
 
     /// A rejection fails the future with an `ApiException`.
     CompletableFuture<Outcome> submit(StoreChange.Builder change) {
-        return LogCommands.submit(metadata, TieringChange.newBuilder().setStore(change));
+        return LogCommands.submit(metadata, Role.NONE, TieringChange.newBuilder().setStore(change));
     }
 
     CompletableFuture<Outcome> submit(MoveChange.Builder change) {

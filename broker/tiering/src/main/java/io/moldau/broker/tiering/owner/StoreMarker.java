@@ -4,6 +4,7 @@ import io.moldau.broker.objectstore.StoreException;
 import io.moldau.broker.tiering.Activity;
 import io.moldau.broker.tiering.LogCommands;
 import io.moldau.broker.tiering.TieringFailure;
+import io.moldau.metadata.Role;
 import io.moldau.proto.tiering.SetMarker;
 import io.moldau.proto.tiering.TieringChange;
 import java.io.IOException;
@@ -56,7 +57,7 @@ final class StoreMarker {
                             return TieringChange.newBuilder()
                                     .setSetMarker(SetMarker.newBuilder().setKey(key));
                         })
-                .thenCompose(change -> LogCommands.submit(context.metadata(), change));
+                .thenCompose(change -> LogCommands.submit(context.metadata(), Role.NONE, change));
     }
 
     private String find(String key) throws IOException {
