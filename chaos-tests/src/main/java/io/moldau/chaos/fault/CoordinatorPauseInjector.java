@@ -2,25 +2,25 @@ package io.moldau.chaos.fault;
 
 import io.moldau.chaos.workload.RequestGate;
 import java.time.Duration;
-import java.util.Random;
 import java.util.Set;
 import org.jspecify.annotations.NullMarked;
 
 /// Pauses a coordinator with requests that it has not completed, until their clients have continued
 /// at its successor. When the node resumes, it finds these requests before it learns that it has
-/// lost its role.
+/// lost its role, and the clients are in the middle of later transactions.
 @NullMarked
 final class CoordinatorPauseInjector {
     private static final Duration FIRST_REQUEST_TIMEOUT = Duration.ofSeconds(5);
 
-    /// The time in which other clients of the node can reach one of their requests.
-    private static final long COLLECT_MS = 1_000;
+    /// The time in which the clients reach a point at which they are held.
+    private static final long COLLECT_MS = 2_000;
 
     /// The clients cannot continue if other faults prevent the election of a successor.
     private static final Duration CONTINUE_TIMEOUT = Duration.ofSeconds(8);
 
-    private static final int CONTINUED_MS_MIN = 200;
-    private static final int CONTINUED_MS_MAX = 1_000;
+    /// The time in which the resumed node handles its requests.
+    private static final long RESUMED_MS = 1_000;
+
     private static final double IN_PROGRESS_PROBABILITY = 0.25;
 
     private CoordinatorPauseInjector() {}
@@ -33,9 +33,7 @@ final class CoordinatorPauseInjector {
         }
         int id = coordinators.get(fault.random().nextInt(coordinators.size()));
         var ids = context.reserve(Set.of(id));
-        // Each client passes a random number of its requests, so any kind may be the one held.
-        var selector = new Random(fault.random().nextLong());
-        try (var hold = context.requests().hold(id, selector::nextBoolean)) {
+        try (var hold = context.requests().hold(id, fault.random().nextLong())) {
             if (!hold.awaitFirst(FIRST_REQUEST_TIMEOUT)) {
                 throw new FaultSkippedException("no client sent a request to the coordinator");
             }
@@ -63,9 +61,20 @@ final class CoordinatorPauseInjector {
             if (!context.isStopped() && !hold.awaitReturned(CONTINUE_TIMEOUT)) {
                 fault.addDetail("a client was still waiting");
             }
-            context.sleep(fault.random().nextInt(CONTINUED_MS_MIN, CONTINUED_MS_MAX));
         } finally {
-            context.nodes().resume(id);
+            resumeDuringTransactions(context, id);
+        }
+    }
+
+    private static void resumeDuringTransactions(FaultContext context, int id)
+            throws InterruptedException {
+        try (var _ = context.requests().holdTransactions()) {
+            try {
+                context.sleep(COLLECT_MS);
+            } finally {
+                context.nodes().resume(id);
+            }
+            context.sleep(RESUMED_MS);
         }
     }
 }

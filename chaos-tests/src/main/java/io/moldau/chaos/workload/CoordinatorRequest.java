@@ -34,6 +34,12 @@ enum CoordinatorRequest {
         return new CoordinatorTracker.Key(type, id);
     }
 
+    /// A fault holds a client at only one call. It lets most of the calls pass that are followed by
+    /// an EndTxn, which would otherwise rarely be reached.
+    double holdProbability() {
+        return this == ADD_PARTITIONS_TO_TXN || this == TXN_OFFSET_COMMIT ? 0.2 : 1;
+    }
+
     String describe(String id) {
         return label + " of " + id;
     }

@@ -11,7 +11,7 @@ final class Coordinators implements AutoCloseable {
     /// timeout, because a client also abandons a request if an earlier one on its connection times
     /// out.
     private static final long REPEATED_NANOS =
-            ClientSettings.COORDINATOR_TIMEOUT_MS * 1_000_000L / 3;
+            ClientSettings.COORDINATOR_TIMEOUT_MS * 1_000_000L * 2 / 3;
 
     private final CoordinatorTracker tracker;
     private final RequestGate gate;
@@ -36,7 +36,11 @@ final class Coordinators implements AutoCloseable {
 
     /// @param id the transactional id or group id whose coordinator receives the request
     <T> T call(CoordinatorRequest request, String id, Supplier<T> call) {
-        return gate.pass(tracker.nodeOf(request.keyOf(id)), request.describe(id), call);
+        return gate.pass(
+                tracker.nodeOf(request.keyOf(id)),
+                request.describe(id),
+                request.holdProbability(),
+                call);
     }
 
     void run(CoordinatorRequest request, String id, Runnable call) {

@@ -3,18 +3,23 @@ package io.moldau.chaos.workload;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
-/// Lets a fault choose the moment at which clients send their requests to a coordinator.
+/// Lets a fault choose the moment at which clients send their requests to a coordinator, or
+/// continue their open transactions.
 ///
 /// A client waits before it calls its library, so no request is ever delayed on the network.
 /// Thread-safe.
 @NullMarked
 public final class RequestGate {
+    /// Takes the place of a node for the clients that are in the middle of a transaction.
+    private static final int OPEN_TRANSACTION = Integer.MIN_VALUE;
+
     private final Supplier<List<Integer>> coordinators;
     private volatile @Nullable Hold hold;
 
@@ -29,9 +34,11 @@ public final class RequestGate {
     }
 
     /// Makes a call whose request goes to `node`, once no fault holds it.
-    public <T> T pass(int node, String description, Supplier<T> call) {
+    ///
+    /// @param probability the probability that a fault of that node holds the call
+    public <T> T pass(int node, String description, double probability, Supplier<T> call) {
         var current = hold;
-        if (current == null || !current.awaitRelease(node, description)) {
+        if (current == null || !current.awaitRelease(node, description, probability)) {
             return call.get();
         }
         try {
@@ -43,29 +50,40 @@ public final class RequestGate {
 
     /// Starts to hold calls to a node, and stops any earlier hold from selecting more.
     ///
-    /// @param selector decides for each call whether it is held
-    public Hold hold(int node, BooleanSupplier selector) {
-        var next = new Hold(node, selector);
+    /// @param seed decides which calls are held
+    public Hold hold(int node, long seed) {
+        var next = new Hold(node, seed);
         hold = next;
         return next;
+    }
+
+    /// Returns once no fault holds the open transactions.
+    void passInTransaction(String transactionalId) {
+        var _ = pass(OPEN_TRANSACTION, transactionalId, 1, () -> true);
+    }
+
+    /// Like [#hold], for each client that has sent a part of the records of its transaction.
+    public Hold holdTransactions() {
+        return hold(OPEN_TRANSACTION, 0);
     }
 
     /// The calls that one fault holds.
     public static final class Hold implements AutoCloseable {
         private final int node;
-        private final BooleanSupplier selector;
+        private final Random random;
         private final List<String> requests = new ArrayList<>();
         private int returned;
         private boolean isReleased;
 
-        private Hold(int node, BooleanSupplier selector) {
+        private Hold(int node, long seed) {
             this.node = node;
-            this.selector = selector;
+            this.random = new Random(seed);
         }
 
         /// Returns false at once if the call is not held.
-        private synchronized boolean awaitRelease(int target, String description) {
-            if (isReleased || target != node || !selector.getAsBoolean()) {
+        private synchronized boolean awaitRelease(
+                int target, String description, double probability) {
+            if (isReleased || target != node || random.nextDouble() >= probability) {
                 return false;
             }
             requests.add(description);

@@ -176,6 +176,7 @@ final class TransactionalClient extends ClientThread {
                     context.meter().onPolled(polled.count());
                 }
                 Threads.pause(wait);
+                context.coordinators().gate().passInTransaction(name());
                 if (sendsBeforePoll < sends.size()) {
                     producer.send(sends.subList(sendsBeforePoll, sends.size()), offsets::put);
                 }

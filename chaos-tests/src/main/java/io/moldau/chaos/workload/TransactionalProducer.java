@@ -72,10 +72,18 @@ final class TransactionalProducer implements AutoCloseable {
 
     private void runWatched(CoordinatorRequest request, String key, Runnable call) {
         if (driver.keepsEpoch()) {
-            context.coordinators().run(request, key, call, () -> hasPendingCopy = true);
+            context.coordinators().run(request, key, call, () -> onCopyPending(request));
         } else {
             context.coordinators().run(request, key, call);
         }
+    }
+
+    private void onCopyPending(CoordinatorRequest request) {
+        hasPendingCopy = true;
+        context.history()
+                .comment(
+                        "%s was slow, so the next transaction has a new producer"
+                                .formatted(request.describe(id)));
     }
 
     /// Returns false if the next transaction needs a new producer, and thus a new epoch.

@@ -210,27 +210,27 @@ class NemesisTest {
     }
 
     @Test
-    void pausesACoordinatorUntilItsClientHasContinued() throws InterruptedException {
+    void resumesACoordinatorWhenTheRunEnds() throws InterruptedException {
         // given
-        var client =
-                Thread.ofPlatform()
-                        .start(() -> {
-                            while (!requests.pass(2, "EndTxn of a", this::requestIfPaused)) {
-                                Thread.onSpinWait();
-                            }
-                        });
+        var episodeThread =
+                Thread.ofVirtual()
+                        .start(() ->
+                                runEpisode(
+                                        fault(
+                                                FaultKind.COORDINATOR_PAUSE,
+                                                FaultTarget.ONE,
+                                                AN_HOUR_MS)));
+        while (!requests.pass(2, "EndTxn of a", 1, () -> nodes.calls.contains("pause 2"))) {
+            Thread.onSpinWait();
+        }
 
         // when
-        var spans = runEpisode(fault(FaultKind.COORDINATOR_PAUSE, FaultTarget.ONE, 0));
-        client.join();
+        context.stop();
+        episodeThread.join();
 
         // then
-        assertThat(nodes.calls).containsExactly("pause 2", "request 2", "resume 2");
-        assertThat(spans).extracting(FaultSpan::details).containsExactly("EndTxn of a");
-    }
-
-    private boolean requestIfPaused() {
-        return nodes.calls.contains("pause 2") && nodes.calls.add("request 2");
+        assertThat(nodes.calls).containsExactly("pause 2", "resume 2");
+        assertThat(listener.spans).extracting(FaultSpan::details).containsExactly("EndTxn of a");
     }
 
     @Test
