@@ -1,6 +1,7 @@
 package io.moldau.chaos.sim;
 
 import io.moldau.chaos.sim.client.SimAdmin;
+import io.moldau.chaos.sim.cluster.NodePause;
 import io.moldau.chaos.sim.cluster.SimCluster;
 import io.moldau.chaos.sim.cluster.SimNode;
 import io.moldau.chaos.sim.group.SimGroups;
@@ -78,7 +79,7 @@ final class SimNemesis {
             case KILL -> processFaults.kill(node, random);
             case POWER_LOSS, TRUNCATION, DISK_LOSS -> dataLossFaults.loseData(node, random, fault);
             case SHUTDOWN -> processFaults.shutDown(node, random);
-            case PAUSE -> node.pause(random.between(20, 1200));
+            case PAUSE -> pause(node, random);
             case PARTITION -> cutLink(node.id(), random);
             case ISOLATION -> isolate(node, random);
             case STREAM_FAILURE -> breakStream(random);
@@ -123,6 +124,14 @@ final class SimNemesis {
         }
     }
 
+    private static void pause(SimNode node, SimRandom random) {
+        var triggers = NodePause.Trigger.values();
+        node.pauseAt(
+                triggers[random.below(triggers.length)],
+                random.between(20, 1200),
+                random.chance(0.3) ? 0 : random.between(1, 60));
+    }
+
     private void deleteRecords(SimNode node, SimRandom random) {
         int partition = random.below(cluster.scenario().partitions());
         node.deliverToBroker(broker -> broker.deleteRecords(partition));
@@ -146,7 +155,7 @@ final class SimNemesis {
         }
         switch (random.below(4)) {
             case 0 -> processFaults.kill(coordinator, random);
-            case 1 -> coordinator.pause(random.between(20, 1200));
+            case 1 -> pause(coordinator, random);
             case 2 -> isolate(coordinator, random);
             default -> fence(coordinator);
         }

@@ -110,7 +110,8 @@ public final class Simulation {
         producers.addAll(compaction.start());
         backups =
                 scenario.hasBackups()
-                        ? Optional.of(new SimBackups(cluster, compaction.checker()))
+                        ? Optional.of(
+                                new SimBackups(cluster, compaction.checker(), atomicityChecker))
                         : Optional.empty();
 
         timeoutChecker = new TransactionTimeoutChecker(cluster);

@@ -42,6 +42,17 @@ enum NamedScenario {
     TRANSACTIONS_WITH_RESTARTS(
             shape(2, 2, TRANSACTIONS).faults(200, SHUTDOWN, PARTITION),
             Mark.INHERITED_MARKER_IS_READ),
+    KEPT_EPOCHS_WITH_PAUSES(
+            keepingEpochs(3, 2).faults(400, PAUSE).faults(200, ELECTION),
+            Mark.FORMER_COORDINATOR_IS_FENCED),
+    KEPT_EPOCHS_WITH_DELAYED_REQUESTS(
+            keepingEpochs(3, 2).faults(1_000, DUPLICATE),
+            Mark.DELAYED_END_REACHES_COORDINATOR,
+            Mark.DELAYED_OFFSETS_REACH_COORDINATOR),
+    KEPT_EPOCHS_WITH_UNCLEAN_ELECTIONS(
+            keepingEpochs(2, 1).faults(100, UNCLEAN_ELECTION).faults(250, FENCING, PARTITION),
+            Mark.KEPT_EPOCH_LOSES_MARKER),
+    GROUPS_WITH_PAUSES(shape(3, 2, GROUPS).faults(400, PAUSE), Mark.ABANDONED_GROUP_REQUEST_RUNS),
     COMPACTION_WITH_HUNG_DISK(
             shape(3, 2, COMPACTION, LASTING_FAULT).faults(700, HUNG_DISK),
             Mark.COMPACTION_DURING_LASTING_FAULT),
@@ -146,6 +157,14 @@ enum NamedScenario {
 
     private static Shape shape(int replicas, int minIsr, OptionalWorkload... workloads) {
         return new Shape(replicas, minIsr, false, Set.of(workloads), Map.of(), _ -> true);
+    }
+
+    private static Shape keepingEpochs(int replicas, int minIsr) {
+        return shape(replicas, minIsr, TRANSACTIONS)
+                .where(scenario ->
+                        scenario.hasProducerThatKeepsEpoch()
+                                && scenario.transactionsTopicReplicas() > 1
+                                && !scenario.startsAtLevel4());
     }
 
     /// Returns the cases that the scenario must reach.

@@ -3,6 +3,7 @@ package io.moldau.chaos.sim.backup;
 import static io.moldau.chaos.sim.world.InvariantViolation.require;
 
 import io.moldau.broker.backup.format.StoredBackup;
+import io.moldau.chaos.sim.client.TransactionAtomicityChecker;
 import io.moldau.chaos.sim.cluster.NodeCommittedOffsets;
 import io.moldau.chaos.sim.cluster.SimCluster;
 import io.moldau.chaos.sim.invariant.CommittedRecords;
@@ -19,10 +20,12 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.record.internal.RecordBatch;
 
 /// Notes the state of the cluster at each cut, and compares restored logs and offsets with it.
 ///
@@ -40,12 +43,17 @@ final class BackupModel {
 
     private final SimCluster cluster;
     private final CompactionChecker compaction;
+    private final TransactionAtomicityChecker transactions;
     private final NodeCommittedOffsets offsets;
     private final Map<Long, Cut> cuts = new HashMap<>();
     private final Map<ProducerEpoch, Integer> committedAt = new HashMap<>();
     private final List<Runnable> compactionChecks = new ArrayList<>();
 
-    BackupModel(SimCluster cluster, CompactionChecker compaction) {
+    BackupModel(
+            SimCluster cluster,
+            CompactionChecker compaction,
+            TransactionAtomicityChecker transactions) {
+        this.transactions = transactions;
         this.cluster = cluster;
         this.compaction = compaction;
         offsets = new NodeCommittedOffsets(cluster.metadata(), cluster.bootstrapCommands());
@@ -156,7 +164,8 @@ final class BackupModel {
         if (logIndex >= 0 && cut.atEnd().get(logIndex).continues(cut.atCut().get(logIndex))) {
             checkRange(subject, source, cut.atCut().get(logIndex), cut.atEnd().get(logIndex));
             var uncommitted =
-                    checkTransactions(subject, restored, cut.index(), cut.atCut().get(logIndex));
+                    checkTransactions(
+                            subject, restored, logIndex, cut.index(), cut.atCut().get(logIndex));
             if (name.equals(Scenario.TOPIC)) {
                 restored.checkRecords(subject, source.getEndOffset(), cut.atEnd().get(logIndex));
             } else {
@@ -189,18 +198,17 @@ final class BackupModel {
 
     /// Returns the offsets of the records whose transactions were not committed at the cut.
     private Set<Long> checkTransactions(
-            String subject, RestoredLog restored, int cutIndex, CommittedRecords atCut) {
+            String subject,
+            RestoredLog restored,
+            int logIndex,
+            int cutIndex,
+            CommittedRecords atCut) {
         var visible = restored.visibleLocalOffsets();
         var uncommitted = new HashSet<Long>();
         for (var batch : restored.localDataBatches()) {
-            var producer = new ProducerEpoch(batch.producerId(), batch.producerEpoch());
-            boolean isCommitted =
-                    !batch.isTransactional()
-                            || committedAt.getOrDefault(producer, Integer.MAX_VALUE) <= cutIndex;
-            if (isCommitted && batch.isTransactional() && atCut.mayHaveLostCommitOf(producer)) {
-                continue;
-            }
+            var outcome = wasCommittedAt(cutIndex, logIndex, batch, atCut);
             for (var record : batch) {
+                boolean isCommitted = outcome.orElse(visible.contains(record.offset()));
                 require(
                         visible.contains(record.offset()) == isCommitted,
                         "%s %s offset %s, whose transaction was %s at the cut",
@@ -214,6 +222,22 @@ final class BackupModel {
             }
         }
         return uncommitted;
+    }
+
+    /// Returns empty if the batch may have either outcome.
+    private Optional<Boolean> wasCommittedAt(
+            int cutIndex, int logIndex, RecordBatch batch, CommittedRecords atCut) {
+        var producer = new ProducerEpoch(batch.producerId(), batch.producerEpoch());
+        if (!batch.isTransactional()) {
+            return Optional.of(true);
+        }
+        if (transactions.isInKeptEpoch(logIndex, producer, batch.lastSequence())) {
+            return transactions.wasCommittedAt(cutIndex, logIndex, producer, batch.lastSequence());
+        }
+        boolean isCommitted = committedAt.getOrDefault(producer, Integer.MAX_VALUE) <= cutIndex;
+        return isCommitted && atCut.mayHaveLostCommitOf(producer)
+                ? Optional.empty()
+                : Optional.of(isCommitted);
     }
 
     /// Must be called when the whole history of the compacted topic is known.

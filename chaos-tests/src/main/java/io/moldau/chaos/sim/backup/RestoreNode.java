@@ -279,6 +279,16 @@ final class RestoreNode implements BackupHost {
     }
 
     @Override
+    public long staleForMs() {
+        return 0;
+    }
+
+    @Override
+    public void onSubmitted() {
+        // This node never pauses.
+    }
+
+    @Override
     public void deliver(long expectedIncarnation, Runnable action) {
         if (isRunning(expectedIncarnation)) {
             action.run();

@@ -1,6 +1,7 @@
 package io.moldau.chaos.sim.backup;
 
 import io.moldau.broker.backup.format.BackupKeys;
+import io.moldau.chaos.sim.client.TransactionAtomicityChecker;
 import io.moldau.chaos.sim.cluster.SimCluster;
 import io.moldau.chaos.sim.invariant.CompactionChecker;
 import io.moldau.chaos.sim.world.SimFault;
@@ -23,9 +24,12 @@ public final class SimBackups {
     private final BackupOperator operator;
     private final Waiter waiter;
 
-    public SimBackups(SimCluster cluster, CompactionChecker compaction) {
+    public SimBackups(
+            SimCluster cluster,
+            CompactionChecker compaction,
+            TransactionAtomicityChecker transactions) {
         this.cluster = cluster;
-        model = new BackupModel(cluster, compaction);
+        model = new BackupModel(cluster, compaction, transactions);
         listed = new ListedBackups(cluster);
         restored = new RestoredTopics(cluster, model, listed);
         operator = new BackupOperator(cluster, listed);

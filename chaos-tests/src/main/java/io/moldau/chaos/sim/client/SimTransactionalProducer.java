@@ -3,6 +3,7 @@ package io.moldau.chaos.sim.client;
 import static io.moldau.chaos.sim.world.InvariantViolation.require;
 
 import io.moldau.broker.partition.AppendOptions;
+import io.moldau.chaos.sim.client.TransactionRequestSender.Request;
 import io.moldau.chaos.sim.cluster.SimCluster;
 import io.moldau.chaos.sim.cluster.SimTransactionApis;
 import io.moldau.chaos.sim.cluster.SimTransactionApis.Appended;
@@ -11,7 +12,6 @@ import io.moldau.chaos.sim.disk.KeyedBatches;
 import io.moldau.chaos.sim.disk.SimBatches;
 import io.moldau.chaos.sim.disk.SimRecords;
 import io.moldau.chaos.sim.world.Scenario;
-import io.moldau.chaos.sim.world.SimFault;
 import io.moldau.chaos.sim.world.SimRandom;
 import io.moldau.metadata.Outcome;
 import io.moldau.metadata.PartitionId;
@@ -20,9 +20,10 @@ import io.moldau.metadata.TopicImage;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.EnumSet;
+import java.util.HashSet;
 import java.util.Set;
-import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
@@ -32,6 +33,10 @@ import org.jspecify.annotations.Nullable;
 /// It sometimes crashes and restarts with the same transactional ID while its requests are still in
 /// flight. An instance with a short transaction timeout sometimes abandons its transaction, and
 /// continues only after the cluster has aborted it.
+///
+/// A producer that keeps its epoch (transaction version 1) adds each partition and group to the
+/// transaction before it writes there. After an abortable error, or if it gives up on a batch, it
+/// aborts the transaction and requests a new epoch (KIP-360).
 public final class SimTransactionalProducer {
     private static final int TIMEOUT_MS = 300;
     private static final int BATCHES_MAX = 4;
@@ -47,7 +52,22 @@ public final class SimTransactionalProducer {
                     Errors.OUT_OF_ORDER_SEQUENCE_NUMBER,
                     Errors.PRODUCER_FENCED);
 
+    /// The errors of [#FATAL] after which a producer that keeps its epoch aborts instead.
+    private static final Set<Errors> ABORTABLE =
+            EnumSet.of(
+                    Errors.INVALID_PRODUCER_EPOCH,
+                    Errors.INVALID_TXN_STATE,
+                    Errors.OUT_OF_ORDER_SEQUENCE_NUMBER);
+
     private final int id;
+    private final boolean keepsEpoch;
+    private final TransactionRequestSender sender;
+    private final LateRequestChecker lateRequestChecker;
+
+    /// The partitions and groups that the producer has added to the current transaction.
+    private final Set<PartitionId> addedPartitions = new HashSet<>();
+
+    private final Set<String> addedGroups = new HashSet<>();
     private final String transactionalId;
     private final SimCluster cluster;
     private final TransactionAtomicityChecker atomicityChecker;
@@ -72,7 +92,6 @@ public final class SimTransactionalProducer {
     private boolean commitsOffsets;
     private boolean commitsSharedOffsets;
     private boolean hasAcknowledgedBatch;
-    private int attempt;
     private boolean stopped;
     private boolean done;
 
@@ -92,6 +111,10 @@ public final class SimTransactionalProducer {
         offsetRandom = new SimRandom(cluster.scenario().seed(), 950 + id);
         batchRandom = new SimRandom(cluster.scenario().seed(), 4920 + id);
         offsetChecker = new TransactionalOffsetChecker("moved-by-" + id, cluster, atomicityChecker);
+        keepsEpoch = cluster.scenario().keepsEpoch(id);
+        sender = new TransactionRequestSender(cluster, random, keepsEpoch);
+        lateRequestChecker =
+                new LateRequestChecker(transactionalId, cluster, atomicityChecker, offsetChecker);
         transactionTimeoutMs =
                 random.chance(0.5)
                         ? DEFAULT_TRANSACTION_TIMEOUT_MS
@@ -110,16 +133,38 @@ public final class SimTransactionalProducer {
     }
 
     private void initProducerId() {
+        initProducerId(null);
+    }
+
+    /// @param current null for a new instance, and otherwise the epoch to bump
+    private void initProducerId(@Nullable ProducerEpoch current) {
         producer = null;
-        this.<Outcome>sendToAnyNode(
-                (node, reply) -> node.initProducerId(transactionalId, transactionTimeoutMs, reply),
+        sendToCoordinator(
+                (node, reply) ->
+                        node.initProducerId(transactionalId, transactionTimeoutMs, current, reply),
                 outcome -> {
-                    if (outcome instanceof Outcome.ProducerEpochAssigned(var initialized)) {
-                        beginTransaction(initialized);
-                    } else {
-                        scheduleStep(this::initProducerId);
+                    switch (outcome) {
+                        case Outcome.ProducerEpochAssigned(var initialized) ->
+                                beginTransaction(initialized);
+                        case Outcome.Rejected(var error, _) when FATAL.contains(error) ->
+                                sender.scheduleStep(this::initProducerId);
+                        case null, default -> sender.scheduleStep(() -> initProducerId(current));
                     }
                 });
+    }
+
+    /// Ends the transaction after an error of [#FATAL].
+    private void onFailed(Errors error) {
+        if (keepsEpoch && ABORTABLE.contains(error)) {
+            abortAndBumpEpoch();
+        } else {
+            atomicityChecker.onAbandoned(transaction);
+            initProducerId();
+        }
+    }
+
+    private void abortAndBumpEpoch() {
+        endTransaction(false, this::initProducerId);
     }
 
     private void beginTransaction(ProducerEpoch current) {
@@ -134,21 +179,27 @@ public final class SimTransactionalProducer {
         producer = current;
         timeoutChecker.onInitialized(current, transactionTimeoutMs);
         hasAcknowledgedBatch = false;
-        transaction = atomicityChecker.onBegin();
+        addedPartitions.clear();
+        addedGroups.clear();
+        transaction = atomicityChecker.onBegin(keepsEpoch);
+        if (keepsEpoch) {
+            lateRequestChecker.onBegin(transaction, current);
+        }
         batchesLeft = 1 + random.below(BATCHES_MAX);
         commitsOffsets = offsetRandom.chance(0.4);
         commitsSharedOffsets = competingCommitter.isActive() && offsetRandom.chance(0.4);
-        scheduleStep(this::send);
+        sender.scheduleStep(this::send);
     }
 
     /// Fetches and checks the group's committed offsets.
     private void fetchOffsets(Consumer<SimTransactionApis.FetchedOffsets> then) {
         long minOffset = offsetChecker.committed();
-        this.<SimTransactionApis.FetchedOffsets>sendToAnyNode(
+        sender.<SimTransactionApis.FetchedOffsets>send(
+                sender.anyNode(),
                 (node, reply) -> node.fetchOffsets(offsetChecker.group(), reply),
                 fetched -> {
                     if (fetched == null) {
-                        scheduleStep(() -> fetchOffsets(then));
+                        sender.scheduleStep(() -> fetchOffsets(then));
                     } else {
                         offsetChecker.onOffsetsFetched(fetched, minOffset);
                         then.accept(fetched);
@@ -162,32 +213,44 @@ public final class SimTransactionalProducer {
 
     private void sendOffsets(String group, TopicImage topic, long offset, Runnable then) {
         var current = producer;
-        this.<Outcome>sendToAnyNode(
+        Runnable retry = () -> sendOffsets(group, topic, offset, then);
+        if (keepsEpoch && !addedGroups.contains(group)) {
+            Runnable onAdded =
+                    () -> {
+                        addedGroups.add(group);
+                        retry.run();
+                    };
+            sendToCoordinator(
+                    (node, reply) -> node.addGroup(transactionalId, current, group, reply),
+                    outcome -> onResponse(outcome, onAdded, retry));
+            return;
+        }
+        sender.<Outcome>send(
+                sender.findGroupCoordinator(group),
                 (node, reply) ->
-                        node.commitOffsets(transactionalId, current, group, topic, offset, reply),
-                outcome -> {
-                    switch (outcome) {
-                        case Outcome.Accepted _ -> then.run();
-                        case Outcome.Rejected(var error, _) when FATAL.contains(error) -> {
-                            atomicityChecker.onAbandoned(transaction);
-                            initProducerId();
-                        }
-                        case null, default ->
-                                scheduleStep(() -> sendOffsets(group, topic, offset, then));
-                    }
-                });
+                        node.commitOffsets(
+                                transactionalId, current, !keepsEpoch, group, topic, offset, reply),
+                outcome -> onResponse(outcome, then, retry));
+    }
+
+    private void onResponse(@Nullable Outcome outcome, Runnable next, Runnable retry) {
+        switch (outcome) {
+            case Outcome.Accepted _ -> next.run();
+            case Outcome.Rejected(var error, _) when FATAL.contains(error) -> onFailed(error);
+            case null, default -> sender.scheduleStep(retry);
+        }
     }
 
     private void onOffsetsSent() {
         if (offsetRandom.chance(0.3)) {
             fetchOffsets(fetched -> {
-                if (hasCurrentEpoch()) {
+                if (hasCurrentEpoch() && !atomicityChecker.isExempt(transaction)) {
                     offsetChecker.onOffsetsFetchedWhileOpen(fetched);
                 }
-                scheduleStep(this::send);
+                sender.scheduleStep(this::send);
             });
         } else {
-            scheduleStep(this::send);
+            sender.scheduleStep(this::send);
         }
     }
 
@@ -212,7 +275,7 @@ public final class SimTransactionalProducer {
             sendOffsets(
                     OffsetOrderChecker.GROUP,
                     competingCommitter.nextOffset(),
-                    () -> scheduleStep(this::send));
+                    () -> sender.scheduleStep(this::send));
             return;
         }
         if (transactionTimeoutMs < DEFAULT_TRANSACTION_TIMEOUT_MS
@@ -221,8 +284,7 @@ public final class SimTransactionalProducer {
             return;
         }
         if (batchesLeft-- == 0) {
-            boolean commits = random.chance(0.75);
-            endTransaction(commits);
+            endTransaction(random.chance(0.75), this::onTransactionEnded);
             return;
         }
         if (random.chance(0.05)) {
@@ -243,7 +305,7 @@ public final class SimTransactionalProducer {
         } else {
             int partition = random.below(sequences.length);
             int sequence = sequences[partition];
-            if (sequence == 0 && batchRandom.chance(0.1)) {
+            if (!keepsEpoch && sequence == 0 && batchRandom.chance(0.1)) {
                 appendOutOfOrder(partition);
             } else {
                 append(idOf(partition), nextBatch(partition), sequence, this::send);
@@ -255,7 +317,8 @@ public final class SimTransactionalProducer {
         var topic = cluster.latestImage().topic(Scenario.COMPACTED_TOPIC);
         long first = SimRecords.of(200 + id, 0, compactedRecords + 1, true);
         int sequence = compactedSequence;
-        onSent(cluster.scenario().compactedLog(), first);
+        atomicityChecker.onSent(
+                transaction, producer, cluster.scenario().compactedLog(), first, sequence);
         compactedRecords += SimBatches.recordCountFor(first);
         compactedSequence += SimBatches.recordCountFor(first);
         append(new PartitionId(topic.id(), 0), first, sequence, this::send);
@@ -268,14 +331,14 @@ public final class SimTransactionalProducer {
         long first = nextBatch(number);
         int sequence = sequences[number];
         long second = nextBatch(number);
-        int attemptId = ++attempt;
+        int attemptId = sender.nextAttempt();
         sendBatch(
                 partition,
                 second,
                 sequence,
                 result ->
                         require(
-                                attemptId != attempt || result.error() != Errors.NONE,
+                                !sender.isCurrent(attemptId) || result.error() != Errors.NONE,
                                 "a batch of %s with sequence %s was appended before the batch with sequence 0",
                                 transactionalId,
                                 sequence));
@@ -293,15 +356,9 @@ public final class SimTransactionalProducer {
         long first = SimRecords.of(200 + id, 0, records + 1, true);
         int count = SimBatches.recordCountFor(first);
         records += count;
-        onSent(partition, first);
+        atomicityChecker.onSent(transaction, producer, partition, first, sequences[partition]);
         sequences[partition] += count;
         return first;
-    }
-
-    private void onSent(int logIndex, long first) {
-        for (int i = 0; i < SimBatches.recordCountFor(first); i++) {
-            atomicityChecker.onSent(transaction, producer, logIndex, first + i);
-        }
     }
 
     /// Abandons the transaction. At feature level 4, a last batch may reach a leader that runs the
@@ -310,10 +367,13 @@ public final class SimTransactionalProducer {
         atomicityChecker.onAbandoned(transaction);
         int partition = random.below(sequences.length);
         int leader = cluster.partition(partition).leader();
-        if (cluster.scenario().startsAtLevel4() && leader > 0 && sequences[partition] == 0) {
+        if (!keepsEpoch
+                && cluster.scenario().startsAtLevel4()
+                && leader > 0
+                && sequences[partition] == 0) {
             var current = producer;
             long first = nextBatch(partition);
-            sendTo(
+            sender.transmit(
                     leader,
                     node ->
                             node.appendAsLevel4(
@@ -339,12 +399,17 @@ public final class SimTransactionalProducer {
 
     /// @param next the step after the batch is acknowledged
     private void append(PartitionId partition, long first, int sequence, Runnable next) {
-        if (cluster.latestImage().topic(partition.topicId()) == null) {
-            scheduleStep(next);
+        var topic = cluster.latestImage().topic(partition.topicId());
+        if (topic == null) {
+            sender.scheduleStep(next);
             return;
         }
-        int attemptId = ++attempt;
         Runnable retry = () -> append(partition, first, sequence, next);
+        if (keepsEpoch && !addedPartitions.contains(partition)) {
+            addPartition(topic.name(), partition, retry);
+            return;
+        }
+        int attemptId = sender.nextAttempt();
         sendBatch(
                 partition,
                 first,
@@ -354,7 +419,23 @@ public final class SimTransactionalProducer {
                             reportAcknowledged(partition, first, result);
                             onAppended(attemptId, partition, result.error(), next, retry);
                         }));
-        scheduleIfCurrent(attemptId, random.between(TIMEOUT_MS, 2 * TIMEOUT_MS), retry);
+        sender.scheduleIfCurrent(
+                attemptId,
+                random.between(TIMEOUT_MS, 2 * TIMEOUT_MS),
+                keepsEpoch && batchRandom.chance(0.2) ? this::abortAndBumpEpoch : retry);
+    }
+
+    private void addPartition(String topic, PartitionId partition, Runnable append) {
+        var current = producer;
+        var name = new TopicPartition(topic, partition.partition());
+        Runnable onAdded =
+                () -> {
+                    addedPartitions.add(partition);
+                    append.run();
+                };
+        sendToCoordinator(
+                (node, reply) -> node.addPartition(transactionalId, current, name, reply),
+                outcome -> onResponse(outcome, onAdded, append));
     }
 
     private void reportAcknowledged(PartitionId partition, long first, Appended result) {
@@ -377,8 +458,16 @@ public final class SimTransactionalProducer {
         var current = producer;
         int leader = topic.partitions().get(partition.partition()).leader();
         int node = leader < 0 || random.chance(0.1) ? cluster.randomNode(random).id() : leader;
-        var options = new AppendOptions(true, TIMEOUT_MS, cluster.hooks().checksFirstSequence());
-        sendTo(
+        var options =
+                new AppendOptions(
+                        true, TIMEOUT_MS, !keepsEpoch && cluster.hooks().checksFirstSequence());
+        int logIndex =
+                switch (topic.name()) {
+                    case Scenario.TOPIC -> partition.partition();
+                    case Scenario.COMPACTED_TOPIC -> cluster.scenario().compactedLog();
+                    default -> -1;
+                };
+        sender.transmit(
                 node,
                 transactions ->
                         transactions.append(
@@ -386,7 +475,9 @@ public final class SimTransactionalProducer {
                                 current,
                                 partition,
                                 batchOf(topic.name(), first, current, sequence),
+                                !keepsEpoch,
                                 options,
+                                () -> atomicityChecker.onAppending(node, logIndex, first),
                                 reply));
     }
 
@@ -402,45 +493,59 @@ public final class SimTransactionalProducer {
 
     private void onAppended(
             int attemptId, PartitionId partition, Errors error, Runnable next, Runnable retry) {
-        if (attemptId != attempt) {
+        if (!sender.isCurrent(attemptId)) {
             return;
         }
-        attempt++;
+        var _ = sender.nextAttempt();
         if (error == Errors.NONE) {
             hasAcknowledgedBatch = true;
-            timeoutChecker.onAcknowledged(producer, partition);
-            scheduleStep(next);
+            if (!atomicityChecker.isExempt(transaction)) {
+                timeoutChecker.onAcknowledged(producer, partition);
+            }
+            sender.scheduleStep(next);
         } else if (FATAL.contains(error)) {
-            atomicityChecker.onAbandoned(transaction);
-            initProducerId();
+            onFailed(error);
         } else {
-            scheduleStep(retry);
+            sender.scheduleStep(retry);
         }
     }
 
-    private void endTransaction(boolean commits) {
+    /// @param then receives the epoch that follows the transaction
+    private void endTransaction(boolean commits, Consumer<ProducerEpoch> then) {
         var current = producer;
-        atomicityChecker.onEndRequested(transaction, commits);
-        this.<Outcome>sendToAnyNode(
-                (node, reply) -> node.endTransaction(transactionalId, current, commits, reply),
+        int ended = transaction;
+        atomicityChecker.onEndRequested(ended, commits);
+        if (keepsEpoch && addedPartitions.isEmpty() && addedGroups.isEmpty()) {
+            then.accept(current); // The coordinator has no transaction to end.
+            return;
+        }
+        lateRequestChecker.onEndRequested(commits);
+        sendToCoordinator(
+                (node, reply) -> {
+                    lateRequestChecker.onEndArrived(node.nodeId(), ended);
+                    node.endTransaction(transactionalId, current, commits, keepsEpoch, reply);
+                },
                 outcome -> {
                     switch (outcome) {
                         case Outcome.ProducerEpochAssigned(var next) -> {
-                            atomicityChecker.onEnded(transaction, commits);
+                            atomicityChecker.onEnded(ended, commits);
                             if (commits) {
-                                offsetChecker.onCommitted(transaction);
+                                offsetChecker.onCommitted(ended);
                             }
-                            onTransactionEnded(next);
+                            then.accept(next);
                         }
                         case Outcome.Rejected(var error, _) when FATAL.contains(error) -> {
                             require(
-                                    error != Errors.INVALID_TXN_STATE || !hasAcknowledgedBatch,
+                                    error != Errors.INVALID_TXN_STATE
+                                            || !hasAcknowledgedBatch
+                                            || atomicityChecker.isExempt(ended),
                                     "%s cannot end its transaction, although a batch was"
                                             + " acknowledged",
                                     transactionalId);
                             initProducerId();
                         }
-                        case null, default -> scheduleStep(() -> endTransaction(commits));
+                        case null, default ->
+                                sender.scheduleStep(() -> endTransaction(commits, then));
                     }
                 });
     }
@@ -453,50 +558,8 @@ public final class SimTransactionalProducer {
         }
     }
 
-    /// Sends a request to a random node. The callback receives null if the request times out.
-    private <T> void sendToAnyNode(
-            BiConsumer<SimTransactionApis, Consumer<@Nullable T>> request,
-            Consumer<@Nullable T> callback) {
-        int attemptId = ++attempt;
-        Consumer<@Nullable T> once =
-                outcome -> {
-                    if (attemptId == attempt) {
-                        attempt++;
-                        callback.accept(outcome);
-                    }
-                };
-        sendTo(
-                cluster.randomNode(random).id(),
-                node ->
-                        request.accept(
-                                node, outcome -> cluster.transmit(() -> once.accept(outcome))));
-        cluster.schedule(random.between(1_200, 2_500), () -> once.accept(null));
-    }
-
-    private void sendTo(int nodeId, Consumer<SimTransactionApis> request) {
-        if (cluster.network().shouldInject(SimFault.DROP, 0.03)) {
-            return;
-        }
-        var node = cluster.node(nodeId);
-        Runnable onArrival =
-                () -> node.deliverToBroker(broker -> request.accept(broker.transactions()));
-        cluster.schedule(cluster.network().delayMs(), onArrival);
-        if (cluster.network().shouldInject(SimFault.DUPLICATE, 0.15)) {
-            cluster.schedule(random.between(1, 1_500), onArrival);
-        }
-    }
-
-    private void scheduleStep(Runnable step) {
-        scheduleIfCurrent(++attempt, random.between(1, 30), step);
-    }
-
-    private void scheduleIfCurrent(int attemptId, long delayMs, Runnable step) {
-        cluster.schedule(
-                delayMs,
-                () -> {
-                    if (attemptId == attempt) {
-                        step.run();
-                    }
-                });
+    /// Sends a request to the transaction coordinator. The callback receives null after a timeout.
+    private void sendToCoordinator(Request<Outcome> request, Consumer<@Nullable Outcome> callback) {
+        sender.send(sender.findTransactionCoordinator(transactionalId), request, callback);
     }
 }

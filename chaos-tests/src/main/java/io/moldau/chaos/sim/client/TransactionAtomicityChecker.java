@@ -3,13 +3,16 @@ package io.moldau.chaos.sim.client;
 import static io.moldau.chaos.sim.world.InvariantViolation.require;
 
 import io.moldau.chaos.sim.cluster.SimCluster;
+import io.moldau.chaos.sim.disk.SimBatches;
 import io.moldau.chaos.sim.world.Mark;
 import io.moldau.metadata.ProducerEpoch;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
@@ -22,6 +25,11 @@ import org.jspecify.annotations.Nullable;
 ///
 /// A record may be missing only if it was deleted, alone or with its topic, or if an unclean
 /// election has removed it or its commit marker.
+///
+/// The transactions of a producer that keeps its epoch differ only by the markers between them.
+/// Three things are therefore exempt: a transaction that a delayed request has ended (see
+/// [LateRequestChecker]), its records in a partition whose marker an unclean election has removed,
+/// and a batch that the leader receives again after it has lost the first copy.
 public final class TransactionAtomicityChecker {
 
     private enum State {
@@ -35,7 +43,15 @@ public final class TransactionAtomicityChecker {
 
     private record SentRecord(int logIndex, long value) {}
 
-    private record Origin(int transaction, ProducerEpoch producer, Uuid topicId) {}
+    /// The batch of a record.
+    private record Origin(
+            int transaction, ProducerEpoch producer, int logIndex, Uuid topicId, long first) {}
+
+    /// Identifies a batch even after compaction.
+    private record BatchId(int logIndex, ProducerEpoch producer, int lastSequence) {}
+
+    /// @param index that of the command in the metadata log
+    private record Decision(int index, boolean isCommit) {}
 
     private final SimCluster cluster;
     private final List<State> states = new ArrayList<>();
@@ -43,25 +59,129 @@ public final class TransactionAtomicityChecker {
     private final Set<Integer> readAsAborted = new HashSet<>();
     private final Map<SentRecord, Origin> sent = new LinkedHashMap<>();
 
+    // The remaining fields concern only producers that keep their epoch.
+    private final Set<Integer> inKeptEpoch = new HashSet<>();
+    private final Map<BatchId, Origin> batches = new HashMap<>();
+    private final Map<Integer, Decision> decisions = new HashMap<>();
+    private final Set<Integer> exempt = new HashSet<>();
+
+    /// The batches that have reached the leader after their transaction had ended.
+    private final Set<Origin> lateBatches = new HashSet<>();
+
     public TransactionAtomicityChecker(SimCluster cluster) {
         this.cluster = cluster;
     }
 
     /// Registers a new transaction and returns its number.
-    int onBegin() {
+    int onBegin(boolean keepsEpoch) {
+        if (keepsEpoch) {
+            inKeptEpoch.add(states.size());
+        }
         states.add(State.OPEN);
         return states.size() - 1;
     }
 
-    void onSent(int transaction, ProducerEpoch producer, int logIndex, long record) {
+    /// @param first the first record of a batch
+    void onSent(int transaction, ProducerEpoch producer, int logIndex, long first, int sequence) {
         var topic = cluster.latestImage().topic(cluster.topicOf(logIndex));
-        sent.put(new SentRecord(logIndex, record), new Origin(transaction, producer, topic.id()));
+        var origin = new Origin(transaction, producer, logIndex, topic.id(), first);
+        int count = SimBatches.recordCountFor(first);
+        for (int i = 0; i < count; i++) {
+            sent.put(new SentRecord(logIndex, first + i), origin);
+        }
+        if (inKeptEpoch.contains(transaction)) {
+            batches.put(new BatchId(logIndex, producer, sequence + count - 1), origin);
+        }
+    }
+
+    /// Called when a node passes a verified batch to its partition.
+    void onAppending(int nodeId, int logIndex, long first) {
+        var origin = sent.get(new SentRecord(logIndex, first));
+        if (origin != null
+                && isDecided(origin.transaction())
+                && cluster.partition(logIndex).leader() == nodeId) {
+            lateBatches.add(origin);
+        }
+    }
+
+    /// Called when the quorum has ended a transaction as its producer has requested, without an
+    /// epoch bump.
+    void onDecided(int transaction, boolean isCommit) {
+        decisions.putIfAbsent(
+                transaction, new Decision(cluster.metadata().latestIndex(), isCommit));
+    }
+
+    boolean isDecided(int transaction) {
+        return decisions.containsKey(transaction) || isExempt(transaction);
+    }
+
+    /// Called when a delayed request has ended the transaction.
+    void exempt(int transaction) {
+        exempt.add(transaction);
+    }
+
+    boolean isExempt(int transaction) {
+        return exempt.contains(transaction);
+    }
+
+    private boolean isExempt(Origin batch) {
+        return isExempt(batch.transaction()) || mayBeAppendedAgain(batch) || hasLostMarker(batch);
+    }
+
+    /// A leader recognizes a late batch by the producer's state, which it loses with the records.
+    private boolean mayBeAppendedAgain(Origin batch) {
+        var model = cluster.replicationChecker();
+        return lateBatches.contains(batch)
+                && (model.hadUncleanElection(batch.logIndex())
+                        || (model.isAcknowledged(batch.logIndex(), batch.first())
+                                && !model.mustHave(batch.logIndex(), batch.first())));
+    }
+
+    /// Returns true if the transaction had ended, and was open in the log of an uncleanly elected
+    /// leader. Its records there are aborted, or share the outcome of the next transaction.
+    private boolean hasLostMarker(Origin batch) {
+        var decision = decisions.get(batch.transaction());
+        boolean isLost =
+                decision != null
+                        && cluster.replicationChecker()
+                                .lastSequencesAtUncleanElections(
+                                        batch.logIndex(), batch.producer(), decision.index())
+                                .mapToObj(last ->
+                                        batches.get(
+                                                new BatchId(
+                                                        batch.logIndex(), batch.producer(), last)))
+                                .anyMatch(last ->
+                                        last != null && last.transaction() == batch.transaction());
+        cluster.context().mark(Mark.KEPT_EPOCH_LOSES_MARKER, isLost);
+        return isLost;
+    }
+
+    /// Returns whether the batch is from a producer that keeps its epoch.
+    public boolean isInKeptEpoch(int logIndex, ProducerEpoch producer, int lastSequence) {
+        return batches.containsKey(new BatchId(logIndex, producer, lastSequence));
+    }
+
+    /// Returns whether the quorum had committed the transaction of such a batch at an index of the
+    /// metadata log, or empty if the batch is exempt.
+    public Optional<Boolean> wasCommittedAt(
+            int index, int logIndex, ProducerEpoch producer, int lastSequence) {
+        var batch = batches.get(new BatchId(logIndex, producer, lastSequence));
+        var decision = decisions.get(batch.transaction());
+        return isExempt(batch)
+                ? Optional.empty()
+                : Optional.of(decision != null && decision.isCommit() && decision.index() <= index);
+    }
+
+    private boolean mayHaveLostCommitOf(Origin batch) {
+        return !inKeptEpoch.contains(batch.transaction())
+                && cluster.replicationChecker()
+                        .mayHaveLostCommitOf(batch.logIndex(), batch.producer());
     }
 
     /// Called when a `read_committed` consumer has received a record, from any replica.
     public void onVisible(int logIndex, long record) {
         var origin = sent.get(new SentRecord(logIndex, record));
-        if (origin != null) {
+        if (origin != null && !isExempt(origin)) {
             require(
                     mayBeCommitted(origin.transaction()),
                     "transaction %s was never committed, but its records are visible",
@@ -74,7 +194,7 @@ public final class TransactionAtomicityChecker {
     /// current records.
     void onAborted(int partition, long record) {
         var origin = sent.get(new SentRecord(partition, record));
-        if (!cluster.replicationChecker().mayHaveLostCommitOf(partition, origin.producer())) {
+        if (!isExempt(origin) && !mayHaveLostCommitOf(origin)) {
             readAsAborted.add(origin.transaction());
         }
     }
@@ -93,7 +213,7 @@ public final class TransactionAtomicityChecker {
 
     boolean mayBeCommitted(int transaction) {
         var state = states.get(transaction);
-        return state == State.IN_DOUBT || state == State.COMMITTED;
+        return state == State.IN_DOUBT || state == State.COMMITTED || isExempt(transaction);
     }
 
     /// Describes a transaction that is open or lacks markers, or returns null if there is none.
@@ -125,7 +245,7 @@ public final class TransactionAtomicityChecker {
         var withVisibleRecords = new HashSet<Integer>();
         var invisible = new LinkedHashMap<SentRecord, Origin>();
         sent.forEach((record, origin) -> {
-            if (record.logIndex() < replays.size()) {
+            if (record.logIndex() < replays.size() && !isExempt(origin)) {
                 if (replays.get(record.logIndex()).isVisible(record.value())) {
                     withVisibleRecords.add(origin.transaction());
                 } else {
@@ -158,9 +278,7 @@ public final class TransactionAtomicityChecker {
         var model = cluster.replicationChecker();
         int partition = record.logIndex();
         if (replay.isAborted(record.value())) {
-            return model.mayHaveLostCommitOf(partition, origin.producer())
-                    ? Mark.COMMIT_LOSES_MARKER
-                    : null;
+            return mayHaveLostCommitOf(origin) ? Mark.COMMIT_LOSES_MARKER : null;
         }
         if (cluster.latestImage().topic(origin.topicId()) == null) {
             return Mark.COMMIT_SPANS_RECREATION;

@@ -4,11 +4,16 @@ import static io.moldau.chaos.sim.world.InvariantViolation.require;
 
 import io.moldau.chaos.sim.cluster.SimCluster;
 import io.moldau.chaos.sim.cluster.SimNode;
+import io.moldau.metadata.ClusterImage;
+import io.moldau.metadata.MetadataCommand;
+import io.moldau.metadata.MetadataCommand.EndTransaction;
+import io.moldau.metadata.Outcome;
 import io.moldau.metadata.PartitionId;
 import io.moldau.metadata.PartitionImage;
 import io.moldau.metadata.ProducerEpoch;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.IntStream;
@@ -36,7 +41,18 @@ public final class TransactionTimeoutChecker {
     public TransactionTimeoutChecker(SimCluster cluster) {
         this.cluster = cluster;
         if (cluster.scenario().transactionalProducers() > 0) {
+            cluster.metadata().listen(this::onCommandCommitted);
             check();
+        }
+    }
+
+    /// The next transaction of a producer that keeps its epoch has its own timeout.
+    private void onCommandCommitted(MetadataCommand command, Outcome outcome, ClusterImage before) {
+        if (command instanceof EndTransaction end
+                && outcome instanceof Outcome.Accepted
+                && !end.bumpEpoch()
+                && before.transactions().includes(end.producer(), List.of())) {
+            openSinceMs.remove(end.producer());
         }
     }
 

@@ -1,7 +1,6 @@
 package io.moldau.chaos.sim.cluster;
 
 import io.moldau.chaos.sim.metadata.MetadataFollower;
-import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.CommittedOffsets;
 import io.moldau.metadata.Outcome;
 import io.moldau.metadata.SubmittedCommand;
@@ -9,9 +8,6 @@ import java.util.function.Consumer;
 
 /// The services that [SimBackupService] needs from its node.
 public interface BackupHost extends MetadataFollower {
-    /// Returns the metadata image that the node has applied.
-    ClusterImage image();
-
     /// Returns the committed offsets as of the node's applied index.
     CommittedOffsets offsets();
 

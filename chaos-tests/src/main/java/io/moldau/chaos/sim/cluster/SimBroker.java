@@ -154,7 +154,7 @@ public final class SimBroker implements ClusterAccess, ReplicationTransport {
                 new SimTransactionApis(
                         context,
                         replicaManager,
-                        context.hooks().transactionStore(metadataStore()),
+                        context.hooks().transactionStore(transactionStore()),
                         TransactionLimits.read(DEFAULTS),
                         shards.all().getFirst(),
                         clock,
@@ -204,6 +204,19 @@ public final class SimBroker implements ClusterAccess, ReplicationTransport {
                 node::catchUp,
                 (command, reply) -> environment.metadata().submit(node, command, reply),
                 this::drive);
+    }
+
+    /// A producer that keeps its epoch relies on the order of the production submitter. The others
+    /// also tolerate commands that are reordered or applied twice.
+    private MetadataStore transactionStore() {
+        return context.scenario().hasProducerThatKeepsEpoch()
+                ? new SimMetadataStore(
+                        replicaManager::image,
+                        node::offsets,
+                        node::catchUp,
+                        node::submitInOrder,
+                        this::drive)
+                : metadataStore();
     }
 
     public ReplicaManager replicaManager() {

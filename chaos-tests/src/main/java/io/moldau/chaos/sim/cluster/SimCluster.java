@@ -164,12 +164,16 @@ public final class SimCluster {
         if (scenario.hasCompaction()) {
             commands.add(compactedTopicCommand(scenario));
         }
-        if (scenario.hasTransactionsTopic()) {
+        if (scenario.transactionsTopicReplicas() > 0) {
+            var replicas =
+                    randomReplicas(scenario, random)
+                            .subList(0, scenario.transactionsTopicReplicas());
             commands.add(
-                    singleReplicaTopicCommand(
+                    topicCommand(
                             Topic.TRANSACTION_STATE_TOPIC_NAME,
                             TRANSACTIONS_TOPIC_ID,
-                            1 + random.below(scenario.nodes())));
+                            List.of(replicas),
+                            Map.of(MIN_ISR, "1")));
         }
         return commands;
     }

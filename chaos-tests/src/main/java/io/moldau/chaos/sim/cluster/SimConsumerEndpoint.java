@@ -1,12 +1,10 @@
 package io.moldau.chaos.sim.cluster;
 
-import io.moldau.broker.api.ClientConnection;
 import io.moldau.broker.api.MetadataAccess;
 import io.moldau.broker.api.MetadataPropagation;
 import io.moldau.broker.api.NodeAddresses;
 import io.moldau.broker.api.ReadableTopics;
 import io.moldau.broker.api.RecordPayload;
-import io.moldau.broker.api.RequestContext;
 import io.moldau.broker.api.RequestHandler;
 import io.moldau.broker.api.records.FetchHandler;
 import io.moldau.broker.api.records.ListOffsetsHandler;
@@ -26,7 +24,6 @@ import org.apache.kafka.common.message.ListOffsetsRequestData;
 import org.apache.kafka.common.message.ListOffsetsResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
-import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.protocol.MessageUtil;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 
@@ -38,7 +35,7 @@ public final class SimConsumerEndpoint {
 
     private final RequestHandler<FetchRequestData, FetchResponseData> fetchHandler;
     private final ListOffsetsHandler listOffsetsHandler;
-    private final ClientConnection connection;
+    private final OpenConnection connection;
     private final RequestDeadlines deadlines;
 
     /// @param scheduler schedules tasks on the node's local clock
@@ -91,13 +88,7 @@ public final class SimConsumerEndpoint {
 
     private <Q extends ApiMessage, S extends ApiMessage> void handle(
             RequestHandler<Q, S> handler, Q request, short version, Consumer<S> reply) {
-        var context = new RequestContext(handler.key(), version, 1, "simulated", connection);
-        var _ =
-                handler.handle(context, request)
-                        .exceptionally(failure ->
-                                handler.errorResponse(
-                                        request, Errors.UNKNOWN_SERVER_ERROR, failure.toString()))
-                        .thenAccept(reply);
+        var _ = connection.handle(handler, request, version).thenAccept(reply);
     }
 
     private static FetchResponseData withCopiedRecords(FetchResponseData response) {
@@ -112,25 +103,5 @@ public final class SimConsumerEndpoint {
             }
         }
         return response;
-    }
-
-    /// A connection that never closes. A client ignores the response to a request that has timed
-    /// out.
-    private record OpenConnection(DelayedRequest.Scheduler scheduler) implements SimConnection {
-
-        @Override
-        public Runnable schedule(long delayMs, Runnable task) {
-            return scheduler.schedule(delayMs, task);
-        }
-
-        @Override
-        public Runnable onEnd(Runnable task) {
-            return () -> {};
-        }
-
-        @Override
-        public void close() {
-            throw new IllegalStateException("a handler must not close the simulated connection");
-        }
     }
 }

@@ -42,12 +42,12 @@ public final class SimNode implements BrokerHost, ControlledNode {
     private final List<ReplicaView> replicas = new ArrayList<>();
     private final double lagProbability;
     private final NodeDisk disk;
+    private final NodePause pause;
     private final DiskHang dataDiskHang;
     private final DiskHang metadataDiskHang;
 
     private long incarnation;
     private boolean alive;
-    private long pausedUntilMs;
     private long slowDiskUntilMs;
     private long delayedUntilMs;
     private boolean steadyDisk;
@@ -64,6 +64,7 @@ public final class SimNode implements BrokerHost, ControlledNode {
     private boolean machineDown;
     private @Nullable SimControllerSession session;
     private SimCommandSubmitter commands;
+    private WaitingRequests requests;
     private NodeComponent component = NodeComponent.NONE;
     private @Nullable SimBroker broker;
     private long nodeEpoch = -1;
@@ -80,6 +81,7 @@ public final class SimNode implements BrokerHost, ControlledNode {
         random = new SimRandom(scenario.seed(), 100 + id);
         lagProbability = random.chance(0.3) ? 0.5 : 0.05;
         directoryId = new Uuid(id, 1);
+        pause = new NodePause(scheduler);
         dataDiskHang = new DiskHang(scheduler);
         metadataDiskHang = new DiskHang(scheduler);
         disk = new NodeDisk(id, scenario, hooks);
@@ -236,11 +238,35 @@ public final class SimNode implements BrokerHost, ControlledNode {
 
     public void pause(long ms) {
         delayFor(ms);
-        pausedUntilMs = Math.max(pausedUntilMs, scheduler.nowMs() + ms);
+        pause.extend(ms, 0);
+    }
+
+    /// Pauses the process at the next event of the given kind.
+    ///
+    /// @param staleMs for how long it applies no metadata after it has resumed
+    public void pauseAt(NodePause.Trigger trigger, long ms, long staleMs) {
+        pause.beginAt(
+                trigger,
+                () -> {
+                    scheduler.recordEvent(
+                            17, id, ms, 0, () -> "node %s pauses for %s ms".formatted(id, ms));
+                    delayFor(ms);
+                    pause.extend(ms, staleMs);
+                });
+    }
+
+    @Override
+    public void onSubmitted() {
+        pause.on(NodePause.Trigger.COMMAND);
+    }
+
+    @Override
+    public long staleForMs() {
+        return pause.staleForMs();
     }
 
     public void resume() {
-        pausedUntilMs = 0;
+        pause.end();
         slowDiskUntilMs = 0;
         dataDiskHang.end();
         metadataDiskHang.end();
@@ -305,7 +331,7 @@ public final class SimNode implements BrokerHost, ControlledNode {
 
     @Override
     public long pausedForMs() {
-        return Math.max(0, pausedUntilMs - scheduler.nowMs());
+        return pause.remainingMs();
     }
 
     @Override
@@ -335,9 +361,17 @@ public final class SimNode implements BrokerHost, ControlledNode {
         }
     }
 
-    /// Runs the action as soon as the shards run, if this incarnation has a broker by then.
+    /// Runs a client's request as soon as the shards run, after those that have arrived earlier.
+    public void deliverRequest(long expectedIncarnation, Runnable request) {
+        if (isRunning(expectedIncarnation)) {
+            pause.on(NodePause.Trigger.REQUEST);
+            requests.add(request);
+        }
+    }
+
+    /// Like [#deliverRequest], if this incarnation has a broker by then.
     public void deliverToBroker(Consumer<SimBroker> action) {
-        deliver(
+        deliverRequest(
                 incarnation,
                 () -> {
                     if (broker != null && broker.isServing()) {
@@ -359,13 +393,14 @@ public final class SimNode implements BrokerHost, ControlledNode {
         machineDown = false;
         incarnation++;
         nodeEpoch = -1;
-        pausedUntilMs = 0;
+        pause.end();
         delayedUntilMs = slowDiskUntilMs + SimBroker.SLOW_DISK_MS_MAX;
         dataDiskHang.end();
         metadataDiskHang.end();
         incarnationId = new Uuid(id, 1000 + incarnation);
         scheduler.recordEvent(2, id, incarnation, 0, () -> "node %s starts".formatted(id));
         commands = new SimCommandSubmitter(this, environment.metadata(), environment.context());
+        requests = new WaitingRequests(this);
         component.onStart();
         catchUpFirst(incarnation);
     }

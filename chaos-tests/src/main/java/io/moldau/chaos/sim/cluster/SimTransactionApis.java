@@ -1,5 +1,12 @@
 package io.moldau.chaos.sim.cluster;
 
+import io.moldau.broker.api.MetadataAccess;
+import io.moldau.broker.api.MetadataPropagation;
+import io.moldau.broker.api.txn.AddOffsetsToTxnHandler;
+import io.moldau.broker.api.txn.AddPartitionsToTxnHandler;
+import io.moldau.broker.api.txn.EndTxnHandler;
+import io.moldau.broker.api.txn.InitProducerIdHandler;
+import io.moldau.broker.api.txn.ProducerIdManager;
 import io.moldau.broker.partition.AppendJob;
 import io.moldau.broker.partition.AppendOptions;
 import io.moldau.broker.partition.PartitionLookup;
@@ -15,6 +22,7 @@ import io.moldau.env.Clock;
 import io.moldau.log.AppendMode;
 import io.moldau.log.AppendResult;
 import io.moldau.metadata.ClusterImage;
+import io.moldau.metadata.CoordinatorPartition;
 import io.moldau.metadata.MetadataCommand;
 import io.moldau.metadata.MetadataCommand.CommitOffsets;
 import io.moldau.metadata.MetadataCommand.TxnOffsetCommit;
@@ -29,15 +37,32 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.IntFunction;
 import java.util.function.LongSupplier;
 import java.util.stream.IntStream;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.message.AddOffsetsToTxnRequestData;
+import org.apache.kafka.common.message.AddPartitionsToTxnRequestData;
+import org.apache.kafka.common.message.AddPartitionsToTxnRequestData.AddPartitionsToTxnTopic;
+import org.apache.kafka.common.message.EndTxnRequestData;
+import org.apache.kafka.common.message.InitProducerIdRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
-/// Serves the requests of transactional producers on one node, using the production
+/// Serves the requests of transactional producers on one node, using the production handlers,
 /// [TransactionCoordinator] and [TxnPartitionVerifier] over simulated partitions and metadata.
 public final class SimTransactionApis {
+    /// The last versions without KIP-890. `AddPartitionsToTxn` has no later one for clients.
+    private static final short VERSION_WITHOUT_BUMP = 3;
+
+    private static final short LATEST_VERSION = 5;
+
+    private final OpenConnection connection;
+    private final InitProducerIdHandler initHandler;
+    private final AddPartitionsToTxnHandler addPartitionsHandler;
+    private final AddOffsetsToTxnHandler addOffsetsHandler;
+    private final EndTxnHandler endHandler;
     private final SimContext context;
     private final ReplicaManager replicaManager;
     private final MetadataStore metadata;
@@ -72,16 +97,102 @@ public final class SimTransactionApis {
         coordinator =
                 new TransactionCoordinator(metadata, replicaManager, () -> limits, shard, clock);
         verifier = new TxnPartitionVerifier(coordinator);
+        var access = new MetadataAccess(metadata, MetadataPropagation.singleNode());
+        connection = new OpenConnection((delayMs, task) -> shard.schedule(delayMs, task)::cancel);
+        initHandler =
+                new InitProducerIdHandler(new ProducerIdManager(nodeId(), access), coordinator);
+        addPartitionsHandler = new AddPartitionsToTxnHandler(coordinator, access);
+        addOffsetsHandler = new AddOffsetsToTxnHandler(coordinator);
+        endHandler = new EndTxnHandler(coordinator);
         coordinator.start();
+    }
+
+    public int nodeId() {
+        return replicaManager.nodeId();
     }
 
     void onPublished(ClusterImage before, ClusterImage after) {
         coordinator.onImageChanged(before, after);
     }
 
+    /// @param current null for a new instance of the producer
     public void initProducerId(
-            String transactionalId, int timeoutMs, Consumer<@Nullable Outcome> reply) {
-        respond(coordinator.initProducer(transactionalId, timeoutMs, null), reply);
+            String transactionalId,
+            int timeoutMs,
+            @Nullable ProducerEpoch current,
+            Consumer<@Nullable Outcome> reply) {
+        var request =
+                new InitProducerIdRequestData()
+                        .setTransactionalId(transactionalId)
+                        .setTransactionTimeoutMs(timeoutMs);
+        if (current != null) {
+            request.setProducerId(current.producerId()).setProducerEpoch(current.epoch());
+        }
+        respond(
+                connection
+                        .handle(initHandler, request, LATEST_VERSION)
+                        .thenApply(response ->
+                                outcomeOf(
+                                        response.errorCode(),
+                                        new ProducerEpoch(
+                                                response.producerId(), response.producerEpoch()))),
+                reply);
+    }
+
+    public void addPartition(
+            String transactionalId,
+            ProducerEpoch producer,
+            TopicPartition partition,
+            Consumer<@Nullable Outcome> reply) {
+        var request =
+                new AddPartitionsToTxnRequestData()
+                        .setV3AndBelowTransactionalId(transactionalId)
+                        .setV3AndBelowProducerId(producer.producerId())
+                        .setV3AndBelowProducerEpoch(producer.epoch());
+        request.v3AndBelowTopics()
+                .add(
+                        new AddPartitionsToTxnTopic()
+                                .setName(partition.topic())
+                                .setPartitions(List.of(partition.partition())));
+        respond(
+                connection
+                        .handle(addPartitionsHandler, request, VERSION_WITHOUT_BUMP)
+                        .thenApply(response -> {
+                            var results =
+                                    response.resultsByTopicV3AndBelow()
+                                            .find(partition.topic())
+                                            .resultsByPartition();
+                            return outcomeOf(
+                                    results.find(partition.partition()).partitionErrorCode(),
+                                    producer);
+                        }),
+                reply);
+    }
+
+    public void addGroup(
+            String transactionalId,
+            ProducerEpoch producer,
+            String group,
+            Consumer<@Nullable Outcome> reply) {
+        var request =
+                new AddOffsetsToTxnRequestData()
+                        .setTransactionalId(transactionalId)
+                        .setProducerId(producer.producerId())
+                        .setProducerEpoch(producer.epoch())
+                        .setGroupId(group);
+        respond(
+                connection
+                        .handle(addOffsetsHandler, request, VERSION_WITHOUT_BUMP)
+                        .thenApply(response -> outcomeOf(response.errorCode(), producer)),
+                reply);
+    }
+
+    /// @param next the producer's ID and epoch if there is no error
+    private static Outcome outcomeOf(short errorCode, ProducerEpoch next) {
+        var error = Errors.forCode(errorCode);
+        return error == Errors.NONE
+                ? new Outcome.ProducerEpochAssigned(next)
+                : new Outcome.Rejected(error, error.message());
     }
 
     /// Returns whether this node's `ListTransactions` response shows an open transaction for the
@@ -97,29 +208,69 @@ public final class SimTransactionApis {
             String transactionalId,
             ProducerEpoch producer,
             boolean isCommit,
+            boolean keepsEpoch,
             Consumer<@Nullable Outcome> reply) {
-        respond(coordinator.end(transactionalId, producer, isCommit, true), reply);
+        var request =
+                new EndTxnRequestData()
+                        .setTransactionalId(transactionalId)
+                        .setProducerId(producer.producerId())
+                        .setProducerEpoch(producer.epoch())
+                        .setCommitted(isCommit);
+        respond(
+                connection
+                        .handle(
+                                endHandler,
+                                request,
+                                keepsEpoch ? VERSION_WITHOUT_BUMP : LATEST_VERSION)
+                        .thenApply(response ->
+                                outcomeOf(
+                                        response.errorCode(),
+                                        keepsEpoch
+                                                ? producer
+                                                : new ProducerEpoch(
+                                                        response.producerId(),
+                                                        response.producerEpoch()))),
+                reply);
     }
 
     /// Adds an offset for every partition of the topic to the transaction, as the `TxnOffsetCommit`
-    /// handler does for a group without members.
+    /// handler does for a group without members. Any node serves the group if the cluster has no
+    /// offsets topic.
     public void commitOffsets(
             String transactionalId,
             ProducerEpoch producer,
+            boolean addsGroup,
             String group,
             TopicImage topic,
             long offset,
             Consumer<@Nullable Outcome> reply) {
-        long nowMs = clock.wallMs();
         var commits =
                 IntStream.range(0, topic.partitions().size())
                         .mapToObj(partition -> new PartitionCommit(partition, offset, -1, ""))
                         .toList();
         var topics = List.of(new TopicCommits(topic.id(), Scenario.TOPIC, commits));
-        var commit = new CommitOffsets(group, nowMs, -1, topics, MetadataCommand.ANY_COORDINATOR);
-        var command = new TxnOffsetCommit(transactionalId, producer, true, commit.toBlock(), nowMs);
+        long nowMs = clock.wallMs();
+        IntFunction<MetadataCommand> inEpoch =
+                epoch -> {
+                    var block = new CommitOffsets(group, nowMs, -1, topics, epoch).toBlock();
+                    return new TxnOffsetCommit(transactionalId, producer, addsGroup, block, nowMs);
+                };
         var mayBegin = coordinator.whenMayBegin(transactionalId, producer);
-        respond(mayBegin.thenCompose(_ -> metadata.submit(command)), reply);
+        respond(mayBegin.thenCompose(_ -> submitAsGroupCoordinator(group, inEpoch)), reply);
+    }
+
+    private CompletableFuture<Outcome> submitAsGroupCoordinator(
+            String group, IntFunction<MetadataCommand> inEpoch) {
+        var role = CoordinatorPartition.of(group, metadata.image());
+        if (role.isPresent() && role.get().node() != nodeId()) {
+            return CompletableFuture.completedFuture(
+                    new Outcome.Rejected(
+                            Errors.NOT_COORDINATOR, "Another node coordinates the group."));
+        }
+        return metadata.submit(
+                inEpoch.apply(
+                        role.map(CoordinatorPartition::epoch)
+                                .orElse(MetadataCommand.ANY_COORDINATOR)));
     }
 
     /// The committed offsets of a group.
@@ -168,13 +319,18 @@ public final class SimTransactionApis {
         }
     }
 
-    /// Appends a batch as the `Produce` handler does for clients of Kafka 4.0 and later.
+    /// Appends a batch as the `Produce` handler does.
+    ///
+    /// @param addsPartition whether the request adds its partition to the transaction (KIP-890)
+    /// @param onVerified runs just before the batch is passed to the partition
     public void append(
             String transactionalId,
             ProducerEpoch producer,
             PartitionId id,
             ByteBuffer batch,
+            boolean addsPartition,
             AppendOptions options,
+            Runnable onVerified,
             Consumer<Appended> reply) {
         var lookup = replicaManager.findLeader(id.topicId(), id.partition(), -1);
         if (lookup instanceof PartitionLookup.Unavailable(var error, _, _)) {
@@ -186,7 +342,7 @@ public final class SimTransactionApis {
                                 transactionalId,
                                 producer,
                                 List.of(id),
-                                true,
+                                addsPartition,
                                 options.timeoutMs(),
                                 this::startVerificationTimer,
                                 result -> {
@@ -194,10 +350,13 @@ public final class SimTransactionApis {
                                             result.ledElsewhere().isEmpty()
                                                     ? result.error()
                                                     : Errors.NOT_LEADER_OR_FOLLOWER;
-                                    return error == Errors.NONE
-                                            ? append(new AppendJob.Item(lookup, batch), options)
-                                            : CompletableFuture.completedFuture(
-                                                    new Appended(error, -1));
+                                    var item = new AppendJob.Item(lookup, batch);
+                                    if (error == Errors.NONE) {
+                                        onVerified.run();
+                                        return append(item, options);
+                                    }
+                                    return CompletableFuture.completedFuture(
+                                            new Appended(error, -1));
                                 })
                         .thenAccept(deadlines.expect(ApiKeys.PRODUCE, options.timeoutMs(), reply));
         drive.run();

@@ -1,7 +1,6 @@
 package io.moldau.chaos.sim.controller;
 
 import io.moldau.chaos.sim.metadata.MetadataFollower;
-import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.balancer.NodeLoad;
 import io.moldau.quorum.controller.ProgressReport;
 import org.apache.kafka.common.Uuid;
@@ -9,9 +8,6 @@ import org.jspecify.annotations.Nullable;
 
 /// The view of a node that the controller and the node's session need.
 public interface ControlledNode extends MetadataFollower {
-    /// Returns the metadata image that the node has applied.
-    ClusterImage image();
-
     /// Returns whether the node is a quorum member. After a disk loss, it is not a member until it
     /// has registered its new directory ID.
     boolean isQuorumMember();

@@ -2,10 +2,12 @@ package io.moldau.chaos.sim.group;
 
 import io.moldau.chaos.sim.cluster.SimCluster;
 import io.moldau.chaos.sim.cluster.SimNode;
+import io.moldau.chaos.sim.world.Mark;
 import io.moldau.chaos.sim.world.SimFault;
 
 /// A client's connection to a node. Requests and responses arrive in order. Messages that are in
-/// flight when it closes are lost, and the other side is not notified.
+/// flight when it closes are lost, and the other side is not notified. A request that waits in a
+/// paused node still runs, unless the node has applied newer metadata first.
 final class SimClientConnection {
     private final SimCluster cluster;
     private final SimNode node;
@@ -33,8 +35,19 @@ final class SimClientConnection {
     }
 
     void sendRequest(Runnable arrival) {
-        lastRequestArrivalMs =
-                send(lastRequestArrivalMs, () -> node.deliver(incarnation, () -> ifOpen(arrival)));
+        lastRequestArrivalMs = send(lastRequestArrivalMs, () -> ifOpen(() -> enqueue(arrival)));
+    }
+
+    private void enqueue(Runnable request) {
+        long index = node.image().appliedIndex();
+        node.deliverRequest(
+                incarnation,
+                () -> {
+                    if (open || node.image().appliedIndex() == index) {
+                        cluster.context().mark(Mark.ABANDONED_GROUP_REQUEST_RUNS, !open);
+                        request.run();
+                    }
+                });
     }
 
     void sendResponse(Runnable arrival) {

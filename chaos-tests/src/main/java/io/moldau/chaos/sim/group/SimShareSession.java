@@ -272,7 +272,8 @@ final class SimShareSession {
         var node = connection.node();
         long incarnation = node.incarnation();
         long delayMs = random.chance(0.2) ? random.between(100, 2_000) : random.below(10);
-        group.cluster().schedule(delayMs, () -> node.deliver(incarnation, this::closeOnNode));
+        group.cluster()
+                .schedule(delayMs, () -> node.deliverRequest(incarnation, this::closeOnNode));
     }
 
     private void closeOnNode() {

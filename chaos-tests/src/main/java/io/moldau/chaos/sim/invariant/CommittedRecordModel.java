@@ -6,8 +6,8 @@ import io.moldau.chaos.sim.disk.SimRecords;
 import io.moldau.chaos.sim.world.Mark;
 import io.moldau.chaos.sim.world.Scenario;
 import io.moldau.chaos.sim.world.SimContext;
+import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.ProducerEpoch;
-import io.moldau.metadata.TransactionsImage;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -232,14 +232,14 @@ final class CommittedRecordModel {
 
     /// Makes the log of an uncleanly elected leader authoritative, and discards the committed
     /// records that it lacks.
-    void adoptLeaderLog(ReplicaView leader, TransactionsImage transactions) {
+    void adoptLeaderLog(ReplicaView leader, ClusterImage image) {
         awaitingUncleanLeader = false;
         context.mark(
                 Mark.SECOND_UNCLEAN_ELECTION_BELOW_DELETION,
                 !uncleanElections.isEmpty()
                         && Math.min(requestedDeletionEnd, leader.logEndOffset())
                                 > leader.logStartOffset());
-        uncleanElections.add(UncleanElection.of(leader, transactions));
+        uncleanElections.add(UncleanElection.of(leader, image));
         // After an earlier unclean election, the records below a requested deletion are unknown.
         long comparedFrom =
                 Math.max(
@@ -499,6 +499,12 @@ final class CommittedRecordModel {
     boolean mayHaveLostCommitOf(ProducerEpoch producer) {
         return uncleanElections.stream()
                 .anyMatch(election -> election.mayHaveLostCommitOf(producer));
+    }
+
+    IntStream lastSequencesAtUncleanElections(ProducerEpoch producer, int fromIndex) {
+        return uncleanElections.stream()
+                .filter(election -> election.image().appliedIndex() >= fromIndex)
+                .flatMapToInt(election -> election.lastSequenceOf(producer));
     }
 
     void onRead(Uuid responseTopicId, long offset, long record) {

@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
 
@@ -144,7 +145,7 @@ public final class ReplicationChecker implements ReplicaView.Listener {
         boolean observesAtOnce =
                 scenario.hasTiering() || scenario.hasBackups() || scenario.replicas() == 1;
         if (model.isAwaitingUncleanLeader()) {
-            model.adoptLeaderLog(replica, latestImage.transactions());
+            model.adoptLeaderLog(replica, latestImage);
             if (observesAtOnce) {
                 // The leader uploads up to the high watermark that it had before.
                 model.commit(replica, replica.currentHighWatermark());
@@ -439,6 +440,15 @@ public final class ReplicationChecker implements ReplicaView.Listener {
     /// new leader then aborts the records that it has of it.
     public boolean mayHaveLostCommitOf(int partition, ProducerEpoch producer) {
         return models.get(partition).mayHaveLostCommitOf(producer);
+    }
+
+    /// Returns the sequence of the producer's last record in the log of each uncleanly elected
+    /// leader that had its transaction open.
+    ///
+    /// @param fromIndex excludes the elections before this index of the metadata log
+    public IntStream lastSequencesAtUncleanElections(
+            int logIndex, ProducerEpoch producer, int fromIndex) {
+        return models.get(logIndex).lastSequencesAtUncleanElections(producer, fromIndex);
     }
 
     public boolean hadUncleanElection(int logIndex) {

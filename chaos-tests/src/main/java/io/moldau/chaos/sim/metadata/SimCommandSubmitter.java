@@ -1,5 +1,6 @@
 package io.moldau.chaos.sim.metadata;
 
+import io.moldau.chaos.sim.metadata.SimMetadataQuorum.Submission;
 import io.moldau.chaos.sim.world.EventScheduler;
 import io.moldau.chaos.sim.world.SimContext;
 import io.moldau.chaos.sim.world.SimRandom;
@@ -12,12 +13,12 @@ import org.jspecify.annotations.Nullable;
 /// Submits the commands of one node incarnation with the guarantees of the production submitter:
 /// they are committed at most once and in submission order, even if messages are lost. After a
 /// timeout, the outcome is unknown. The command may still commit, before all later commands, or be
-/// dropped if it has not been sent yet.
+/// dropped if it has not been sent yet. A paused process sends nothing.
 public final class SimCommandSubmitter {
     private static final long TIMEOUT_MS = 400;
 
-    /// @param command null for a read barrier
-    private record Entry(@Nullable SubmittedCommand command, Reply reply) {}
+    /// @param submission null for a read barrier
+    private record Entry(@Nullable Submission submission, Reply reply) {}
 
     private final MetadataFollower sender;
     private final long incarnation;
@@ -42,8 +43,11 @@ public final class SimCommandSubmitter {
     /// @param onReply receives null if the outcome of the command is unknown
     public void submit(@Nullable SubmittedCommand command, Consumer<@Nullable Outcome> onReply) {
         var reply = new Reply(onReply);
-        var entry = new Entry(command, reply);
+        var entry = new Entry(command == null ? null : Submission.of(sender, command), reply);
         entries.add(entry);
+        if (command != null) {
+            sender.onSubmitted();
+        }
         scheduler.schedule(
                 TIMEOUT_MS, () -> sender.deliverOffShard(incarnation, () -> onTimeout(entry)));
         schedule();
@@ -77,11 +81,18 @@ public final class SimCommandSubmitter {
             scheduler.schedule(25, this::sendNext);
             return;
         }
+        if (sender.isRunning(incarnation) && sender.pausedForMs() > 0) {
+            scheduled = true;
+            unsent = true;
+            scheduler.schedule(Math.min(25, sender.pausedForMs()), this::sendNext);
+            return;
+        }
         var entry = entries.poll();
         if (entry == null) {
             return; // All entries have timed out.
         }
-        var outcome = entry.command() == null ? BARRIER_REACHED : metadata.commit(entry.command());
+        var outcome =
+                entry.submission() == null ? BARRIER_REACHED : metadata.commit(entry.submission());
         if (!metadata.losesResponse() && !sender.hasHungMetadataDisk()) {
             metadata.deliverResponse(
                     sender, incarnation, random.below(3), () -> entry.reply().complete(outcome));

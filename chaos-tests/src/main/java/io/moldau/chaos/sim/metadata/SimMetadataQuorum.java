@@ -46,6 +46,7 @@ public final class SimMetadataQuorum {
     private final List<MetadataFollower> followers = new ArrayList<>();
     private BiConsumer<ClusterImage, MetadataCommand> imageChecker = (_, _) -> {};
     private final List<CommandListener> listeners = new ArrayList<>();
+    private final List<SubmissionListener> submissionListeners = new ArrayList<>();
     private boolean healed;
     private long term;
 
@@ -53,6 +54,20 @@ public final class SimMetadataQuorum {
     public interface CommandListener {
         /// @param before the image to which the command was applied
         void onCommandCommitted(MetadataCommand command, Outcome outcome, ClusterImage before);
+    }
+
+    /// A command of a node.
+    ///
+    /// @param image the metadata that the node had applied when it submitted the command
+    public record Submission(SubmittedCommand submitted, int nodeId, ClusterImage image) {
+        static Submission of(MetadataFollower sender, SubmittedCommand command) {
+            return new Submission(command, sender.id(), sender.image());
+        }
+    }
+
+    /// Like [CommandListener], for the commands of nodes.
+    public interface SubmissionListener {
+        void onCommitted(Submission submission, Outcome outcome, ClusterImage before);
     }
 
     public SimMetadataQuorum(SimContext context, ClusterImage initialImage) {
@@ -77,6 +92,10 @@ public final class SimMetadataQuorum {
 
     public void listen(CommandListener listener) {
         listeners.add(listener);
+    }
+
+    public void listenToSubmissions(SubmissionListener listener) {
+        submissionListeners.add(listener);
     }
 
     public ClusterImage latestImage() {
@@ -141,10 +160,16 @@ public final class SimMetadataQuorum {
             timeOut(sender, incarnation, reply);
             return;
         }
-        scheduler.schedule(
-                random.below(3), () -> respond(sender, incarnation, commit(command), reply));
+        var submission = Submission.of(sender, command);
+        sender.onSubmitted();
+        Runnable send = () -> respond(sender, incarnation, commit(submission), reply);
+        if (sender.pausedForMs() > 0) {
+            sender.deliverOffShard(incarnation, send);
+            return;
+        }
+        scheduler.schedule(random.below(3), send);
         if (shouldInject(SimFault.COMMAND_DUPLICATE, 0.25)) {
-            scheduler.schedule(random.between(1, 1500), () -> commit(command));
+            scheduler.schedule(random.between(1, 1500), () -> commit(submission));
         }
     }
 
@@ -184,7 +209,19 @@ public final class SimMetadataQuorum {
                     sender.apply(index);
                     reply.run();
                 };
-        scheduler.schedule(delayMs, () -> sender.deliverOffShard(incarnation, onArrival));
+        scheduler.schedule(delayMs, () -> whenApplying(sender, incarnation, onArrival));
+    }
+
+    /// Runs the action as soon as a pause no longer keeps the node from applying metadata.
+    private void whenApplying(MetadataFollower node, long incarnation, Runnable action) {
+        if (!node.isRunning(incarnation)) {
+            return;
+        }
+        if (node.staleForMs() > 0) {
+            scheduler.schedule(node.staleForMs(), () -> whenApplying(node, incarnation, action));
+        } else {
+            action.run();
+        }
     }
 
     private void timeOut(
@@ -198,11 +235,16 @@ public final class SimMetadataQuorum {
         return commit(command, MetadataMachine.decide(command, latestImage()));
     }
 
-    Outcome commit(SubmittedCommand submitted) {
-        var rejection = RoleFence.check(submitted, latestImage(), term);
-        return rejection == null
-                ? commit(submitted.command())
-                : commit(submitted.command(), new Decision(latestImage(), rejection));
+    Outcome commit(Submission submission) {
+        var before = latestImage();
+        var submitted = submission.submitted();
+        var rejection = RoleFence.check(submitted, before, term);
+        var outcome =
+                rejection == null
+                        ? commit(submitted.command())
+                        : commit(submitted.command(), new Decision(before, rejection));
+        submissionListeners.forEach(listener -> listener.onCommitted(submission, outcome, before));
+        return outcome;
     }
 
     private Outcome commit(MetadataCommand command, Decision decision) {
@@ -260,6 +302,6 @@ public final class SimMetadataQuorum {
             scheduler.schedule(25, () -> applyOn(node, incarnation, index));
             return;
         }
-        node.deliverOffShard(incarnation, () -> node.apply(index));
+        whenApplying(node, incarnation, () -> node.apply(index));
     }
 }

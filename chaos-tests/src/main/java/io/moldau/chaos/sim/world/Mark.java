@@ -18,6 +18,17 @@ public enum Mark {
     COMMIT_SPANS_RECREATION,
     /// An offset that a transaction has committed is gone, because it expired or lost its topic.
     TRANSACTIONAL_OFFSET_IS_DELETED,
+    /// A former coordinator submits the EndTxn request of an earlier transaction, and the quorum
+    /// rejects it.
+    FORMER_COORDINATOR_IS_FENCED,
+    /// A delayed EndTxn request reaches the current coordinator, and ends a later transaction.
+    DELAYED_END_REACHES_COORDINATOR,
+    /// Delayed offsets reach the current group coordinator, and become part of a later transaction.
+    DELAYED_OFFSETS_REACH_COORDINATOR,
+    /// An unclean election has removed the marker of a producer that keeps its epoch.
+    KEPT_EPOCH_LOSES_MARKER,
+    /// A paused node runs a group member's request after the member has closed the connection.
+    ABANDONED_GROUP_REQUEST_RUNS,
     /// A replica compacts its log during a lasting fault.
     COMPACTION_DURING_LASTING_FAULT,
     /// A compacted log is checked after an unclean election.

@@ -242,6 +242,16 @@ public record Scenario(
         return random.chance(TRANSACTIONS_PROBABILITY) ? 1 + random.below(3) : 0;
     }
 
+    /// Returns whether a transactional producer keeps its epoch from one transaction to the next,
+    /// as librdkafka and Java clients before 4.0 do (transaction version 1).
+    public boolean keepsEpoch(int transactionalProducer) {
+        return new SimRandom(seed, 10_600 + transactionalProducer).chance(0.4);
+    }
+
+    public boolean hasProducerThatKeepsEpoch() {
+        return IntStream.range(0, transactionalProducers()).anyMatch(this::keepsEpoch);
+    }
+
     /// Returns whether the nodes first register as the release of feature level 4. Each node
     /// restarts with the current level, and the cluster upgrades once all nodes have restarted.
     public boolean startsAtLevel4() {
@@ -270,10 +280,14 @@ public record Scenario(
                                         : BACKUPS_PROBABILITY);
     }
 
-    /// Returns whether `__transaction_state` exists. It has one replica, so it is sometimes
-    /// leaderless.
-    public boolean hasTransactionsTopic() {
-        return transactionalProducers() > 0 && new SimRandom(seed, 32).chance(0.5);
+    /// Returns the replication factor of `__transaction_state`, or 0 if it does not exist, so that
+    /// every node serves every producer. With one replica, it is often leaderless.
+    public int transactionsTopicReplicas() {
+        var random = new SimRandom(seed, 32);
+        if (transactionalProducers() == 0 || (!hasProducerThatKeepsEpoch() && random.chance(0.5))) {
+            return 0;
+        }
+        return random.chance(0.3) ? 1 : replicas;
     }
 
     /// Returns whether log maintenance runs about once a second. Otherwise it uses the default
@@ -456,6 +470,7 @@ public record Scenario(
                         groups,
                         scrubs ? "scrubs" : "no scrubs",
                         (transactionalProducers() > 0 ? ", transactions" : "")
+                                + (hasProducerThatKeepsEpoch() ? " of version 1" : "")
                                 + (hasCompaction() ? ", compaction" : "")
                                 + (hasTiering() ? ", tiered" : "")
                                 + (hasBackups() ? ", backups" : ""),

@@ -13,7 +13,8 @@ public enum SimFault {
     DISK_LOSS,
     /// A node performs a controlled shutdown and restarts.
     SHUTDOWN,
-    /// A process pauses and later resumes.
+    /// A process pauses, at times with a request that it has not read or a command that it has not
+    /// sent. After it resumes, these may run before it has applied newer metadata.
     PAUSE,
     /// The link between two nodes is cut in one or both directions.
     PARTITION,

@@ -1,0 +1,153 @@
+package io.moldau.chaos.sim.client;
+
+import static io.moldau.chaos.sim.world.InvariantViolation.require;
+
+import io.moldau.chaos.sim.cluster.SimCluster;
+import io.moldau.chaos.sim.metadata.SimMetadataQuorum.Submission;
+import io.moldau.chaos.sim.world.Mark;
+import io.moldau.metadata.ClusterImage;
+import io.moldau.metadata.CoordinatorPartition;
+import io.moldau.metadata.MetadataCommand.EndTransaction;
+import io.moldau.metadata.MetadataCommand.TxnOffsetCommit;
+import io.moldau.metadata.Outcome;
+import io.moldau.metadata.ProducerEpoch;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/// Checks the requests of a producer that keeps its epoch, when they take effect in a later
+/// transaction than their own.
+///
+/// Such a request looks like one of the later transaction. If the network has delayed it on its way
+/// to the current coordinator, no broker can reject it (KAFKA-17754), and only what it has changed
+/// is exempt from the other checks. It is a violation if its node has lost the role since the image
+/// by which it handled the request, or if the node itself has delayed it.
+@NullMarked
+final class LateRequestChecker {
+    private final String transactionalId;
+    private final SimCluster cluster;
+    private final TransactionAtomicityChecker atomicityChecker;
+    private final TransactionalOffsetChecker offsetChecker;
+
+    /// The nodes that have begun to handle an EndTxn request of an earlier transaction during the
+    /// current one.
+    private final Set<Integer> nodesWithLateEnd = new HashSet<>();
+
+    private int transaction = -1;
+    private @Nullable ProducerEpoch producer;
+
+    /// Whether the producer has requested a commit or an abort; null if it has requested neither.
+    private @Nullable Boolean requestedCommit;
+
+    LateRequestChecker(
+            String transactionalId,
+            SimCluster cluster,
+            TransactionAtomicityChecker atomicityChecker,
+            TransactionalOffsetChecker offsetChecker) {
+        this.transactionalId = transactionalId;
+        this.cluster = cluster;
+        this.atomicityChecker = atomicityChecker;
+        this.offsetChecker = offsetChecker;
+        cluster.metadata().listenToSubmissions(this::onCommitted);
+    }
+
+    void onBegin(int newTransaction, ProducerEpoch newProducer) {
+        transaction = newTransaction;
+        producer = newProducer;
+        requestedCommit = null;
+        nodesWithLateEnd.clear();
+    }
+
+    void onEndRequested(boolean commits) {
+        requestedCommit = commits;
+    }
+
+    /// Called when a node begins to handle an EndTxn request of the given transaction.
+    void onEndArrived(int nodeId, int ofTransaction) {
+        if (ofTransaction != transaction) {
+            nodesWithLateEnd.add(nodeId);
+        }
+    }
+
+    private void onCommitted(Submission submission, Outcome outcome, ClusterImage before) {
+        switch (submission.submitted().command()) {
+            case EndTransaction end when end.producer().equals(producer) && !end.bumpEpoch() ->
+                    onEnd(end, submission, outcome, before);
+            case TxnOffsetCommit commit
+                    when commit.producer().equals(producer)
+                            && commit.offsets().group().equals(offsetChecker.group())
+                            && outcome instanceof Outcome.Accepted ->
+                    commit.offsets().offsets().values().stream()
+                            .distinct()
+                            .forEach(offset -> onOffset(offset, submission, before));
+            default -> {}
+        }
+    }
+
+    private void onEnd(
+            EndTransaction end, Submission submission, Outcome outcome, ClusterImage before) {
+        if (!before.transactions().includes(end.producer(), List.of())) {
+            return;
+        }
+        boolean isRequested = Boolean.valueOf(end.isCommit()).equals(requestedCommit);
+        var handledAs = CoordinatorPartition.ofTransactions(transactionalId, submission.image());
+        var current = CoordinatorPartition.ofTransactions(transactionalId, before);
+        boolean holdsRole = holdsRole(submission, handledAs, current);
+        if (outcome instanceof Outcome.Rejected) {
+            cluster.context().mark(Mark.FORMER_COORDINATOR_IS_FENCED, !isRequested && !holdsRole);
+        } else if (isRequested) {
+            atomicityChecker.onDecided(transaction, end.isCommit());
+        } else {
+            String action = end.isCommit() ? "committed" : "aborted";
+            require(
+                    holdsRole,
+                    "node %s %s transaction %s of %s with the EndTxn request of an earlier one, although it had lost the coordinator's role: %s became %s",
+                    submission.nodeId(),
+                    action,
+                    transaction,
+                    transactionalId,
+                    handledAs.orElse(null),
+                    current.orElse(null));
+            require(
+                    nodesWithLateEnd.contains(submission.nodeId()),
+                    "node %s %s transaction %s of %s, although no such request has reached it since that began",
+                    submission.nodeId(),
+                    action,
+                    transaction,
+                    transactionalId);
+            cluster.context().mark(Mark.DELAYED_END_REACHES_COORDINATOR, true);
+            atomicityChecker.exempt(transaction);
+        }
+    }
+
+    private void onOffset(long offset, Submission submission, ClusterImage before) {
+        if (offsetChecker.transactionOf(offset) == transaction
+                && !atomicityChecker.isDecided(transaction)) {
+            return;
+        }
+        var handledAs = CoordinatorPartition.of(offsetChecker.group(), submission.image());
+        var current = CoordinatorPartition.of(offsetChecker.group(), before);
+        require(
+                holdsRole(submission, handledAs, current),
+                "node %s added offset %s of an earlier transaction to transaction %s of %s, although it had lost the group coordinator's role",
+                submission.nodeId(),
+                offset,
+                transaction,
+                transactionalId);
+        cluster.context().mark(Mark.DELAYED_OFFSETS_REACH_COORDINATOR, true);
+        offsetChecker.exempt(offset);
+    }
+
+    /// Without the coordinators' topic, the role never moves.
+    private static boolean holdsRole(
+            Submission submission,
+            Optional<CoordinatorPartition> handledAs,
+            Optional<CoordinatorPartition> current) {
+        return handledAs.equals(current)
+                && current.map(role -> role.node() == submission.nodeId() || role.node() < 0)
+                        .orElse(true);
+    }
+}
