@@ -6,6 +6,7 @@ import io.moldau.chaos.sim.cluster.SimCluster;
 import io.moldau.chaos.sim.cluster.SimNode;
 import io.moldau.chaos.sim.group.SimGroups;
 import io.moldau.chaos.sim.world.Mark;
+import io.moldau.chaos.sim.world.Scenario;
 import io.moldau.chaos.sim.world.SimFault;
 import io.moldau.chaos.sim.world.SimRandom;
 import io.moldau.metadata.ClusterImage;
@@ -18,6 +19,7 @@ import io.moldau.metadata.PartitionImage;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /// Injects the faults of a scenario at times that are drawn from its seed.
 final class SimNemesis {
@@ -118,7 +120,7 @@ final class SimNemesis {
                     timedFaults.inject(fault, node, random.between(20, 1500), random);
             case RACK_LOSS -> processFaults.loseRack(node, random);
             case SNAPSHOT -> installSnapshot(node, random);
-            case COORDINATOR -> injectCoordinatorFault(groups.coordinator(random), random);
+            case COORDINATOR -> injectCoordinatorFault(coordinator(random), random);
             case MEMBER_CRASH, MEMBER_PAUSE, MEMBER_LEAVE ->
                     groups.injectMemberFault(fault, random);
         }
@@ -147,6 +149,17 @@ final class SimNemesis {
                     node.deliver(incarnation, () -> groups.installSnapshot(node));
                     node.setIsolated(false);
                 });
+    }
+
+    /// Returns null if the chosen role has no holder.
+    private @Nullable SimNode coordinator(SimRandom random) {
+        var transactions = cluster.latestImage().partition(Scenario.TRANSACTIONS_TOPIC, 0);
+        if (cluster.scenario().groups() > 0 && (transactions == null || random.chance(0.7))) {
+            return groups.coordinator(random);
+        }
+        return transactions == null || transactions.leader() == PartitionImage.NO_LEADER
+                ? null
+                : cluster.node(transactions.leader());
     }
 
     private void injectCoordinatorFault(SimNode coordinator, SimRandom random) {

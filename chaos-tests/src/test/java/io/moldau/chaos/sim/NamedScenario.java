@@ -43,7 +43,7 @@ enum NamedScenario {
             shape(2, 2, TRANSACTIONS).faults(200, SHUTDOWN, PARTITION),
             Mark.INHERITED_MARKER_IS_READ),
     KEPT_EPOCHS_WITH_PAUSES(
-            keepingEpochs(3, 2).faults(400, PAUSE).faults(200, ELECTION),
+            keepingEpochs(3, 2).faults(400, PAUSE).faults(150, COORDINATOR),
             Mark.FORMER_COORDINATOR_IS_FENCED),
     KEPT_EPOCHS_WITH_DELAYED_REQUESTS(
             keepingEpochs(3, 2).faults(1_000, DUPLICATE),

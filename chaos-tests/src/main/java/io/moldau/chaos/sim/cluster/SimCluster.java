@@ -41,7 +41,6 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigResource;
-import org.apache.kafka.common.internals.Topic;
 import org.jspecify.annotations.Nullable;
 
 /// A simulated cluster: its nodes, network, metadata quorum, controller and replication checker.
@@ -170,7 +169,7 @@ public final class SimCluster {
                             .subList(0, scenario.transactionsTopicReplicas());
             commands.add(
                     topicCommand(
-                            Topic.TRANSACTION_STATE_TOPIC_NAME,
+                            Scenario.TRANSACTIONS_TOPIC,
                             TRANSACTIONS_TOPIC_ID,
                             List.of(replicas),
                             Map.of(MIN_ISR, "1")));

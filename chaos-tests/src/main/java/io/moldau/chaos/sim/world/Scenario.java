@@ -45,6 +45,7 @@ public record Scenario(
     public static final String COMPACTED_TOPIC = "table";
 
     public static final String OFFSETS_TOPIC = "__consumer_offsets";
+    public static final String TRANSACTIONS_TOPIC = "__transaction_state";
 
     private static final long TICK_MS = 50;
     private static final double COMPACTION_PROBABILITY = 0.2;
@@ -58,11 +59,7 @@ public record Scenario(
 
     /// The faults that require consumer groups.
     private static final Set<SimFault> GROUP_FAULTS =
-            EnumSet.of(
-                    SimFault.MEMBER_CRASH,
-                    SimFault.MEMBER_PAUSE,
-                    SimFault.MEMBER_LEAVE,
-                    SimFault.COORDINATOR);
+            EnumSet.of(SimFault.MEMBER_CRASH, SimFault.MEMBER_PAUSE, SimFault.MEMBER_LEAVE);
 
     /// The faults that leave a node partly working, or that its peers cannot detect directly.
     private static final Set<SimFault> PARTIAL_FAILURES =
@@ -167,6 +164,8 @@ public record Scenario(
             boolean losesData = DATA_LOSS_FAULTS.contains(fault);
             boolean allowed = toleratesDataLoss || !(losesData || fault == SimFault.POWER_LOSS);
             boolean isApplicable = groups > 0 || !GROUP_FAULTS.contains(fault);
+            isApplicable &=
+                    fault != SimFault.COORDINATOR || groups > 0 || transactionalProducers(seed) > 0;
             isApplicable &= fault != SimFault.RACK_LOSS || hasBalancer(seed);
             isApplicable &= !STORE_FAULTS.contains(fault) || hasTiering(seed) || hasBackups(seed);
             isApplicable &= !TIERING_FAULTS.contains(fault) || hasTiering(seed);
@@ -238,6 +237,10 @@ public record Scenario(
     }
 
     public int transactionalProducers() {
+        return transactionalProducers(seed);
+    }
+
+    private static int transactionalProducers(long seed) {
         var random = new SimRandom(seed, 14);
         return random.chance(TRANSACTIONS_PROBABILITY) ? 1 + random.below(3) : 0;
     }

@@ -68,7 +68,7 @@ public enum SimFault {
     DROP,
     /// A client's request is delivered a second time, late and out of order.
     DUPLICATE,
-    /// A group's coordinator node is killed, paused, isolated or fenced.
+    /// The coordinator of a group or of the transactions is killed, paused, isolated or fenced.
     COORDINATOR,
     /// A group member crashes without leaving the group, and a new process replaces it.
     MEMBER_CRASH,
