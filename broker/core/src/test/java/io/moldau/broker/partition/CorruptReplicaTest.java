@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.log.TestLogs;
 import io.moldau.log.segment.LogCorruption;
+import io.moldau.metadata.MetadataCommand;
+import io.moldau.metadata.MetadataCommand.ElectionType;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -257,6 +259,36 @@ class CorruptReplicaTest {
         var remaining = new ArrayList<>(values);
         remaining.remove(3);
         assertAllHave(remaining);
+    }
+
+    /// The election loses the record that node 3 lacks, and the corruption no more than its batch.
+    @Test
+    void anUncleanlyElectedCorruptReplicaKeepsItsIntactRecords() throws IOException {
+        // given
+        stop(3);
+        assertThat(errorOf(cluster.node(1).produce(true, "lost"))).isEqualTo(Errors.NONE);
+        stop(2);
+        stop(1);
+        cluster.wipeDisk(1);
+        cluster.wipeDisk(2);
+        flipABit(3);
+        cluster.start(3);
+
+        // when
+        cluster.apply(new MetadataCommand.ElectLeaders(ElectionType.UNCLEAN, null));
+        eventually(() ->
+                assertThat(errorOf(cluster.node(3).produce(true, "more"))).isEqualTo(Errors.NONE));
+        cluster.start(1, false);
+        cluster.start(2, false);
+
+        // then
+        var remaining = new ArrayList<>(values);
+        remaining.remove(3);
+        remaining.add("more");
+        eventually(() -> assertThat(cluster.metadata().isr()).containsExactlyInAnyOrder(1, 2, 3));
+        for (int id = 1; id <= 3; id++) {
+            assertThat(cluster.node(id).values()).isEqualTo(remaining);
+        }
     }
 
     /// The empty replica returns first, and must wait for the replica that has the records.

@@ -189,7 +189,7 @@ final class ReplicationTestCluster implements AutoCloseable {
                             Optional.empty());
         }
 
-        void start() {
+        private void open() {
             synchronized (ReplicationTestCluster.this) {
                 replicaManager.setQuotas(quotas);
                 replicaManager.setRecoveryThreads(2);
@@ -197,7 +197,6 @@ final class ReplicationTestCluster implements AutoCloseable {
                 replication = ReplicationService.start(replicaManager, this, this, settings);
                 nodes.put(id, this);
             }
-            register();
         }
 
         @Override
@@ -235,7 +234,7 @@ final class ReplicationTestCluster implements AutoCloseable {
             return stateMachines;
         }
 
-        private void register() {
+        void register() {
             var outcome =
                     apply(
                             new MetadataCommand.RegisterNode(
@@ -455,8 +454,15 @@ final class ReplicationTestCluster implements AutoCloseable {
 
     /// @param hasAllRecords false if a log may have lost its tail since the last shutdown
     Node start(int id, boolean hasAllRecords) {
+        var node = startUnregistered(id, hasAllRecords);
+        node.register();
+        return node;
+    }
+
+    /// Like [#start(int, boolean)], but the quorum learns of the start only by [Node#register].
+    Node startUnregistered(int id, boolean hasAllRecords) {
         var node = new Node(id, hasAllRecords);
-        node.start();
+        node.open();
         return node;
     }
 

@@ -303,4 +303,30 @@ class RestoredProducersTest {
             assertThat(local.readAll("orders")).containsExactly(0, 1, 2, 3, 4);
         }
     }
+
+    @Test
+    void aBackupOfALinkedTopicHasTheRecordsThatWereCopied() throws Exception {
+        var store = storeSettings();
+        nodes.startAll(
+                2,
+                number -> {
+                    var settings = settings(number);
+                    settings.putAll(number == 1 ? store : Map.of());
+                    return settings;
+                });
+        try (var local = TieredClients.of(nodes.node(1));
+                var source = TieredClients.of(nodes.node(2))) {
+            until(() -> nodes.node(1).image().featureLevel() == FeatureLevel.NEWEST);
+            create(source, "orders");
+            source.produce("orders", 0, 3);
+            run("link create old --from " + source.bootstrap());
+            until(() -> nodes.node(1).image().topic("orders") != null);
+            until(() -> local.offset("orders", OffsetSpec.latest()) == 3);
+
+            run("backup create");
+            run("backup restore --topic orders --as copy");
+
+            assertThat(local.readAll("copy")).containsExactly(0, 1, 2);
+        }
+    }
 }
