@@ -56,6 +56,12 @@ class MutantTest {
     }
 
     @ParameterizedTest
+    @EnumSource
+    void detectsFenceMutant(FenceMutant mutant) {
+        assertThat(assertDetected(mutant, mutant::canExpose)).contains(mutant.violation());
+    }
+
+    @ParameterizedTest
     @EnumSource(names = "FORGETS_PARTLY_DELETED_ABORTS") // NamedScenarioTest has the others.
     void detectsRecordRemovalMutant(RecordRemovalMutant mutant) {
         assertDetected(

@@ -7,13 +7,16 @@ import io.moldau.chaos.sim.metadata.SimMetadataQuorum.Submission;
 import io.moldau.chaos.sim.world.Mark;
 import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.CoordinatorPartition;
+import io.moldau.metadata.FeatureLevel;
 import io.moldau.metadata.MetadataCommand.EndTransaction;
 import io.moldau.metadata.MetadataCommand.TxnOffsetCommit;
 import io.moldau.metadata.Outcome;
 import io.moldau.metadata.ProducerEpoch;
+import io.moldau.metadata.Role;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Optional;
+import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -25,6 +28,10 @@ import org.jspecify.annotations.Nullable;
 /// to the current coordinator, no broker can reject it (KAFKA-17754), and only what it has changed
 /// is exempt from the other checks. It is a violation if its node has lost the role since the image
 /// by which it handled the request, or if the node itself has delayed it.
+///
+/// Below [FeatureLevel#ROLE_EPOCHS], the quorum cannot check the role. The transaction coordinator
+/// must then hold it in metadata that is at least as new as the request, and may lose it
+/// afterwards.
 @NullMarked
 final class LateRequestChecker {
     private final String transactionalId;
@@ -36,11 +43,17 @@ final class LateRequestChecker {
     /// current one.
     private final Set<Integer> nodesWithLateEnd = new HashSet<>();
 
+    /// The last index of the metadata log when a node began to handle an EndTxn request.
+    private final Map<Arrival, Integer> indexAtArrival = new HashMap<>();
+
     private int transaction = -1;
     private @Nullable ProducerEpoch producer;
 
     /// Whether the producer has requested a commit or an abort; null if it has requested neither.
     private @Nullable Boolean requestedCommit;
+
+    /// @param nodeMs the time on the node's clock, which the command carries too
+    private record Arrival(int nodeId, long nodeMs) {}
 
     LateRequestChecker(
             String transactionalId,
@@ -67,6 +80,9 @@ final class LateRequestChecker {
 
     /// Called when a node begins to handle an EndTxn request of the given transaction.
     void onEndArrived(int nodeId, int ofTransaction) {
+        indexAtArrival.putIfAbsent(
+                new Arrival(nodeId, cluster.node(nodeId).nowMs()),
+                cluster.metadata().latestIndex());
         if (ofTransaction != transaction) {
             nodesWithLateEnd.add(nodeId);
         }
@@ -93,13 +109,15 @@ final class LateRequestChecker {
             return;
         }
         boolean isRequested = Boolean.valueOf(end.isCommit()).equals(requestedCommit);
-        var handledAs = CoordinatorPartition.ofTransactions(transactionalId, submission.image());
-        var current = CoordinatorPartition.ofTransactions(transactionalId, before);
-        boolean holdsRole = holdsRole(submission, handledAs, current);
+        var handledAs = Role.TransactionCoordinator.of(transactionalId, submission.image());
+        var current = Role.TransactionCoordinator.of(transactionalId, before);
+        boolean holdsRole = handledAs.equals(current) && current.nodeId() == submission.nodeId();
         if (outcome instanceof Outcome.Rejected) {
             cluster.context().mark(Mark.FORMER_COORDINATOR_IS_FENCED, !isRequested && !holdsRole);
         } else if (isRequested) {
             atomicityChecker.onDecided(transaction, end.isCommit());
+        } else if (!holdsRole && wasCheckedByNode(end, submission, handledAs)) {
+            atomicityChecker.exempt(transaction);
         } else {
             String action = end.isCommit() ? "committed" : "aborted";
             require(
@@ -109,8 +127,8 @@ final class LateRequestChecker {
                     action,
                     transaction,
                     transactionalId,
-                    handledAs.orElse(null),
-                    current.orElse(null));
+                    handledAs,
+                    current);
             require(
                     nodesWithLateEnd.contains(submission.nodeId()),
                     "node %s %s transaction %s of %s, although no such request has reached it since that began",
@@ -123,6 +141,18 @@ final class LateRequestChecker {
         }
     }
 
+    /// Returns true if the command has no role epoch, and its node has checked the role after it
+    /// had caught up. A command whose time is not that of an arrival has waited for a read barrier.
+    private boolean wasCheckedByNode(
+            EndTransaction end, Submission submission, Role.TransactionCoordinator handledAs) {
+        var image = submission.image();
+        return !image.supports(FeatureLevel.ROLE_EPOCHS)
+                && handledAs.nodeId() == submission.nodeId()
+                && image.appliedIndex()
+                        >= indexAtArrival.getOrDefault(
+                                new Arrival(submission.nodeId(), end.nowMs()), 0);
+    }
+
     private void onOffset(long offset, Submission submission, ClusterImage before) {
         if (offsetChecker.transactionOf(offset) == transaction
                 && !atomicityChecker.isDecided(transaction)) {
@@ -130,8 +160,10 @@ final class LateRequestChecker {
         }
         var handledAs = CoordinatorPartition.of(offsetChecker.group(), submission.image());
         var current = CoordinatorPartition.of(offsetChecker.group(), before);
+        // Without the offsets topic, the role never moves.
         require(
-                holdsRole(submission, handledAs, current),
+                handledAs.equals(current)
+                        && current.stream().allMatch(role -> role.node() == submission.nodeId()),
                 "node %s added offset %s of an earlier transaction to transaction %s of %s, although it had lost the group coordinator's role",
                 submission.nodeId(),
                 offset,
@@ -139,15 +171,5 @@ final class LateRequestChecker {
                 transactionalId);
         cluster.context().mark(Mark.DELAYED_OFFSETS_REACH_COORDINATOR, true);
         offsetChecker.exempt(offset);
-    }
-
-    /// Without the coordinators' topic, the role never moves.
-    private static boolean holdsRole(
-            Submission submission,
-            Optional<CoordinatorPartition> handledAs,
-            Optional<CoordinatorPartition> current) {
-        return handledAs.equals(current)
-                && current.map(role -> role.node() == submission.nodeId() || role.node() < 0)
-                        .orElse(true);
     }
 }

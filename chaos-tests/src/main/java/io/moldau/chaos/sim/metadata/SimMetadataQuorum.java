@@ -2,6 +2,7 @@ package io.moldau.chaos.sim.metadata;
 
 import io.moldau.chaos.sim.world.EventScheduler;
 import io.moldau.chaos.sim.world.FaultCounts;
+import io.moldau.chaos.sim.world.MutationHooks;
 import io.moldau.chaos.sim.world.Scenario;
 import io.moldau.chaos.sim.world.SimContext;
 import io.moldau.chaos.sim.world.SimFault;
@@ -36,6 +37,7 @@ public final class SimMetadataQuorum {
     private final FaultCounts faultCounts;
     private final SimRandom random;
     private final Scenario scenario;
+    private final MutationHooks hooks;
     private final List<ClusterImage> images = new ArrayList<>();
     private final List<MetadataCommand> commands = new ArrayList<>();
     private final List<Long> commitTimesMs = new ArrayList<>();
@@ -74,6 +76,7 @@ public final class SimMetadataQuorum {
         scheduler = context.scheduler();
         faultCounts = context.faultCounts();
         scenario = context.scenario();
+        hooks = context.hooks();
         random = new SimRandom(scenario.seed(), 3);
         images.add(initialImage.at(0));
         replicaChanges.add(0);
@@ -237,7 +240,7 @@ public final class SimMetadataQuorum {
 
     Outcome commit(Submission submission) {
         var before = latestImage();
-        var submitted = submission.submitted();
+        var submitted = hooks.decidedCommand(submission.submitted(), before);
         var rejection = RoleFence.check(submitted, before, term);
         var outcome =
                 rejection == null

@@ -17,6 +17,7 @@ import io.moldau.metadata.ConsumerGroupImage;
 import io.moldau.metadata.GroupImage;
 import io.moldau.metadata.MetadataCommand;
 import io.moldau.metadata.MetadataStore;
+import io.moldau.metadata.SubmittedCommand;
 import io.moldau.metadata.decision.PartitionRules;
 import io.moldau.metadata.streams.StreamsGroupImage;
 import io.moldau.quorum.balancer.plan.Thresholds;
@@ -160,6 +161,13 @@ public interface MutationHooks extends ReplicaStateMachineFactory {
     /// @param settings the node's current settings
     default int minIsr(String topic, ClusterImage image, ConfigService settings) {
         return PartitionRules.of(topic, image).minIsr();
+    }
+
+    /// Returns the command of a node, and its role, as the quorum decides them.
+    ///
+    /// @param latest the quorum's image
+    default SubmittedCommand decidedCommand(SubmittedCommand submitted, ClusterImage latest) {
+        return submitted;
     }
 
     /// Returns the command that the controller submits.
