@@ -8,7 +8,9 @@ import io.moldau.chaos.sim.world.Mark;
 import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.CoordinatorPartition;
 import io.moldau.metadata.FeatureLevel;
+import io.moldau.metadata.MetadataCommand.ConfirmTxnMarkers;
 import io.moldau.metadata.MetadataCommand.EndTransaction;
+import io.moldau.metadata.MetadataCommand.TxnMarker;
 import io.moldau.metadata.MetadataCommand.TxnOffsetCommit;
 import io.moldau.metadata.Outcome;
 import io.moldau.metadata.ProducerEpoch;
@@ -45,6 +47,8 @@ final class LateRequestChecker {
 
     /// The last index of the metadata log when a node began to handle an EndTxn request.
     private final Map<Arrival, Integer> indexAtArrival = new HashMap<>();
+
+    private final Map<ProducerEpoch, Integer> lastDecided = new HashMap<>();
 
     private int transaction = -1;
     private @Nullable ProducerEpoch producer;
@@ -99,6 +103,10 @@ final class LateRequestChecker {
                     commit.offsets().offsets().values().stream()
                             .distinct()
                             .forEach(offset -> onOffset(offset, submission, before));
+            case ConfirmTxnMarkers(var markers)
+                    when outcome instanceof Outcome.Accepted
+                            && !submission.image().supports(FeatureLevel.ROLE_EPOCHS) ->
+                    markers.forEach(marker -> onReportWithoutRole(marker, submission, before));
             default -> {}
         }
     }
@@ -116,6 +124,7 @@ final class LateRequestChecker {
             cluster.context().mark(Mark.FORMER_COORDINATOR_IS_FENCED, !isRequested && !holdsRole);
         } else if (isRequested) {
             atomicityChecker.onDecided(transaction, end.isCommit());
+            lastDecided.put(end.producer(), transaction);
         } else if (!holdsRole && wasCheckedByNode(end, submission, handledAs)) {
             atomicityChecker.exempt(transaction);
         } else {
@@ -151,6 +160,24 @@ final class LateRequestChecker {
                 && image.appliedIndex()
                         >= indexAtArrival.getOrDefault(
                                 new Arrival(submission.nodeId(), end.nowMs()), 0);
+    }
+
+    /// A leader that loses its role after it has checked it can report the marker of an earlier
+    /// transaction, so that the last one gets none.
+    private void onReportWithoutRole(TxnMarker marker, Submission submission, ClusterImage before) {
+        var decided = before.transactions().decided(marker.producer());
+        var last = lastDecided.get(marker.producer());
+        var id = marker.partition();
+        if (last != null && decided != null && decided.pendingMarkers().contains(id)) {
+            var reportedAs =
+                    submission.image().topic(id.topicId()).partitions().get(id.partition());
+            var current = before.topic(id.topicId()).partitions().get(id.partition());
+            if (reportedAs.leader() == submission.nodeId()
+                    && reportedAs.leaderEpoch() < current.leaderEpoch()
+                    && !atomicityChecker.wasDecidedAt(last, submission.image().appliedIndex())) {
+                atomicityChecker.exempt(last);
+            }
+        }
     }
 
     private void onOffset(long offset, Submission submission, ClusterImage before) {

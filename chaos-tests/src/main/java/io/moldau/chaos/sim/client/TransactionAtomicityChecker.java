@@ -115,7 +115,11 @@ public final class TransactionAtomicityChecker {
         return decisions.containsKey(transaction) || isExempt(transaction);
     }
 
-    /// Called when a delayed request has ended the transaction.
+    boolean wasDecidedAt(int transaction, long index) {
+        return decisions.get(transaction).index() <= index;
+    }
+
+    /// Called when a delayed request has ended the transaction, or has taken its marker.
     void exempt(int transaction) {
         exempt.add(transaction);
     }
