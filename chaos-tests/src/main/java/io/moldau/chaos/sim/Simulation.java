@@ -101,6 +101,7 @@ public final class Simulation {
         balancerOperator = new SimBalancerOperator(cluster);
         balancerChecker = new BalancerChecker(cluster);
         impairmentChecker = new ImpairmentChecker(cluster);
+        new RoleChecker(cluster).start();
         cluster.controller().start();
         for (int id = 0; id < scenario.producers(); id++) {
             producers.add(new SimProducer(id, cluster));

@@ -2,11 +2,13 @@ package io.moldau.chaos.sim;
 
 import io.moldau.chaos.sim.world.MutationHooks;
 import io.moldau.chaos.sim.world.Scenario;
+import io.moldau.chaos.sim.world.SimFault;
 import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.FeatureLevel;
 import io.moldau.metadata.MetadataCommand;
 import io.moldau.metadata.MetadataCommand.AlterPartition;
 import io.moldau.metadata.MetadataCommand.AlterPartitionBatch;
+import io.moldau.metadata.MetadataCommand.ChangeBalancer;
 import io.moldau.metadata.MetadataStore;
 import io.moldau.metadata.Outcome;
 import io.moldau.metadata.Role;
@@ -19,10 +21,8 @@ enum FenceMutant implements MutationHooks {
     /// The quorum ignores the epoch of the transaction coordinator.
     TRANSACTION_COORDINATOR("it had lost the coordinator's role") {
         @Override
-        public SubmittedCommand decidedCommand(SubmittedCommand submitted, ClusterImage latest) {
-            return submitted.role() instanceof Role.TransactionCoordinator
-                    ? new SubmittedCommand(submitted.command())
-                    : submitted;
+        public boolean checksRole(SubmittedCommand submitted) {
+            return !(submitted.role() instanceof Role.TransactionCoordinator);
         }
 
         @Override
@@ -48,8 +48,57 @@ enum FenceMutant implements MutationHooks {
             return TRANSACTION_COORDINATOR.canExpose(scenario) && scenario.startsAtLevel4();
         }
     },
+    /// The quorum ignores the leader epoch in which markers were written.
+    MARKER_WRITER("had lost the role PartitionLeader") {
+        @Override
+        public boolean checksRole(SubmittedCommand submitted) {
+            return !(submitted.role() instanceof Role.PartitionLeader);
+        }
+
+        @Override
+        boolean canExpose(Scenario scenario) {
+            return scenario.transactionalProducers() > 0;
+        }
+    },
+    /// The quorum ignores the term of the controller's commands.
+    CONTROLLER("had lost the role Controller") {
+        @Override
+        public boolean checksRole(SubmittedCommand submitted) {
+            return !(submitted.role() instanceof Role.Controller)
+                    || submitted.command() instanceof ChangeBalancer;
+        }
+
+        @Override
+        boolean canExpose(Scenario scenario) {
+            return scenario.has(SimFault.CONTROLLER_CHANGE);
+        }
+    },
+    /// The quorum ignores the term of the balancer's commands.
+    BALANCER("had lost the role Controller") {
+        @Override
+        public boolean checksRole(SubmittedCommand submitted) {
+            return !(submitted.command() instanceof ChangeBalancer);
+        }
+
+        @Override
+        boolean canExpose(Scenario scenario) {
+            return scenario.hasBalancer();
+        }
+    },
+    /// The quorum ignores the epoch of the broker that keeps the backups.
+    FIRST_BROKER("had lost the role FirstBroker") {
+        @Override
+        public boolean checksRole(SubmittedCommand submitted) {
+            return !(submitted.role() instanceof Role.FirstBroker);
+        }
+
+        @Override
+        boolean canExpose(Scenario scenario) {
+            return scenario.hasBackups();
+        }
+    },
     /// The quorum ignores the epochs of a leader's ISR change.
-    PARTITION_LEADER("") {
+    ISR_CHANGE("") {
         @Override
         public SubmittedCommand decidedCommand(SubmittedCommand submitted, ClusterImage latest) {
             return switch (submitted.command()) {

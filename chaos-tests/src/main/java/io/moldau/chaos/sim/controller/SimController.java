@@ -48,6 +48,7 @@ public final class SimController {
     private long hostHealthyAtMs;
     private long lastSession;
     private int currentTerm;
+    private int lastElected;
     private Role role = Role.NONE;
 
     public SimController(SimContext context, SimNetwork network, SimMetadataQuorum metadata) {
@@ -122,6 +123,12 @@ public final class SimController {
         return currentTerm;
     }
 
+    /// Returns the ID of the node that was elected in the current term, even if it has failed
+    /// since.
+    public int lastElected() {
+        return lastElected;
+    }
+
     long newSession(ControllerSession session) {
         sessions.put(++lastSession, session);
         return lastSession;
@@ -180,6 +187,7 @@ public final class SimController {
         hostIncarnation = node.incarnation();
         hostHealthyAtMs = scheduler.nowMs();
         currentTerm++;
+        lastElected = node.id();
         role = metadata.startTerm();
         sessions.values().forEach(ControllerSession::onControllerChanged);
         sessions.clear();

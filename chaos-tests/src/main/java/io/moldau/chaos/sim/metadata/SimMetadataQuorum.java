@@ -241,7 +241,8 @@ public final class SimMetadataQuorum {
     Outcome commit(Submission submission) {
         var before = latestImage();
         var submitted = hooks.decidedCommand(submission.submitted(), before);
-        var rejection = RoleFence.check(submitted, before, term);
+        var rejection =
+                hooks.checksRole(submitted) ? RoleFence.check(submitted, before, term) : null;
         var outcome =
                 rejection == null
                         ? commit(submitted.command())

@@ -170,6 +170,11 @@ public interface MutationHooks extends ReplicaStateMachineFactory {
         return submitted;
     }
 
+    /// Returns whether the quorum checks the role of the command.
+    default boolean checksRole(SubmittedCommand submitted) {
+        return true;
+    }
+
     /// Returns the command that the controller submits.
     default MetadataCommand controllerCommand(MetadataCommand command) {
         return command;
