@@ -49,7 +49,12 @@ final class StoreMover {
     private volatile long checkedId;
     private volatile long previousPassBytes = Long.MAX_VALUE;
     private volatile boolean hasCaughtUp;
-    private volatile long unpausedAtMs;
+
+    /// How long this node has seen the pause `timedPause` of a move last, and when it last looked.
+    private long pausedMs;
+
+    private long timedAtMs;
+    private @Nullable MoveChange timedPause;
 
     StoreMover(OwnerContext context, StoreLocator locator, Ownership ownership, OwnedStore store) {
         var clock = context.workers().clock();
@@ -67,27 +72,24 @@ final class StoreMover {
         this.check = new Activity("reach the target of the move", "store", clock);
         this.copying = new Activity("copy objects to the target of the move", "store", clock);
         this.reporting = new Activity("report the progress of the move", "store", clock);
-        this.unpausedAtMs = context.nowMs();
+        this.timedAtMs = context.nowMs();
     }
 
     void tick() {
         var claims = context.claims();
         var move = claims.state().getMove();
         slots.grant();
-        if (!move.getPaused()) {
-            unpausedAtMs = context.nowMs();
-        }
+        boolean hasTimedOut = timePause(move) > TIMEOUT_MS;
         if (!claims.state().hasMove()) {
             check.clearFailure();
             copying.clearFailure();
             return;
         }
         var awaited = claims.awaitedBrokers();
-        if (!awaited.isEmpty() && context.nowMs() - unpausedAtMs > TIMEOUT_MS) {
-            var reason =
-                    "The nodes %s have not reached the target, or have not ended their uploads. See 'moldau cluster health'."
-                            .formatted(awaited);
-            reporting.start(() -> context.submit(change(move).setFail(reason)), () -> {});
+        if (!awaited.isEmpty() && hasTimedOut) {
+            reporting.start(
+                    () -> context.metadata().barrier().thenCompose(_ -> failIfAwaiting(move)),
+                    () -> {});
         }
         if (checkedId != move.getId()) {
             check.start(() -> check(move), () -> {});
@@ -104,6 +106,33 @@ final class StoreMover {
             copying.clearFailure();
             continueFrom(move);
         }
+    }
+
+    /// Returns how long the writes have been paused. The time in which this node did not run hardly
+    /// counts, because it may be the one that the others wait for.
+    private synchronized long timePause(StoreMove move) {
+        long nowMs = context.nowMs();
+        var pause = move.getPaused() ? change(move).build() : null;
+        pausedMs =
+                pause != null && pause.equals(timedPause)
+                        ? pausedMs + Math.min(nowMs - timedAtMs, TIMEOUT_MS / 10)
+                        : 0;
+        timedAtMs = nowMs;
+        timedPause = pause;
+        return pausedMs;
+    }
+
+    /// The metadata must be current.
+    private CompletableFuture<?> failIfAwaiting(StoreMove move) {
+        var claims = context.claims();
+        var awaited = claims.awaitedBrokers();
+        if (awaited.isEmpty() || claims.state().getMove().getPause() != move.getPause()) {
+            return CompletableFuture.completedFuture(null);
+        }
+        var reason =
+                "The nodes %s have not reached the target, or have not ended their uploads. See 'moldau cluster health'."
+                        .formatted(awaited);
+        return context.submit(change(move).setFail(reason));
     }
 
     /// Takes the counts of the node that has copied so far.

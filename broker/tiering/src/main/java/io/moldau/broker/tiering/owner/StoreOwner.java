@@ -168,9 +168,10 @@ public final class StoreOwner implements StoreAccess {
         }
     }
 
-    /// A cluster that stores nothing leaves no object behind, and can be given another store.
+    /// A cluster that stores nothing leaves no object behind, and can be given another store. The
+    /// release comes first, because until then a proposed claim may become the written one.
     private CompletableFuture<?> release(Finding finding, StoreClaims claims) {
-        if (claims.state().hasWritten()) {
+        if (claims.lastSequence() >= Math.max(1, claims.state().getFirstSequence())) {
             return context.submit(StoreChange.newBuilder().setRelease(claims.writtenSequence()));
         }
         return finding.hasUnknown(claims)
