@@ -5,6 +5,7 @@ import io.moldau.broker.backup.format.BackupException;
 import io.moldau.broker.backup.format.BackupKeys;
 import io.moldau.broker.backup.work.BackupContext;
 import io.moldau.broker.backup.work.Lanes;
+import io.moldau.broker.backup.work.Manifests;
 import io.moldau.broker.tiering.Activity;
 import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.FeatureLevel;
@@ -160,8 +161,8 @@ public final class BackupKeeper {
                                         () ->
                                                 context.call(
                                                                 () -> {
-                                                                    context.ownBackups()
-                                                                            .writeManifest(backup);
+                                                                    Manifests.write(
+                                                                            context, backup);
                                                                     return BackupChange.newBuilder()
                                                                             .setPublish(
                                                                                     backup

@@ -5,6 +5,7 @@ import io.moldau.broker.backup.format.BackupKeys;
 import io.moldau.broker.backup.format.BackupStore;
 import io.moldau.broker.backup.format.StoreListing;
 import io.moldau.broker.backup.work.BackupContext;
+import io.moldau.broker.backup.work.Manifests;
 import io.moldau.broker.objectstore.StoredObject;
 import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.backup.Backups;
@@ -99,7 +100,7 @@ final class DamageScan {
             gaps.add(gapOf(metadata, BackupException.corrupt(metadata)));
         } else if (!hasManifest(backup) && isRetained(backup)) {
             if (context.access().mayWrite()) {
-                store.writeManifest(backup);
+                Manifests.write(context, backup);
             } else {
                 var manifest = store.keys().manifest(BackupKeys.idOf(backup));
                 gaps.add(gapOf(manifest, BackupException.missing(manifest)));

@@ -27,14 +27,18 @@ import io.moldau.metadata.FeatureLevel;
 import io.moldau.metadata.ImageEdit;
 import io.moldau.metadata.MetadataCommand;
 import io.moldau.metadata.MetadataStore;
+import io.moldau.metadata.OffsetTable;
 import io.moldau.metadata.Outcome;
 import io.moldau.metadata.Role;
 import io.moldau.metadata.backup.Backups;
 import io.moldau.metadata.decision.ClusterRecovery;
 import io.moldau.metadata.machine.MetadataState;
+import io.moldau.metadata.machine.RoleSubmitter;
+import io.moldau.proto.backup.Attempt;
 import io.moldau.proto.backup.Backup;
 import io.moldau.proto.backup.BackupRequest;
 import io.moldau.proto.backup.BackupState;
+import io.moldau.proto.backup.NodeKeys;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Collections;
@@ -47,14 +51,17 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/// Tests the adoption after `moldau recover`. The simulator covers the rest, and
-/// `StoreOwnershipTest` the claims that precede it from feature level 12 on.
+/// Tests the adoption after `moldau recover`, and deposed nodes. The simulator covers the rest, and
+/// `StoreOwnershipTest` the claims that precede an adoption from feature level 12 on.
 class BackupKeeperTest {
     @TempDir Path root;
     private final InMemoryMetadataStore metadata = new InMemoryMetadataStore();
     private BackupFixture fixture;
     private BackupStore store;
+    private BackupContext context;
     private BackupKeeper keeper;
 
     @BeforeEach
@@ -108,7 +115,7 @@ class BackupKeeperTest {
                         1,
                         1,
                         () -> Long.MAX_VALUE,
-                        () -> BackupOptions.Schedule.NONE);
+                        () -> new BackupOptions.Schedule(-1, 1, null, -1, Long.MAX_VALUE));
         var owner =
                 new StoreOwner(
                         new OwnerContext(
@@ -137,21 +144,21 @@ class BackupKeeperTest {
                                         Disk.system(),
                                         () -> 1)));
         owner.tick();
-        keeper =
-                new BackupKeeper(
-                        new BackupContext(
-                                replicas,
-                                recovered,
-                                owner.store(),
-                                owner,
-                                _ -> store.store(),
-                                () -> KeyRing.read(null),
-                                _ -> LogConfig.defaults(),
-                                options,
-                                Runnable::run,
-                                Runnable::run,
-                                clock,
-                                () -> 1));
+        context =
+                new BackupContext(
+                        replicas,
+                        recovered,
+                        owner.store(),
+                        owner,
+                        _ -> store.store(),
+                        () -> KeyRing.of("0123456789abcdefghijklmnopqrstuvwxyzABCDEFG="),
+                        _ -> LogConfig.defaults(),
+                        options,
+                        Runnable::run,
+                        Runnable::run,
+                        clock,
+                        () -> 1);
+        keeper = new BackupKeeper(context);
         return recovered;
     }
 
@@ -177,7 +184,13 @@ class BackupKeeperTest {
         @Override
         public CompletableFuture<Outcome> submit(Role role, MetadataCommand command) {
             commands++;
-            return CompletableFuture.completedFuture(state.apply(command));
+            return new RoleSubmitter(
+                            this::image,
+                            () -> 1,
+                            _ -> barrier(),
+                            submitted ->
+                                    CompletableFuture.completedFuture(state.apply(submitted, 1)))
+                    .submit(role, command);
         }
     }
 
@@ -212,6 +225,83 @@ class BackupKeeperTest {
         assertThat(store.sizes(store.keys().of("backups/")))
                 .as("the attempt without a manifest is swept")
                 .hasSize(2 * all.size());
+    }
+
+    @Test
+    void aManifestThatArrivesAfterTheDeletionOfItsBackupIsDeleted() throws IOException {
+        var quorum = recover();
+        keeper.tick(quorum.image());
+        var publishing = stored(1).toBuilder().setState(Backup.State.PUBLISHING).build();
+        store.store().delete(store.keys().manifest(BackupKeys.idOf(publishing)));
+        var state = BackupState.newBuilder().setLastNumber(1).setSettledNumber(1);
+        setBackups(quorum, Backups.EMPTY.with(state).with(publishing));
+        var outdated = quorum.image();
+        setBackups(quorum, Backups.EMPTY.with(state));
+
+        keeper.tick(outdated);
+
+        assertThat(store.sizes(store.keys().manifest(""))).isEmpty();
+    }
+
+    private static void setBackups(RecoveredMetadata quorum, Backups backups) {
+        quorum.state.restoreImage(new ImageEdit(quorum.image()).backups(backups).build());
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void onlyTheCurrentKeeperExpiresABackup(boolean isCurrent) {
+        var quorum = recover();
+        var scheduled =
+                backup(1).toBuilder().setRequest(BackupRequest.newBuilder().setScheduled(true));
+        setBackups(
+                quorum,
+                Backups.EMPTY
+                        .with(BackupState.newBuilder().setLastNumber(2).setSettledNumber(2))
+                        .with(scheduled.build())
+                        .with(scheduled.setNumber(2).build()));
+        var image = quorum.image();
+        if (!isCurrent) {
+            quorum.state.apply(new MetadataCommand.FenceNode(1, image.node(1).nodeEpoch()));
+        }
+
+        keeper.tick(image);
+
+        assertThat(quorum.image().backups().published()).hasSize(isCurrent ? 1 : 2);
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {1, 2})
+    void aCoordinatorGivesUpTheRequestOnlyDuringItsOwnAttempt(long currentAttempt) {
+        var quorum = recover();
+        // The node has reported that it has no key, which ends a request for good.
+        var state =
+                BackupState.newBuilder()
+                        .setRequest(BackupRequest.newBuilder().setId(5))
+                        .addKeys(NodeKeys.newBuilder().setNodeId(1).setNumber(1));
+        setBackups(quorum, Backups.EMPTY.with(state.setAttempt(Attempt.newBuilder().setNumber(1))));
+        var cut = quorum.image();
+        var coordinator = new AttemptCoordinator(context, cut, new OffsetTable().capture());
+        setBackups(
+                quorum,
+                Backups.EMPTY.with(
+                        state.setAttempt(Attempt.newBuilder().setNumber(currentAttempt))));
+
+        coordinator.tick(cut);
+
+        assertThat(quorum.image().backups().state().hasRequest()).isEqualTo(currentAttempt != 1);
+    }
+
+    @Test
+    void aSweepWithAnOldStateKeepsLaterBackups() throws IOException {
+        var outdated =
+                Backups.EMPTY.with(BackupState.newBuilder().setLastNumber(2).setSettledNumber(1));
+        store.write(BackupKeys.METADATA + 1, new byte[1]);
+        stored(2);
+        stored(3);
+
+        assertThat(BackupSweep.run(store, outdated)).isEqualTo(1);
+
+        assertThat(store.sizes(store.keys().of("backups/"))).hasSize(4);
     }
 
     @Test
