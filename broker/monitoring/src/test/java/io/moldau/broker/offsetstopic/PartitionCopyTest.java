@@ -1,5 +1,6 @@
 package io.moldau.broker.offsetstopic;
 
+import static io.moldau.broker.partition.ReplicaManagerFixture.NODE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -12,7 +13,9 @@ import io.moldau.metadata.MetadataCommand.CreatePartitions;
 import io.moldau.metadata.MetadataCommand.DeleteGroup;
 import io.moldau.metadata.MetadataCommand.DeleteOffsets;
 import io.moldau.metadata.MetadataCommand.DeleteTopic;
+import io.moldau.metadata.MetadataCommand.FenceNode;
 import io.moldau.metadata.MetadataCommand.SaveGroup;
+import io.moldau.metadata.MetadataCommand.UnfenceNode;
 import io.moldau.metadata.TopicPartitions;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -30,6 +33,7 @@ import java.util.stream.IntStream;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.errors.KafkaStorageException;
+import org.apache.kafka.common.errors.NotLeaderOrFollowerException;
 import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.Record;
@@ -83,6 +87,24 @@ class PartitionCopyTest {
 
         assertThat(fixture.records()).hasSize(3);
         assertCopied();
+    }
+
+    @Test
+    void aBatchThatWasPreparedInAnEarlierLeadershipIsNotAppended() {
+        var earlier = fixture.log().state(null);
+        long nodeEpoch = fixture.replicas.replicaManager().image().node(NODE).nodeEpoch();
+        fixture.replicas.apply(new FenceNode(NODE, nodeEpoch));
+        assertThatThrownBy(() -> fixture.log().state(null))
+                .isInstanceOf(NotLeaderOrFollowerException.class);
+        fixture.replicas.apply(new UnfenceNode(NODE, nodeEpoch));
+        var batch =
+                MemoryRecords.withRecords(
+                        Compression.NONE, new SimpleRecord(1, new byte[1], new byte[1]));
+
+        assertThatThrownBy(() -> fixture.log().append(earlier, batch))
+                .isInstanceOf(NotLeaderOrFollowerException.class);
+
+        assertThat(fixture.log().state(null).endOffset()).isEqualTo(earlier.endOffset());
     }
 
     @Test

@@ -215,6 +215,18 @@ class BackupDecisionsTest {
     }
 
     @Test
+    void replicasThatWereStagedForAnotherRestoreDoNotCount() {
+        apply(change().setBeginRestore(restoreOf(complete()).setId(4)));
+        var report =
+                Report.newBuilder()
+                        .setReport(NodeReport.newBuilder().setNodeId(1).setComplete(true));
+
+        assertThat(accepts(change().setReportRestore(report.setSubject(3)))).isFalse();
+
+        assertThat(accepts(change().setReportRestore(report.setSubject(4)))).isTrue();
+    }
+
+    @Test
     void aRestoredTopicExistsOnlyWhenEveryRunningProcessHasConfirmedIt() {
         var publish = change().setPublishTopics(PublishTopics.newBuilder().setRestoreId(3));
         apply(change().setBeginRestore(restoreOf(complete())));
