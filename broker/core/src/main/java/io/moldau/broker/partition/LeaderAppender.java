@@ -80,15 +80,20 @@ final class LeaderAppender {
     }
 
     /// See [Partition#writeMarker]. This node must be the leader.
-    void writeMarker(DecidedTransaction decided, Consumer<AppendResult> callback) {
-        respond(catchStorageErrors(() -> write(decided)), true, DelayedAcks.NO_TIMEOUT, callback);
+    void writeMarker(
+            DecidedTransaction decided, int coordinatorEpoch, Consumer<AppendResult> callback) {
+        respond(
+                catchStorageErrors(() -> write(decided, coordinatorEpoch)),
+                true,
+                DelayedAcks.NO_TIMEOUT,
+                callback);
     }
 
-    private AppendResult write(DecidedTransaction decided) {
+    private AppendResult write(DecidedTransaction decided, int coordinatorEpoch) {
         if (isAdopting()) {
             return adopting();
         }
-        var result = linkCheck.interceptMarker(decided.producer());
+        var result = linkCheck.interceptMarker(decided.producer(), coordinatorEpoch);
         return result != null ? result : transactions.writeMarker(decided);
     }
 

@@ -6,6 +6,7 @@ import io.moldau.log.PartitionLog;
 import io.moldau.log.batch.BatchLayout;
 import io.moldau.log.batch.TxnEndMarker;
 import io.moldau.metadata.ClusterImage;
+import io.moldau.metadata.FeatureLevel;
 import io.moldau.metadata.ProducerEpoch;
 import io.moldau.metadata.link.Links;
 import io.moldau.proto.link.LinkedTopic;
@@ -51,10 +52,15 @@ record LinkWriteCheck(String topicName, Replica replica, Supplier<ClusterImage> 
 
     /// Returns the result of a marker that involves a link, or null if it ends an ordinary
     /// transaction.
-    @Nullable AppendResult interceptMarker(ProducerEpoch producer) {
+    @Nullable AppendResult interceptMarker(ProducerEpoch producer, int coordinatorEpoch) {
         if (producer.producerId() == Links.REVERSE_PRODUCER_ID) {
             // The reversed link of another cluster fills the offsets without a record in this way.
-            var filler = new TxnEndMarker(producer.producerId(), producer.epoch(), 0, false);
+            // Earlier versions write the epoch 0, which a higher one in the log would fence.
+            int epoch =
+                    image.get().supports(FeatureLevel.ROLE_EPOCHS)
+                            ? Math.max(0, coordinatorEpoch)
+                            : 0;
+            var filler = new TxnEndMarker(producer.producerId(), producer.epoch(), epoch, false);
             return isCopy() ? readOnly() : replica.appendMarker(filler);
         }
         // No transaction of this cluster has records in a copy, so none needs a marker.

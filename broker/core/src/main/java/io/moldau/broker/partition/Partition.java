@@ -365,10 +365,16 @@ public final class Partition implements MovableLog {
     /// Writes the marker of a transaction if it is missing. Calls `callback` once the marker is
     /// committed, or with an error if it cannot be committed now. Must run on the shard thread.
     public void writeMarker(DecidedTransaction decided, Consumer<AppendResult> callback) {
+        writeMarker(decided, 0, callback);
+    }
+
+    /// @param coordinatorEpoch that of a request; only the markers of a reversed link keep it
+    public void writeMarker(
+            DecidedTransaction decided, int coordinatorEpoch, Consumer<AppendResult> callback) {
         if (mustWaitForLog()) {
-            whenReady(() -> writeMarker(decided, callback));
+            whenReady(() -> writeMarker(decided, coordinatorEpoch, callback));
         } else if (replica.isLeader()) {
-            appender.writeMarker(decided, callback);
+            appender.writeMarker(decided, coordinatorEpoch, callback);
         } else {
             callback.accept(notLeader());
         }

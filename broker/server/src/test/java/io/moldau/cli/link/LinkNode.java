@@ -27,13 +27,13 @@ import org.apache.kafka.common.serialization.StringSerializer;
 import org.awaitility.core.ConditionFactory;
 
 /// A node in this process, with clients for partition 0 of its topics.
-final class LinkNode implements AutoCloseable {
+public final class LinkNode implements AutoCloseable {
 
     private final BrokerNode node;
     private final Admin admin;
 
     /// @param overrides settings as `key=value`; the first listener must be a plaintext one
-    LinkNode(Path directory, String... overrides) {
+    public LinkNode(Path directory, String... overrides) {
         this(directory, InProcessNodes.OPTIONS, overrides);
     }
 
@@ -61,7 +61,7 @@ final class LinkNode implements AutoCloseable {
                 .pollInSameThread();
     }
 
-    String address() {
+    public String address() {
         return address(0);
     }
 
@@ -69,7 +69,7 @@ final class LinkNode implements AutoCloseable {
         return "127.0.0.1:" + node.listeners().get(listener).port();
     }
 
-    Admin admin() {
+    public Admin admin() {
         return admin;
     }
 
@@ -105,7 +105,7 @@ final class LinkNode implements AutoCloseable {
         eventually().untilAsserted(() -> assertThat(run("link status old")).contains(expected));
     }
 
-    void createTopic(String name, Map<String, String> configs) throws Exception {
+    public void createTopic(String name, Map<String, String> configs) throws Exception {
         admin.createTopics(List.of(new NewTopic(name, 1, (short) 1).configs(configs))).all().get();
     }
 
@@ -120,7 +120,7 @@ final class LinkNode implements AutoCloseable {
     }
 
     /// Produces one batch per value.
-    void produce(String topic, String... values) throws Exception {
+    public void produce(String topic, String... values) throws Exception {
         try (var producer = producer(Map.of("linger.ms", "0"))) {
             for (var value : values) {
                 send(producer, topic, value);
@@ -151,7 +151,7 @@ final class LinkNode implements AutoCloseable {
     }
 
     /// Returns the committed records as `offset=value`.
-    List<String> read(String topic) {
+    public List<String> read(String topic) {
         var partition = new TopicPartition(topic, 0);
         var records = new ArrayList<String>();
         try (var consumer = consumer(Map.of("auto.offset.reset", "earliest"))) {
@@ -170,14 +170,14 @@ final class LinkNode implements AutoCloseable {
         eventually().untilAsserted(() -> assertThat(read(topic)).containsExactly(expected));
     }
 
-    void commit(String group, String topic, OffsetAndMetadata offset) throws Exception {
+    public void commit(String group, String topic, OffsetAndMetadata offset) throws Exception {
         admin.alterConsumerGroupOffsets(group, Map.of(new TopicPartition(topic, 0), offset))
                 .all()
                 .get();
     }
 
     /// Returns null if the group has no offset.
-    OffsetAndMetadata committed(String group, String topic) throws Exception {
+    public OffsetAndMetadata committed(String group, String topic) throws Exception {
         return admin.listConsumerGroupOffsets(group)
                 .partitionsToOffsetAndMetadata()
                 .get()

@@ -95,7 +95,11 @@ public record WriteTxnMarkersHandler(
                                 marker.transactionResult(),
                                 HashTreePSet.empty());
                 var written = new CompletableFuture<AppendResult>();
-                partition.shard().execute(() -> partition.writeMarker(ended, written::complete));
+                partition
+                        .shard()
+                        .execute(() ->
+                                partition.writeMarker(
+                                        ended, marker.coordinatorEpoch(), written::complete));
                 yield written.thenApply(appendResult ->
                         result(
                                 name,

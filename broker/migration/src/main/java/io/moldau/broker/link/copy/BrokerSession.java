@@ -2,6 +2,7 @@ package io.moldau.broker.link.copy;
 
 import io.moldau.broker.client.ClusterClient;
 import io.moldau.broker.client.RemoteMetadata.Leader;
+import io.moldau.broker.link.common.LinkException;
 import io.moldau.broker.link.common.Signal;
 import io.moldau.env.HostPort;
 import io.moldau.env.RateLimitedLogger;
@@ -137,6 +138,21 @@ abstract class BrokerSession<P extends BrokerSession.Assignment> {
         if (connection != null) {
             connection.close();
         }
+    }
+
+    /// Waits for the current metadata, and releases the tasks whose leader epoch has ended. What
+    /// the session has read from the source for the others precedes the work of any later leader.
+    final List<P> stillLed(List<P> partitions) throws IOException {
+        if (!partitions.isEmpty()) {
+            try {
+                context.link.awaitCurrentImage();
+            } catch (LinkException e) {
+                throw new IOException(e.getMessage(), e);
+            }
+        }
+        var image = context.link.image();
+        partitions.stream().filter(each -> !each.task.isCurrentIn(image)).forEach(this::retry);
+        return partitions.stream().filter(each -> !each.released).toList();
     }
 
     /// Releases a task for a reason that needs no attention.

@@ -55,6 +55,13 @@ final class CopySession extends BrokerSession<CopySession.Copy> {
 
         long sourceStart;
 
+        /// A log start offset that the source had while this leader epoch was current. Only that
+        /// may delete local records, because the source is free to delete its own after a
+        /// promotion.
+        volatile long confirmedStart;
+
+        CompletableFuture<?> confirmation = CompletableFuture.completedFuture(null);
+
         /// The log end offset before the last append.
         long previousEnd;
 
@@ -309,7 +316,8 @@ final class CopySession extends BrokerSession<CopySession.Copy> {
     }
 
     private void beginAppends(
-            List<Copy> fetched, SourceFetch.Response response, List<Pending> pending) {
+            List<Copy> fetched, SourceFetch.Response response, List<Pending> pending)
+            throws IOException {
         boolean isEmpty =
                 response.partitions().values().stream()
                         .noneMatch(data -> SourceFetch.recordsOf(data).hasRemaining());
@@ -324,7 +332,7 @@ final class CopySession extends BrokerSession<CopySession.Copy> {
 
     /// Returns null if the task was released or the response says nothing.
     private @Nullable CompletableFuture<Applied> onData(
-            Copy copy, PartitionData data, boolean isResponseEmpty) {
+            Copy copy, PartitionData data, boolean isResponseEmpty) throws IOException {
         if (data.errorCode() != Errors.NONE.code()) {
             // For OFFSET_OUT_OF_RANGE, the next validation finds out at which end.
             releaseForError(copy, data.errorCode());
@@ -384,7 +392,10 @@ final class CopySession extends BrokerSession<CopySession.Copy> {
 
     /// Continues at the source's log start. The local records are older, so the source has deleted
     /// them too.
-    private void restart(Copy copy, long offset) {
+    private void restart(Copy copy, long offset) throws IOException {
+        if (stillLed(List.of(copy)).isEmpty()) {
+            return;
+        }
         long end = copy.local.endOffset();
         var before = copy.task.progress.current();
         boolean isLoss = end > 0 || (before.getKnown() && before.getStartOffset() == 0);
@@ -405,9 +416,27 @@ final class CopySession extends BrokerSession<CopySession.Copy> {
         raiseEpoch(copy, isLoss ? end : offset, offset);
     }
 
+    /// Does not wait, so that the copying continues while the quorum is unavailable.
+    private void confirmStart(Copy copy) {
+        long start = copy.sourceStart;
+        if (start > Math.max(copy.confirmedStart, copy.local.startOffset())
+                && copy.confirmation.isDone()) {
+            copy.confirmation =
+                    context.link
+                            .store()
+                            .barrier()
+                            .thenRun(() -> {
+                                if (copy.task.isCurrentIn(context.link.image())) {
+                                    copy.confirmedStart = start;
+                                }
+                            });
+        }
+    }
+
     private CompletableFuture<Applied> apply(Copy copy, FetchedBatches batches) {
         var local = copy.local;
-        long start = copy.sourceStart;
+        confirmStart(copy);
+        long start = copy.confirmedStart;
         var bytes = batches.bytes();
         copy.expectedEnd = batches.endOffset();
         if (!bytes.hasRemaining()

@@ -4,6 +4,7 @@ import io.moldau.broker.client.RemoteMetadata.Leader;
 import io.moldau.broker.partition.LinkedLog;
 import io.moldau.broker.partition.Partition;
 import io.moldau.env.ExponentialBackoff;
+import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.PartitionId;
 import io.moldau.metadata.Role;
 import io.moldau.metadata.link.Links;
@@ -53,10 +54,14 @@ final class PartitionTask {
     }
 
     /// Returns the role in which this task runs.
-    Role role() {
+    Role.PartitionLeader role() {
         return new Role.PartitionLeader(
                 new PartitionId(Uuid.fromString(topic.getTopicId()), name().partition()),
                 leaderEpoch);
+    }
+
+    boolean isCurrentIn(ClusterImage image) {
+        return role().partitions().getFirst().isCurrentIn(image);
     }
 
     boolean isReversed() {

@@ -34,10 +34,13 @@ record ReverseRequests(ClusterClient client, HostPort broker) {
     private static final short ACKS_ALL = -1;
     private static final int PRODUCE_TIMEOUT_MS = 10_000;
 
-    record Markers(TopicPartition partition, short producerEpoch, int count) {}
+    record Markers(
+            TopicPartition partition, short producerEpoch, int coordinatorEpoch, int count) {}
 
-    /// @param epoch the latest epoch of the link's producer ID, or -1
-    record ProducerState(short errorCode, int epoch) {}
+    /// What the source knows of the link's producer ID. A number that it does not know is -1.
+    record ProducerState(short errorCode, int epoch, int lastSequence, int coordinatorEpoch) {
+        static final ProducerState NONE = new ProducerState(Errors.NONE.code(), -1, -1, -1);
+    }
 
     Map<TopicPartition, ProducerState> describeProducer(Collection<TopicPartition> partitions)
             throws IOException {
@@ -53,15 +56,18 @@ record ReverseRequests(ClusterClient client, HostPort broker) {
         for (var topic :
                 client.send(broker, request, 0, DescribeProducersResponseData.class).topics()) {
             for (var each : topic.partitions()) {
-                int epoch =
+                var state =
                         each.activeProducers().stream()
-                                .filter(state -> state.producerId() == Links.REVERSE_PRODUCER_ID)
-                                .mapToInt(state -> state.producerEpoch())
-                                .max()
-                                .orElse(-1);
-                states.put(
-                        new TopicPartition(topic.name(), each.partitionIndex()),
-                        new ProducerState(each.errorCode(), epoch));
+                                .filter(known -> known.producerId() == Links.REVERSE_PRODUCER_ID)
+                                .findFirst()
+                                .map(known ->
+                                        new ProducerState(
+                                                each.errorCode(),
+                                                known.producerEpoch(),
+                                                known.lastSequence(),
+                                                known.coordinatorEpoch()))
+                                .orElse(new ProducerState(each.errorCode(), -1, -1, -1));
+                states.put(new TopicPartition(topic.name(), each.partitionIndex()), state);
             }
         }
         return states;
@@ -104,6 +110,7 @@ record ReverseRequests(ClusterClient client, HostPort broker) {
                     new WritableTxnMarker()
                             .setProducerId(Links.REVERSE_PRODUCER_ID)
                             .setProducerEpoch(each.producerEpoch())
+                            .setCoordinatorEpoch(each.coordinatorEpoch())
                             .setTransactionResult(false)
                             .setTopics(List.of(topic));
             for (int i = 0; i < each.count(); i++) {

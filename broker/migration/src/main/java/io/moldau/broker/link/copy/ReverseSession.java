@@ -4,10 +4,11 @@ import io.moldau.broker.client.ClusterClient;
 import io.moldau.broker.link.common.LinkContext;
 import io.moldau.broker.link.common.LinkException;
 import io.moldau.broker.link.copy.ReversePlan.Step;
+import io.moldau.broker.link.copy.ReverseRequests.ProducerState;
 import io.moldau.broker.partition.LinkedLog;
 import io.moldau.env.HostPort;
 import io.moldau.log.batch.BatchLayout;
-import io.moldau.metadata.link.Links;
+import io.moldau.metadata.FeatureLevel;
 import io.moldau.proto.link.Link;
 import io.moldau.proto.link.LinkChange;
 import io.moldau.proto.link.ReportUnwritten;
@@ -19,18 +20,19 @@ import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.message.ProduceResponseData.PartitionProduceResponse;
 import org.apache.kafka.common.protocol.Errors;
-import org.apache.kafka.common.record.internal.DefaultRecordBatch;
 
 /// Writes the records of promoted topics back to one broker of the source, so that they get the
 /// same offsets there. That works as long as no other client writes to those topics.
 ///
 /// The source's log end offset is the checkpoint. After any failure, the session waits until the
 /// source has committed its whole log, compares what was written since the last confirmed offset,
-/// and continues with a higher producer epoch, which fences the writes of an earlier leader.
+/// and continues. It confirms its leader epoch before each request, so an earlier leader has at
+/// most one in flight, which [ReverseProducer] makes the source reject.
 final class ReverseSession extends BrokerSession<ReverseSession.Reverse> {
     private static final long IDLE_WAIT_MS = 25;
     private static final long CONFIRM_INTERVAL_MS = 1_000;
@@ -68,8 +70,7 @@ final class ReverseSession extends BrokerSession<ReverseSession.Reverse> {
         long localStart;
 
         long localEnd;
-        short producerEpoch;
-        int sequence;
+        ReverseProducer producer = new ReverseProducer(ProducerState.NONE, 0, false);
         Deque<Step> steps = new ArrayDeque<>();
 
         Reverse(PartitionTask task) {
@@ -105,8 +106,8 @@ final class ReverseSession extends BrokerSession<ReverseSession.Reverse> {
         boolean hasWritten = false;
         if (!link.getPaused()) {
             plan(active(partitions));
-            hasWritten = produce(requests, active(partitions));
-            hasWritten |= writeMarkers(requests, active(partitions));
+            hasWritten = produce(requests, stillLed(due(partitions, true)));
+            hasWritten |= writeMarkers(requests, stillLed(due(partitions, false)));
         }
         long nowMs = context.link.nowMs();
         if (nowMs - confirmedAtMs >= CONFIRM_INTERVAL_MS || (link.hasCutover() && !hasWritten)) {
@@ -122,25 +123,28 @@ final class ReverseSession extends BrokerSession<ReverseSession.Reverse> {
         return partitions.stream().filter(each -> !each.released && each.next >= 0).toList();
     }
 
+    /// Returns the partitions whose next write is a batch, or those whose next write is markers.
+    private static List<Reverse> due(List<Reverse> partitions, boolean isBatch) {
+        return active(partitions).stream()
+                .filter(each ->
+                        !each.steps.isEmpty() && (each.steps.getFirst().batch() != null) == isBatch)
+                .toList();
+    }
+
     private void synchronize(ReverseRequests requests, List<Reverse> partitions)
             throws IOException {
-        try {
-            context.link.awaitCurrentImage(); // A deposed leader must not take a new epoch.
-        } catch (LinkException e) {
-            throw new IOException(e.getMessage(), e);
-        }
         var client = requests.client();
-        var producers =
-                requests.describeProducer(
-                        partitions.stream().map(each -> each.task.name()).toList());
+        var names = partitions.stream().map(each -> each.task.name()).toList();
+        var before = requests.describeProducer(names);
         var committed = new SourceOffsets<>(client, broker, partitions).highWatermarks();
         var ends = new SourceOffsets<>(client, broker, partitions).logEnds();
-        for (var each : partitions) {
+        var producers = requests.describeProducer(names);
+        // A later leader's records would look like those of another client.
+        for (var each : stillLed(partitions)) {
             var producer = producers.get(each.task.name());
             var end = ends.of(each);
-            if (producer == null
-                    || each.task.partition.leadership().leaderEpoch() != each.task.leaderEpoch) {
-                retry(each);
+            if (producer == null || !producer.equals(before.get(each.task.name()))) {
+                retry(each); // The sequence number may not belong to the end offset.
             } else if (producer.errorCode() != Errors.NONE.code() || end.isError()) {
                 releaseForError(each, end.isError() ? end.errorCode() : producer.errorCode());
             } else if (committed.of(each).offset() != end.offset()) {
@@ -149,7 +153,7 @@ final class ReverseSession extends BrokerSession<ReverseSession.Reverse> {
                 fail(each, "the link has used up its producer epochs in the source");
             } else if (matchesUpTo(client, each, end.offset())) {
                 each.next = end.offset();
-                each.producerEpoch = (short) (producer.epoch() + 1);
+                each.producer = producerAfter(producer, each.task);
                 var problem = each.task.progress.current().getProblem();
                 recordProgress(each);
                 if (each.next < each.localEnd) {
@@ -157,6 +161,15 @@ final class ReverseSession extends BrokerSession<ReverseSession.Reverse> {
                 }
             }
         }
+    }
+
+    /// Earlier versions write markers with the coordinator epoch 0, so it must not rise while one
+    /// of them can become the leader.
+    private ReverseProducer producerAfter(ProducerState state, PartitionTask task) {
+        return new ReverseProducer(
+                state,
+                context.link.image().supports(FeatureLevel.ROLE_EPOCHS) ? task.leaderEpoch : 0,
+                context.link.topicConfig(task.name().topic()).compacts());
     }
 
     /// Compares the part of the source's log that no response has confirmed. Releases the task if
@@ -279,13 +292,10 @@ final class ReverseSession extends BrokerSession<ReverseSession.Reverse> {
         var batches = new HashMap<TopicPartition, ByteBuffer>();
         long bytes = 0;
         for (var each : partitions) {
-            var batch = each.steps.isEmpty() ? null : each.steps.getFirst().batch();
-            if (batch != null
-                    && (batches.isEmpty() || bytes + batch.remaining() <= context.requestBytes())) {
+            var batch = Objects.requireNonNull(each.steps.getFirst().batch());
+            if (batches.isEmpty() || bytes + batch.remaining() <= context.requestBytes()) {
                 bytes += batch.remaining();
-                BatchLayout.putProducer(
-                        batch, 0, Links.REVERSE_PRODUCER_ID, each.producerEpoch, each.sequence);
-                BatchLayout.updateCrc(batch, 0, batch.remaining());
+                each.producer.stamp(batch);
                 batches.put(each.task.name(), batch);
             }
         }
@@ -343,19 +353,13 @@ final class ReverseSession extends BrokerSession<ReverseSession.Reverse> {
     private void onProduced(Reverse each) {
         var step = each.steps.removeFirst();
         each.next += step.count();
-        each.sequence = DefaultRecordBatch.incrementSequence(each.sequence, (int) step.count());
+        each.producer.onProduced((int) step.count());
         context.onCopied(step.batch().remaining());
         each.task.progress.onCopied(step.maxTimestampMs(), context.link.clock().wallMs());
         recordProgress(each);
     }
 
-    private boolean writeMarkers(ReverseRequests requests, List<Reverse> partitions)
-            throws IOException {
-        var due =
-                partitions.stream()
-                        .filter(each ->
-                                !each.steps.isEmpty() && each.steps.getFirst().batch() == null)
-                        .toList();
+    private boolean writeMarkers(ReverseRequests requests, List<Reverse> due) throws IOException {
         if (due.isEmpty()) {
             return false;
         }
@@ -366,7 +370,7 @@ final class ReverseSession extends BrokerSession<ReverseSession.Reverse> {
             if (left > count) {
                 each.steps.addFirst(new Step(left - count, null, BatchLayout.NO_TIMESTAMP));
             }
-            markers.add(new ReverseRequests.Markers(each.task.name(), each.producerEpoch, count));
+            markers.add(each.producer.markers(each.task.name(), count));
             each.next += count;
         }
         var errors = requests.writeMarkers(markers);

@@ -314,19 +314,12 @@ final class CutoverRun {
     private void rollBack(SourceCluster source, Link current, String reason) throws LinkException {
         // Another controller may have completed the cutover, which must keep its ACLs.
         link.awaitCurrentImage();
-        var latest = link.link();
-        if (latest == null || !latest.hasCutover() || latest.getCutoverId() != id) {
+        if (!isInProgress()) {
             return;
         }
         var result = resultWith(blocked).setError(reason);
         try {
-            SourceFence.remove(
-                    link,
-                    source,
-                    topicsOf(current).stream()
-                            .filter(LinkedTopic::getFenced)
-                            .map(LinkedTopic::getName)
-                            .toList());
+            SourceFence.remove(link, source, () -> fencedTopics(current));
         } catch (LinkException e) {
             result.addNotices(
                     "The source may still deny writes, and the link keeps trying to allow them (%s)."
@@ -337,6 +330,21 @@ final class CutoverRun {
                 .addKeyValue("link", link.name())
                 .addKeyValue("reason", reason)
                 .log("cutover rolled back");
+    }
+
+    private boolean isInProgress() {
+        var latest = link.link();
+        return latest != null && latest.hasCutover() && latest.getCutoverId() == id;
+    }
+
+    /// Returns none once this cutover has ended, because a later one may have fenced them.
+    private List<String> fencedTopics(Link current) {
+        var names =
+                topicsOf(current).stream()
+                        .filter(LinkedTopic::getFenced)
+                        .map(LinkedTopic::getName)
+                        .toList();
+        return isInProgress() ? names : List.of();
     }
 
     private CutoverResult.Builder resultWith(@Nullable Comparison comparison) {

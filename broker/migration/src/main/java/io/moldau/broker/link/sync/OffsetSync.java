@@ -24,6 +24,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -189,6 +190,15 @@ final class OffsetSync {
     /// @throws LinkException also if this is the final run and a group's offsets cannot be written
     List<String> copyToSource() throws LinkException {
         var groups = SourceGroups.read(link, source, topics, false);
+        if (!topics.isEmpty()) {
+            // After a return, the source's offsets are its clients' own. An older image would
+            // replace them.
+            link.awaitCurrentImage();
+            if (!Set.copyOf(link.topicNames(Links::isReversed))
+                    .containsAll(topics.stream().map(LinkedTopic::getName).toList())) {
+                return notices;
+            }
+        }
         var writes = new HashMap<String, KafkaFuture<Void>>();
         groups.committed()
                 .forEach((group, committed) -> {

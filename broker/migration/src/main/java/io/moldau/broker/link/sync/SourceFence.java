@@ -5,15 +5,22 @@ import io.moldau.broker.link.common.LinkException;
 import io.moldau.broker.link.source.SourceAccess;
 import io.moldau.broker.link.source.SourceCluster;
 import io.moldau.metadata.link.Links;
+import io.moldau.proto.link.Link;
 import io.moldau.proto.link.LinkChange;
 import io.moldau.proto.link.LinkedTopic;
 import io.moldau.proto.link.SetFenced;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
+import java.util.function.Supplier;
+import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclBindingFilter;
 
 /// Denies writes to topics of the source with ACLs. The link records each ACL before it creates it,
 /// so any controller can remove it again. An equal ACL that existed before is left alone.
+///
+/// The source cannot reject the request of a deposed controller. Each request is therefore followed
+/// by a look at the current metadata, and is undone if a later decision contradicts it.
 final class SourceFence {
     private SourceFence() {}
 
@@ -31,10 +38,8 @@ final class SourceFence {
                         .toList();
         if (!names.isEmpty()) {
             record(link, names, true);
-            var acls = names.stream().map(SourceAccess::fenceOf).toList();
-            source.get(
-                    source.admin().createAcls(acls).all(),
-                    "fence the source, which needs Alter on its cluster");
+            write(source, names, true);
+            undoIfLate(link, source, names, true);
         }
     }
 
@@ -44,13 +49,14 @@ final class SourceFence {
         var current = link.link();
         return link.topics().stream()
                 .filter(LinkedTopic::getFenced)
-                .filter(topic ->
-                        Links.isReversed(topic)
-                                || (Links.isCopy(topic)
-                                        && current != null
-                                        && !Links.isInCutover(current, topic)))
+                .filter(topic -> current != null && mustAcceptWrites(current, topic))
                 .map(LinkedTopic::getName)
                 .toList();
+    }
+
+    private static boolean mustAcceptWrites(Link current, LinkedTopic topic) {
+        return Links.movesToSource(topic)
+                || (Links.isCopy(topic) && !Links.isInCutover(current, topic));
     }
 
     /// Reads the latest metadata first, because a deposed controller must not remove the ACLs of a
@@ -58,19 +64,66 @@ final class SourceFence {
     static void removeObsolete(LinkContext link, SourceCluster source) throws LinkException {
         if (!obsolete(link).isEmpty()) {
             link.awaitCurrentImage();
-            remove(link, source, obsolete(link));
+            remove(link, source, () -> obsolete(link));
         }
     }
 
-    static void remove(LinkContext link, SourceCluster source, List<String> names)
+    /// @param removable returns the topics whose ACLs may be removed, according to the latest image
+    static void remove(LinkContext link, SourceCluster source, Supplier<List<String>> removable)
             throws LinkException {
-        if (!names.isEmpty()) {
-            var filters =
-                    names.stream().map(name -> SourceAccess.fenceOf(name).toFilter()).toList();
+        var names = removable.get();
+        if (names.isEmpty()) {
+            return;
+        }
+        write(source, names, false);
+        try {
+            link.awaitCurrentImage();
+            var removed = removable.get().stream().filter(Set.copyOf(names)::contains).toList();
+            if (!removed.isEmpty()) {
+                record(link, removed, false);
+            }
+        } finally {
+            undoIfLate(link, source, names, false);
+        }
+    }
+
+    /// A correction can be late too, so each is checked like the request before it.
+    private static void undoIfLate(
+            LinkContext link, SourceCluster source, List<String> names, boolean denies)
+            throws LinkException {
+        link.awaitCurrentImage();
+        var late = names.stream().filter(name -> isContradicted(link, name, denies)).toList();
+        if (!late.isEmpty()) {
+            write(source, late, !denies);
+            undoIfLate(link, source, late, !denies);
+        }
+    }
+
+    /// The metadata says nothing about a topic or a link that was deleted.
+    private static boolean isContradicted(LinkContext link, String name, boolean denies) {
+        var links = link.image().links();
+        var current = links.link(link.name());
+        var topic = links.topic(name);
+        return current != null
+                && topic != null
+                && topic.getLink().equals(link.name())
+                && topic.getState() != LinkedTopic.State.DELETED
+                && denies != (topic.getFenced() && !mustAcceptWrites(current, topic));
+    }
+
+    private static void write(SourceCluster source, List<String> names, boolean denies)
+            throws LinkException {
+        var acls = names.stream().map(SourceAccess::fenceOf).toList();
+        if (denies) {
             source.get(
-                    source.admin().deleteAcls(filters).all(),
+                    source.admin().createAcls(acls).all(),
+                    "fence the source, which needs Alter on its cluster");
+        } else {
+            source.get(
+                    source.admin()
+                            .deleteAcls(acls.stream().map(AclBinding::toFilter).toList())
+                            .all(),
                     "remove the ACLs that deny writes in the source");
-            record(link, names, false);
         }
     }
 
