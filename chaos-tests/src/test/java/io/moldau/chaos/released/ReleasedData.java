@@ -56,6 +56,7 @@ import java.util.zip.ZipInputStream;
 ///   `level-12-store`. Its metadata snapshot was written before `archive` got 15 to 19.
 /// - `level-13` and `level-14` (killed) have `a` and `b` in `orders`, and the finalization of that
 ///   level in their metadata log.
+/// - `level-15` (killed) has the same records, from a transaction whose commands have roles.
 public final class ReleasedData {
     static final String LEVEL_10_KEY = "the key of the released level-10 backups";
 

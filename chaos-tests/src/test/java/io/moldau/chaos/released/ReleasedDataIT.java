@@ -366,13 +366,22 @@ class ReleasedDataIT {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"level-13", "level-14"})
+    @ValueSource(strings = {"level-13", "level-14", "level-15"})
     @Tag(Tier.FULL)
     void opensADirectoryOfALaterLevel(String name) throws Exception {
         try (var broker = BrokerProcess.start(launchOn(name))) {
             assertThat(read(broker, ORDERS_0))
                     .extracting(ConsumerRecord::value)
                     .containsExactly("a", "b");
+        }
+    }
+
+    @Test
+    @Tag(Tier.FULL)
+    void replaysCommandsThatHaveRoles() throws Exception {
+        try (var broker = BrokerProcess.start(launchOn("level-15"));
+                var admin = Admin.create(Map.of("bootstrap.servers", broker.bootstrap()))) {
+            assertThat(stateOf("t", admin)).isEqualTo(TransactionState.COMPLETE_COMMIT);
         }
     }
 
