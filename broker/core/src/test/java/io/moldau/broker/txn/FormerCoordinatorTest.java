@@ -3,6 +3,8 @@ package io.moldau.broker.txn;
 import static io.moldau.broker.txn.TransactionFixture.NODE;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.moldau.broker.api.HandlerFixture;
+import io.moldau.broker.api.txn.DescribeTransactionsHandler;
 import io.moldau.metadata.FeatureLevel;
 import io.moldau.metadata.MetadataCommand.AddPartitionsToTxn;
 import io.moldau.metadata.MetadataCommand.CreateTopic;
@@ -18,6 +20,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.internals.Topic;
+import org.apache.kafka.common.message.DescribeTransactionsRequestData;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -88,6 +91,28 @@ class FormerCoordinatorTest {
             fixture.store.release();
 
             assertThat(transaction(fixture)).isEqualTo(next);
+        }
+    }
+
+    @Test
+    void aDescriptionWaitsForTheCurrentMetadata() {
+        try (var fixture = new TransactionFixture(directory)) {
+            var producer = beginTransaction(fixture, List.of(NODE, OTHER));
+            var handler =
+                    new DescribeTransactionsHandler(
+                            fixture.transactions, HandlerFixture.metadata(fixture.store));
+            fixture.store.hold();
+            var response =
+                    HandlerFixture.start(
+                            handler,
+                            0,
+                            new DescribeTransactionsRequestData().setTransactionalIds(List.of(ID)));
+            continueAtOtherNode(fixture, producer);
+
+            fixture.store.release();
+
+            assertThat(response.join().transactionStates().getFirst().errorCode())
+                    .isEqualTo(Errors.NOT_COORDINATOR.code());
         }
     }
 
