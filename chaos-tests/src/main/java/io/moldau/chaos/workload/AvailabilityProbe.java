@@ -1,26 +1,19 @@
 package io.moldau.chaos.workload;
 
-import static io.moldau.chaos.workload.ClientSettings.PROBE_TIMEOUT_MS;
-
 import io.moldau.chaos.timeline.Outage;
 import io.moldau.chaos.timeline.Outage.Service;
 import io.moldau.chaos.timeline.RunClock;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
-import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.AlterConsumerGroupOffsetsOptions;
-import org.apache.kafka.clients.admin.ListGroupsOptions;
-import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
-import org.apache.kafka.common.TopicPartition;
 
 /// Measures when writes and offset commits are unavailable. It writes to each partition of its own
 /// topic and commits for each of its own groups twice per second, and has enough of both to use
@@ -35,6 +28,7 @@ public final class AvailabilityProbe implements AutoCloseable {
     private static final int PARTITIONS_PER_NODE = 4;
     private static final int GROUPS_PER_NODE = 3;
     private static final Duration INTERVAL = Duration.ofMillis(500);
+    private static final Duration RETRY_BACKOFF = Duration.ofMillis(250);
     private static final Duration STARTUP_TIMEOUT = Duration.ofSeconds(30);
 
     private final RunClock clock;
@@ -42,13 +36,11 @@ public final class AvailabilityProbe implements AutoCloseable {
     private final int partitions;
     private final KafkaProducer<byte[], byte[]> producer;
 
-    /// One client per group, because an admin client has one request per node in flight.
-    private final List<Admin> committers = new ArrayList<>();
-
+    private final List<ProbeCommitter> committers = new ArrayList<>();
+    private final List<Thread> threads = new ArrayList<>();
     private final Set<String> inFlight = ConcurrentHashMap.newKeySet();
     private final OutageTracker writes = new OutageTracker(Service.WRITES);
     private final OutageTracker commits = new OutageTracker(Service.COMMITS);
-    private final Thread thread = Thread.ofPlatform().name("probe").unstarted(this::run);
     private volatile boolean isClosed;
 
     private AvailabilityProbe(
@@ -57,8 +49,15 @@ public final class AvailabilityProbe implements AutoCloseable {
         this.failures = failures;
         partitions = PARTITIONS_PER_NODE * nodes;
         producer = PlainProducers.create(ClientSettings.probeProducer(config));
+        threads.add(Thread.ofPlatform().name("probe").unstarted(this::writeUntilClosed));
         for (int i = 0; i < GROUPS_PER_NODE * nodes; i++) {
-            committers.add(Admin.create(ClientSettings.probe(config, GROUP_PREFIX + i)));
+            var group = GROUP_PREFIX + i;
+            var committer = new ProbeCommitter(config, group);
+            committers.add(committer);
+            threads.add(
+                    Thread.ofPlatform()
+                            .name(group)
+                            .unstarted(() -> commitUntilClosed(committer, group)));
         }
     }
 
@@ -71,7 +70,7 @@ public final class AvailabilityProbe implements AutoCloseable {
             WorkloadConfig config, int nodes, RunClock clock, Consumer<String> failures) {
         WorkloadTopicCreator.create(config, List.of(TOPIC), PARTITIONS_PER_NODE * nodes);
         var probe = new AvailabilityProbe(config, nodes, clock, failures);
-        probe.thread.start();
+        probe.threads.forEach(Thread::start);
         probe.awaitFirstSuccesses();
         return probe;
     }
@@ -84,13 +83,10 @@ public final class AvailabilityProbe implements AutoCloseable {
         }
     }
 
-    private void run() {
-        for (long round = 0; !isClosed; round++) {
+    private void writeUntilClosed() {
+        while (!isClosed) {
             for (int partition = 0; partition < partitions; partition++) {
                 write(partition);
-            }
-            for (int group = 0; group < committers.size(); group++) {
-                commit(committers.get(group), GROUP_PREFIX + group, round);
             }
             Threads.pause(INTERVAL);
         }
@@ -115,25 +111,18 @@ public final class AvailabilityProbe implements AutoCloseable {
                         });
     }
 
-    private void commit(Admin admin, String group, long offset) {
-        if (!inFlight.add(group)) {
-            return;
+    private void commitUntilClosed(ProbeCommitter committer, String group) {
+        for (long offset = 0; !isClosed; offset++) {
+            commits.onAttempt(group, clock.nanos());
+            try {
+                committer.commit(offset);
+                commits.onSuccess(group, clock.nanos());
+                Threads.pause(INTERVAL);
+            } catch (IOException e) {
+                onFailure(group, e);
+                Threads.pause(RETRY_BACKOFF);
+            }
         }
-        commits.onAttempt(group, clock.nanos());
-        var options = new AlterConsumerGroupOffsetsOptions().timeoutMs(PROBE_TIMEOUT_MS);
-        var offsets = Map.of(new TopicPartition(TOPIC, 0), new OffsetAndMetadata(offset));
-        var _ =
-                admin.alterConsumerGroupOffsets(group, offsets, options)
-                        .all()
-                        .whenComplete((_, failure) -> {
-                            if (failure == null) {
-                                commits.onSuccess(group, clock.nanos());
-                            } else if (!isClosed) {
-                                onFailure(group, failure);
-                                connectToAllNodes(admin);
-                            }
-                            inFlight.remove(group);
-                        });
     }
 
     private void onFailure(String name, Throwable failure) {
@@ -143,12 +132,6 @@ public final class AvailabilityProbe implements AutoCloseable {
                             .formatted(
                                     name, TimeUnit.NANOSECONDS.toSeconds(clock.nanos()), failure));
         }
-    }
-
-    /// A client asks only the nodes that it is connected to for the coordinator. If that is one
-    /// isolated node, it would never learn of a new coordinator.
-    private static void connectToAllNodes(Admin admin) {
-        var _ = admin.listGroups(new ListGroupsOptions().timeoutMs(PROBE_TIMEOUT_MS));
     }
 
     /// Returns the partitions and groups whose latest attempt has not succeeded yet.
@@ -166,8 +149,9 @@ public final class AvailabilityProbe implements AutoCloseable {
     @Override
     public void close() {
         isClosed = true;
-        Threads.join(thread);
+        committers.forEach(ProbeCommitter::abort);
+        threads.forEach(Threads::join);
         producer.close(Duration.ZERO);
-        committers.forEach(admin -> admin.close(Duration.ZERO));
+        committers.forEach(ProbeCommitter::close);
     }
 }

@@ -120,6 +120,13 @@ final class ClientSettings {
         return settings;
     }
 
+    static Map<String, Object> probeCommitter(WorkloadConfig config, String clientId) {
+        var settings = common(config, clientId);
+        settings.put("request.timeout.ms", Integer.toString(PROBE_TIMEOUT_MS));
+        settings.put("socket.connection.setup.timeout.ms", Integer.toString(2 * PROBE_TIMEOUT_MS));
+        return settings;
+    }
+
     static Map<String, Object> probe(WorkloadConfig config, String clientId) {
         var settings = common(config, clientId);
         settings.put("retry.backoff.max.ms", "250");
