@@ -248,8 +248,7 @@ public final class ChaosRun {
             upgradeTimes.startEarlier(nodes.ids());
         }
         long firstNanos = clock.nanos();
-        long endNanos = firstNanos + config.duration().toNanos();
-        while (clock.nanos() < endNanos && !stopRequested) {
+        while (clock.nanos() - firstNanos < config.duration().toNanos() && !stopRequested) {
             // The timeouts and voters of another cluster are unknown, and an earlier version may
             // miss the deadline.
             boolean isUpgrading = upgrade.isPresent() && !upgrade.get().isFinalized();
@@ -269,8 +268,13 @@ public final class ChaosRun {
                                 .formatted(episode.number()));
                 return;
             }
-            if (upgrade.isPresent() && !stopRequested && !advance(upgrade.get(), firstNanos)) {
-                return;
+            if (upgrade.isPresent() && !stopRequested) {
+                long stepsFromNanos = clock.nanos();
+                if (!advance(upgrade.get(), firstNanos)) {
+                    return;
+                }
+                // The restarts do not count, or on a slow machine the run would end before them.
+                firstNanos += clock.nanos() - stepsFromNanos;
             }
             faultContext.sleep(episode.quietMs());
         }

@@ -168,7 +168,7 @@ class ChaosRunIT {
         // when
         var run =
                 CliInvocation.run(
-                        Duration.ofMinutes(10),
+                        Duration.ofMinutes(15),
                         "chaos",
                         "run",
                         "--minutes",
