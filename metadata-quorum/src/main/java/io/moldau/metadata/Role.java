@@ -1,5 +1,6 @@
 package io.moldau.metadata;
 
+import io.moldau.proto.link.Link;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -20,7 +21,14 @@ public sealed interface Role {
 
     /// The controller's work for one cluster link. It also ends when a cutover begins or a
     /// promotion is forced, because the source may no longer be the origin of a topic then.
-    record LinkController(long term, String link, int cutoverId) implements Role {}
+    ///
+    /// @param source the source's cluster ID, because the name of a deleted link can be used again
+    record LinkController(long term, String link, String source, int cutoverId) implements Role {
+        public static LinkController of(long term, Link link) {
+            return new LinkController(
+                    term, link.getName(), link.getSourceClusterId(), link.getCutoverId());
+        }
+    }
 
     /// The [live broker with the lowest ID][ClusterImage#firstLiveBroker()], which keeps the
     /// backups and does the cluster's work in the object store.

@@ -17,11 +17,12 @@ public final class RoleCodec {
         switch (submitted.role()) {
             case Role.None _ -> {}
             case Role.Controller(long term) -> proto.getRoleBuilder().setController(term);
-            case Role.LinkController(long term, var link, int cutoverId) ->
+            case Role.LinkController(long term, var link, var source, int cutoverId) ->
                     proto.getRoleBuilder()
                             .getLinkControllerBuilder()
                             .setTerm(term)
                             .setLink(link)
+                            .setSource(source)
                             .setCutoverId(cutoverId);
             case Role.FirstBroker(int nodeId, long epoch) ->
                     proto.getRoleBuilder()
@@ -69,7 +70,10 @@ public final class RoleCodec {
             case LINK_CONTROLLER -> {
                 var controller = proto.getLinkController();
                 yield new Role.LinkController(
-                        controller.getTerm(), controller.getLink(), controller.getCutoverId());
+                        controller.getTerm(),
+                        controller.getLink(),
+                        controller.getSource(),
+                        controller.getCutoverId());
             }
             case FIRST_BROKER ->
                     new Role.FirstBroker(

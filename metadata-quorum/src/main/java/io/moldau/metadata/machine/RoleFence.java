@@ -55,7 +55,7 @@ public final class RoleFence {
                             "The controller has changed.");
             case Role.LinkController controller ->
                     unless(
-                            controller.term() == term && hasSameCutover(controller, image),
+                            isHeld(controller, image, term),
                             Errors.NOT_CONTROLLER,
                             "The controller has changed, or the link was promoted or deleted.");
             case Role.FirstBroker broker ->
@@ -86,9 +86,9 @@ public final class RoleFence {
         return isHeld ? null : new Rejected(error, message);
     }
 
-    private static boolean hasSameCutover(Role.LinkController role, ClusterImage image) {
+    private static boolean isHeld(Role.LinkController role, ClusterImage image, long term) {
         var link = image.links().link(role.link());
-        return link != null && link.getCutoverId() == role.cutoverId();
+        return link != null && role.equals(Role.LinkController.of(term, link));
     }
 
     private static @Nullable Rejected check(Role.GroupCoordinator role, ClusterImage image) {

@@ -31,6 +31,7 @@ import io.moldau.proto.backup.BeginAttempt;
 import io.moldau.proto.backup.FailAttempt;
 import io.moldau.proto.backup.Failure;
 import io.moldau.proto.link.CreateLink;
+import io.moldau.proto.link.DeleteLink;
 import io.moldau.proto.link.LinkChange;
 import io.moldau.proto.link.LinkReport;
 import io.moldau.proto.link.TopicNames;
@@ -128,16 +129,33 @@ class RoleFenceTest {
     @Test
     void aLinkControllerIsFencedByTheNextTerm() {
         start(FeatureLevel.NEWEST);
-        assertFenced(new Role.LinkController(term, LINK, 0), () -> term++, Errors.NOT_CONTROLLER);
+        assertFenced(linkController(), () -> term++, Errors.NOT_CONTROLLER);
     }
 
     @Test
     void aLinkControllerIsFencedByAForcedPromotion() {
         start(FeatureLevel.NEWEST);
-        assertFenced(
-                new Role.LinkController(term, LINK, 0),
-                this::forcePromotion,
-                Errors.NOT_CONTROLLER);
+        assertFenced(linkController(), this::forcePromotion, Errors.NOT_CONTROLLER);
+    }
+
+    @Test
+    void aLinkControllerIsFencedByAnotherLinkOfTheSameName() {
+        start(FeatureLevel.NEWEST);
+        Runnable replace =
+                () -> {
+                    apply(link(LinkChange.newBuilder().setDelete(DeleteLink.getDefaultInstance())));
+                    apply(
+                            link(
+                                    LinkChange.newBuilder()
+                                            .setCreate(
+                                                    CreateLink.newBuilder()
+                                                            .setSourceClusterId("other"))));
+                };
+        assertFenced(linkController(), replace, Errors.NOT_CONTROLLER);
+    }
+
+    private Role linkController() {
+        return Role.LinkController.of(term, state.image().links().link(LINK));
     }
 
     private void forcePromotion() {

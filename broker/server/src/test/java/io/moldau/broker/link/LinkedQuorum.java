@@ -69,10 +69,8 @@ public final class LinkedQuorum {
 
     /// Returns the role of the link's current controller.
     public Role controllerRole() {
-        return new Role.LinkController(
-                store.controllerRole().term(),
-                "old",
-                store.image().links().link("old").getCutoverId());
+        return Role.LinkController.of(
+                store.controllerRole().term(), store.image().links().link("old"));
     }
 
     public LinkedTopic linked() {

@@ -75,9 +75,7 @@ public final class LinkController implements Runnable {
             var controller = controllerRole.get();
             var current = node.link();
             if (current != null && controller.isPresent()) {
-                assume(
-                        new Role.LinkController(
-                                controller.get().term(), node.name(), current.getCutoverId()));
+                assume(Role.LinkController.of(controller.get().term(), current));
                 Tasks.runSafely(() -> runOnce(current), LOGGER, "link controller failed");
             } else {
                 cutover = null;
