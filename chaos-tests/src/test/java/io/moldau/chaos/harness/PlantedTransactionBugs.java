@@ -40,9 +40,9 @@ final class PlantedTransactionBugs {
                             "is still open after"),
                     bug(
                             "does not list a transaction whose coordinator is missing",
-                            TXN + "TransactionCoordinator.java",
-                            "() -> firstLiveBroker(image)",
-                            "() -> PartitionImage.NO_LEADER",
+                            METADATA + "Role.java",
+                            "? image.firstLiveBroker() : leader",
+                            "? PartitionImage.NO_LEADER : leader",
                             "0 nodes list the open transaction"));
 
     private PlantedTransactionBugs() {}
