@@ -83,6 +83,12 @@ public record PartitionImage(
         return replicas.size() - addingReplicas.size();
     }
 
+    /// Returns true if there is no leader, and no replica is known to have the records. Starting a
+    /// node does not help then.
+    public boolean needsUncleanElection() {
+        return leader == NO_LEADER && elr.isEmpty() && lastKnownElr.isEmpty();
+    }
+
     /// Returns true if the ISR is smaller than the replication factor. As in Kafka, a reassignment
     /// alone does not cause that.
     public boolean isUnderReplicated() {

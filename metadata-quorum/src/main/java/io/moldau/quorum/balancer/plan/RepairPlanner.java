@@ -262,7 +262,7 @@ final class RepairPlanner {
     }
 
     private static String noLeader(PlannedPartition partition) {
-        if (partition.image.elr().isEmpty() && partition.image.lastKnownElr().isEmpty()) {
+        if (partition.image.needsUncleanElection()) {
             return "it has no leader, because no replica is known to have its records; see"
                     + " 'moldau partitions elect --unclean'";
         }

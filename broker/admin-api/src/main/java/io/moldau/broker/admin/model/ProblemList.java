@@ -91,6 +91,15 @@ public final class ProblemList {
                 partition);
     }
 
+    /// Adds an offline partition that no node can lead without an unclean election.
+    public void addWithoutEligibleReplica(TopicPartition partition) {
+        addPartition(
+                OFFLINE_PARTITIONS,
+                "no leader, because no replica is known to have the records",
+                "Stop any node that has lost its log, and run 'moldau partitions elect TOPIC --unclean', which may lose records",
+                partition);
+    }
+
     public void addUnderReplicated(TopicPartition partition, int inSync, int minIsr) {
         if (inSync < minIsr) {
             addPartition(

@@ -82,6 +82,18 @@ class ProblemListTest {
     }
 
     @Test
+    void doesNotAskToStartNodesIfNoReplicaIsEligible() {
+        problems.addWithoutEligibleReplica(new TopicPartition("orders", 0));
+
+        assertThat(problems.build(all -> all))
+                .singleElement()
+                .asString()
+                .contains("no replica is known to have the records")
+                .contains("--unclean")
+                .doesNotContain("Start the nodes");
+    }
+
+    @Test
     void doesNotAskTheBalancerWithoutAController() {
         problems.addOffline(new TopicPartition("orders", 0));
         problems.addNoController();

@@ -146,7 +146,9 @@ public final class ProblemFinder {
         for (var topic : image.topics()) {
             for (int index = 0; index < topic.partitions().size(); index++) {
                 var partition = topic.partitions().get(index);
-                if (partition.leader() == PartitionImage.NO_LEADER) {
+                if (partition.needsUncleanElection()) {
+                    problems.addWithoutEligibleReplica(new TopicPartition(topic.name(), index));
+                } else if (partition.leader() == PartitionImage.NO_LEADER) {
                     problems.addOffline(new TopicPartition(topic.name(), index));
                 } else if (partition.isUnderReplicated()) {
                     problems.addUnderReplicated(
