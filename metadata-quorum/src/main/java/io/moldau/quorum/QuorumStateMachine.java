@@ -32,6 +32,7 @@ import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftGroupMemberId;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.protocol.SnapshotManagementRequest;
+import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.storage.RaftStorage;
@@ -524,10 +525,14 @@ final class QuorumStateMachine extends BaseStateMachine implements CommittedEntr
         context.leadership().update(term(), nodeId, false);
     }
 
+    /// Ratis does not hold its lock here, so this node may have been replaced since. The term is
+    /// read first, or it could be that of the successor.
     @Override
     public void notifyLeaderReady() {
-        int self = PeerIds.nodeId(getServer().join().getId());
-        context.leadership().update(term(), self, true);
+        long term = term();
+        if (info().isLeader() && info().isLeaderReady()) {
+            context.leadership().update(term, PeerIds.nodeId(getServer().join().getId()), true);
+        }
     }
 
     @Override
@@ -536,8 +541,12 @@ final class QuorumStateMachine extends BaseStateMachine implements CommittedEntr
     }
 
     private long term() {
+        return info().getCurrentTerm();
+    }
+
+    private DivisionInfo info() {
         try {
-            return getServer().join().getDivision(getGroupId()).getInfo().getCurrentTerm();
+            return getServer().join().getDivision(getGroupId()).getInfo();
         } catch (IOException unavailable) {
             throw new UncheckedIOException("the Raft division is not available", unavailable);
         }
