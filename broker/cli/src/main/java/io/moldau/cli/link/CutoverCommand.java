@@ -6,6 +6,7 @@ import io.moldau.cli.common.CliException;
 import io.moldau.cli.common.DurationConverter;
 import io.moldau.cli.common.ProgressLine;
 import io.moldau.proto.link.CutoverResult;
+import io.moldau.proto.link.Link;
 import io.moldau.proto.link.LinkResponse;
 import io.moldau.proto.link.LinkedTopic;
 import io.moldau.proto.link.LinkedTopic.State;
@@ -55,12 +56,18 @@ abstract class CutoverCommand extends NamedLinkCommand {
         return (long) (timeoutSeconds * 1000);
     }
 
+    /// A forced promotion takes the next ID, but leaves no result with it.
+    private static boolean isPending(Link link, LinkResponse begun) {
+        return link.getResult().getCutoverId() < begun.getCutoverId()
+                && (link.hasCutover() || link.getCutoverId() < begun.getCutoverId());
+    }
+
     /// Waits until the controller has completed the cutover, or fails if it was rolled back.
     final CutoverResult await(LinkClient cluster, LinkResponse begun) throws InterruptedException {
         LinkSummary.read(cluster, name()).partitionProblems().forEach(this::printNotice);
         var progress = new ProgressLine(session());
         var link = cluster.describe(name(), false).getLinks(0);
-        while (link.getResult().getCutoverId() < begun.getCutoverId()) {
+        while (isPending(link, begun)) {
             if (!link.getReport().getWaitingFor().isEmpty()) {
                 progress.show("Waiting for " + link.getReport().getWaitingFor());
             }
