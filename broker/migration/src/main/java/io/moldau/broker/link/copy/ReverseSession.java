@@ -32,7 +32,8 @@ import org.apache.kafka.common.protocol.Errors;
 /// The source's log end offset is the checkpoint. After any failure, the session waits until the
 /// source has committed its whole log, compares what was written since the last confirmed offset,
 /// and continues. It confirms its leader epoch before each request, so an earlier leader has at
-/// most one in flight, which [ReverseProducer] makes the source reject.
+/// most one in flight, which the source [usually][ReverseProducer] rejects. The exceptions are in
+/// docs/internals/migration.md.
 final class ReverseSession extends BrokerSession<ReverseSession.Reverse> {
     private static final long IDLE_WAIT_MS = 25;
     private static final long CONFIRM_INTERVAL_MS = 1_000;

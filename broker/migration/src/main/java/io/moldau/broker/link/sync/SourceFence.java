@@ -38,8 +38,11 @@ final class SourceFence {
                         .toList();
         if (!names.isEmpty()) {
             record(link, names, true);
-            write(source, names, true);
-            undoIfLate(link, source, names, true);
+            try {
+                write(source, names, true);
+            } finally {
+                undoIfLate(link, source, names, true);
+            }
         }
     }
 
@@ -75,7 +78,19 @@ final class SourceFence {
         if (names.isEmpty()) {
             return;
         }
-        write(source, names, false);
+        try {
+            write(source, names, false);
+        } catch (LinkException failure) {
+            // The request may have arrived all the same.
+            link.awaitCurrentImage();
+            var stillRemovable = Set.copyOf(removable.get());
+            undoIfLate(
+                    link,
+                    source,
+                    names.stream().filter(name -> !stillRemovable.contains(name)).toList(),
+                    false);
+            throw failure;
+        }
         try {
             link.awaitCurrentImage();
             var removed = removable.get().stream().filter(Set.copyOf(names)::contains).toList();

@@ -164,6 +164,25 @@ class DeposedControllerTest {
         assertThat(sourceDeniesWrites()).isFalse();
     }
 
+    /// The source creates one ACL, and rejects that of the topic without a name.
+    @Test
+    void aLateFenceIsRemovedAlthoughItsRequestHasFailed() throws Exception {
+        begin(Cutover.newBuilder().setFenceSource(true));
+        deposed.pauseAfterNextCheck(() -> {
+            end("it timed out");
+            SourceFence.removeObsolete(current(), cluster);
+        });
+        var topics = List.of(quorum.linked(), LinkedTopic.getDefaultInstance());
+
+        var failure =
+                catchThrowable(() ->
+                        SourceFence.create(
+                                deposed.link().as(quorum.controllerRole()), cluster, topics));
+
+        assertThat(failure).hasMessageContaining("fence the source");
+        assertThat(sourceDeniesWrites()).isFalse();
+    }
+
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void aLateRemovalLeavesTheFenceOfALaterPromotion(boolean isRollback) throws Exception {
