@@ -20,8 +20,6 @@ final class ClientSettings {
     /// repeat a request at another coordinator during a pause of a few seconds.
     static final int COORDINATOR_TIMEOUT_MS = 3_000;
 
-    private static final String LOOKUP_TIMEOUT_MS = "1000";
-
     /// Applies to requests but not to connecting, because a handshake with a node that has just
     /// started can take longer.
     static final int PROBE_TIMEOUT_MS = 3_000;
@@ -93,13 +91,6 @@ final class ClientSettings {
         return withConnectTimeout(settings, COORDINATOR_TIMEOUT_MS);
     }
 
-    static Map<String, Object> coordinatorLookup(WorkloadConfig config) {
-        var settings = common(config, "coordinators");
-        settings.put("request.timeout.ms", LOOKUP_TIMEOUT_MS);
-        settings.put("socket.connection.setup.timeout.ms", LOOKUP_TIMEOUT_MS);
-        return settings;
-    }
-
     /// @param retries 0 if a retry would hide the outcome of the first attempt
     static Map<String, Object> admin(WorkloadConfig config, String clientId, int retries) {
         var settings = common(config, clientId);
@@ -120,7 +111,8 @@ final class ClientSettings {
         return settings;
     }
 
-    static Map<String, Object> probeCommitter(WorkloadConfig config, String clientId) {
+    /// Returns the configuration of a client that a [CoordinatorFinder] uses.
+    static Map<String, Object> coordinatorLookup(WorkloadConfig config, String clientId) {
         var settings = common(config, clientId);
         settings.put("request.timeout.ms", Integer.toString(PROBE_TIMEOUT_MS));
         settings.put("socket.connection.setup.timeout.ms", Integer.toString(2 * PROBE_TIMEOUT_MS));

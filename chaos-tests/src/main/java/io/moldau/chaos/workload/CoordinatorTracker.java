@@ -6,8 +6,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import org.apache.kafka.common.message.FindCoordinatorRequestData;
-import org.apache.kafka.common.message.FindCoordinatorResponseData;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.FindCoordinatorRequest.CoordinatorType;
 import org.jspecify.annotations.NullMarked;
@@ -18,10 +16,10 @@ import org.jspecify.annotations.NullMarked;
 final class CoordinatorTracker implements AutoCloseable {
     static final int UNKNOWN = -1;
 
-    /// The last version with a single key, which older brokers also support.
-    private static final int VERSION = 3;
-
     private static final Duration INTERVAL = Duration.ofMillis(500);
+
+    /// A lookup may first have to time out at the former coordinator.
+    private static final Duration MOVE_TIMEOUT = Duration.ofMillis(ClientSettings.PROBE_TIMEOUT_MS);
 
     private final WorkloadConfig config;
     private final Map<Key, Integer> nodes = new ConcurrentHashMap<>();
@@ -55,7 +53,7 @@ final class CoordinatorTracker implements AutoCloseable {
         if (earlier == UNKNOWN) {
             return false;
         }
-        long deadlineNanos = System.nanoTime() + INTERVAL.multipliedBy(2).toNanos();
+        long deadlineNanos = System.nanoTime() + MOVE_TIMEOUT.toNanos();
         while (nodeOf(key) == earlier && System.nanoTime() - deadlineNanos < 0) {
             Threads.pause(INTERVAL.dividedBy(10));
         }
@@ -63,10 +61,12 @@ final class CoordinatorTracker implements AutoCloseable {
     }
 
     private void run() {
-        try (var client = new ClusterClient(ClientSettings.coordinatorLookup(config))) {
+        try (var client =
+                new ClusterClient(ClientSettings.coordinatorLookup(config, "coordinators"))) {
+            var finder = new CoordinatorFinder(client);
             while (!isClosed) {
                 try {
-                    lookUp(client);
+                    lookUp(finder);
                 } catch (IOException _) {
                     // The node is down or paused, and the next lookup asks another one.
                 }
@@ -75,17 +75,9 @@ final class CoordinatorTracker implements AutoCloseable {
         }
     }
 
-    private void lookUp(ClusterClient client) throws IOException {
-        if (nodes.isEmpty()) {
-            return;
-        }
-        var broker = client.anyBroker();
-        // The client remembers which broker has returned metadata last, and tries it first.
-        client.metadata(broker, List.of());
+    private void lookUp(CoordinatorFinder finder) throws IOException {
         for (var key : List.copyOf(nodes.keySet())) {
-            var request =
-                    new FindCoordinatorRequestData().setKeyType(key.type().id()).setKey(key.id());
-            var response = client.send(broker, request, VERSION, FindCoordinatorResponseData.class);
+            var response = finder.find(key.type(), key.id());
             if (response.errorCode() == Errors.NONE.code()) {
                 nodes.put(key, response.nodeId());
             }
