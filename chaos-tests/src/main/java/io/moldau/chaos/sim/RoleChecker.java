@@ -12,7 +12,7 @@ import org.jspecify.annotations.NullMarked;
 /// Checks that a command with a role changes the metadata only while its node holds that role. It
 /// compares the node that has submitted the command, where the production fence compares epochs.
 ///
-/// The checkers of groups and transactions cover their coordinators.
+/// A group command contains its own epoch, and the checkers of groups cover it.
 @NullMarked
 record RoleChecker(SimCluster cluster) {
     void start() {
@@ -31,6 +31,11 @@ record RoleChecker(SimCluster cluster) {
                 outcome);
     }
 
+    /// The simulated `__transaction_state` has one partition, so any ID has this coordinator.
+    private static int transactionCoordinator(ClusterImage image) {
+        return Role.TransactionCoordinator.of("any", image).nodeId();
+    }
+
     private boolean holds(int nodeId, Role role, ClusterImage image) {
         return switch (role) {
             case Role.Controller _, Role.LinkController _ ->
@@ -42,7 +47,9 @@ record RoleChecker(SimCluster cluster) {
                     partitions.stream()
                             .allMatch(each ->
                                     Role.Leadership.of(nodeId, each.partition(), image) != null);
-            case Role.None _, Role.GroupCoordinator _, Role.TransactionCoordinator _ -> true;
+            case Role.TransactionCoordinator coordinator ->
+                    !coordinator.hasPartition() || transactionCoordinator(image) == nodeId;
+            case Role.None _, Role.GroupCoordinator _ -> true;
         };
     }
 }

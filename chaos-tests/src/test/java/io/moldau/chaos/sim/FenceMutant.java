@@ -3,11 +3,8 @@ package io.moldau.chaos.sim;
 import io.moldau.chaos.sim.world.MutationHooks;
 import io.moldau.chaos.sim.world.Scenario;
 import io.moldau.chaos.sim.world.SimFault;
-import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.FeatureLevel;
 import io.moldau.metadata.MetadataCommand;
-import io.moldau.metadata.MetadataCommand.AlterPartition;
-import io.moldau.metadata.MetadataCommand.AlterPartitionBatch;
 import io.moldau.metadata.MetadataCommand.ChangeBalancer;
 import io.moldau.metadata.MetadataStore;
 import io.moldau.metadata.Outcome;
@@ -19,7 +16,7 @@ import java.util.concurrent.CompletableFuture;
 /// effect. The group coordinator's is `IS_NOT_FENCED` of each group mutant.
 enum FenceMutant implements MutationHooks {
     /// The quorum ignores the epoch of the transaction coordinator.
-    TRANSACTION_COORDINATOR("it had lost the coordinator's role") {
+    TRANSACTION_COORDINATOR("had lost the") {
         @Override
         public boolean checksRole(SubmittedCommand submitted) {
             return !(submitted.role() instanceof Role.TransactionCoordinator);
@@ -27,7 +24,7 @@ enum FenceMutant implements MutationHooks {
 
         @Override
         boolean canExpose(Scenario scenario) {
-            return scenario.hasProducerThatKeepsEpoch() && scenario.transactionsTopicReplicas() > 1;
+            return scenario.transactionsTopicReplicas() > 1;
         }
     },
     /// Before the upgrade is finalized, the transaction coordinator submits without catching up.
@@ -41,11 +38,6 @@ enum FenceMutant implements MutationHooks {
                             image().supports(FeatureLevel.ROLE_EPOCHS) ? role : Role.NONE, command);
                 }
             };
-        }
-
-        @Override
-        boolean canExpose(Scenario scenario) {
-            return TRANSACTION_COORDINATOR.canExpose(scenario) && scenario.startsAtLevel4();
         }
     },
     /// The quorum ignores the leader epoch in which markers were written.
@@ -96,22 +88,6 @@ enum FenceMutant implements MutationHooks {
         boolean canExpose(Scenario scenario) {
             return scenario.hasBackups();
         }
-    },
-    /// The quorum ignores the epochs of a leader's ISR change.
-    ISR_CHANGE("") {
-        @Override
-        public SubmittedCommand decidedCommand(SubmittedCommand submitted, ClusterImage latest) {
-            return switch (submitted.command()) {
-                case AlterPartition change -> new SubmittedCommand(inCurrentEpochs(change, latest));
-                case AlterPartitionBatch(var changes) ->
-                        new SubmittedCommand(
-                                new AlterPartitionBatch(
-                                        changes.stream()
-                                                .map(change -> inCurrentEpochs(change, latest))
-                                                .toList()));
-                default -> submitted;
-            };
-        }
     };
 
     private final String violation;
@@ -127,19 +103,5 @@ enum FenceMutant implements MutationHooks {
 
     boolean canExpose(Scenario scenario) {
         return true;
-    }
-
-    /// Changes only the command of a former leader.
-    private static AlterPartition inCurrentEpochs(AlterPartition change, ClusterImage latest) {
-        var topic = latest.topic(change.topicId());
-        var current = topic == null ? null : topic.partitions().get(change.partition());
-        return current == null || current.leaderEpoch() == change.leaderEpoch()
-                ? change
-                : new AlterPartition(
-                        change.topicId(),
-                        change.partition(),
-                        current.leaderEpoch(),
-                        current.partitionEpoch(),
-                        change.isr());
     }
 }

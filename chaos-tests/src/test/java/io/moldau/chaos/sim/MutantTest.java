@@ -13,6 +13,7 @@ import java.util.function.Predicate;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.EnumSource.Mode;
 
 /// Verifies that the simulation detects each injected bug within a limited number of seeds.
 @Tag(Tier.NIGHT)
@@ -56,7 +57,9 @@ class MutantTest {
     }
 
     @ParameterizedTest
-    @EnumSource
+    @EnumSource(
+            mode = Mode.EXCLUDE,
+            names = "TRANSACTION_COORDINATOR_BEFORE_UPGRADE") // In NamedScenarioTest.
     void detectsFenceMutant(FenceMutant mutant) {
         assertThat(assertDetected(mutant, mutant::canExpose)).contains(mutant.violation());
     }

@@ -45,6 +45,12 @@ enum NamedScenario {
     KEPT_EPOCHS_WITH_PAUSES(
             keepingEpochs(3, 2).faults(400, PAUSE).faults(150, COORDINATOR),
             Mark.FORMER_COORDINATOR_IS_FENCED),
+    KEPT_EPOCHS_BEFORE_UPGRADE(
+            shape(3, 2, TRANSACTIONS)
+                    .where(scenario -> hasMovingCoordinator(scenario) && scenario.startsAtLevel4())
+                    .faults(400, FENCING)
+                    .faults(600, ISOLATION),
+            Mark.FORMER_COORDINATOR_GETS_END_BEFORE_UPGRADE),
     KEPT_EPOCHS_WITH_DELAYED_REQUESTS(
             keepingEpochs(3, 2).faults(1_000, DUPLICATE),
             Mark.DELAYED_END_REACHES_COORDINATOR,
@@ -161,10 +167,11 @@ enum NamedScenario {
 
     private static Shape keepingEpochs(int replicas, int minIsr) {
         return shape(replicas, minIsr, TRANSACTIONS)
-                .where(scenario ->
-                        scenario.hasProducerThatKeepsEpoch()
-                                && scenario.transactionsTopicReplicas() > 1
-                                && !scenario.startsAtLevel4());
+                .where(scenario -> hasMovingCoordinator(scenario) && !scenario.startsAtLevel4());
+    }
+
+    private static boolean hasMovingCoordinator(Scenario scenario) {
+        return scenario.hasProducerThatKeepsEpoch() && scenario.transactionsTopicReplicas() > 1;
     }
 
     /// Returns the cases that the scenario must reach.

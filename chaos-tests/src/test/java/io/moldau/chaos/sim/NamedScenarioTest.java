@@ -6,6 +6,7 @@ import io.moldau.chaos.sim.world.Mark;
 import io.moldau.chaos.sim.world.MutationHooks;
 import io.moldau.testing.Tier;
 import java.util.EnumSet;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -43,14 +44,26 @@ class NamedScenarioTest {
         "TRANSACTIONS_WITH_UNCLEAN_ELECTIONS, COMMITS_ORPHANED_TRANSACTIONS, was never committed"
     })
     void detectsAPlantedBug(NamedScenario named, RecordRemovalMutant mutant, String violation) {
-        var failure =
-                named.runs()
-                        .limit(RUNS_MAX)
-                        .map(scenario -> Simulation.run(scenario, mutant, false))
-                        .filter(SeedResult::failed)
-                        .findFirst();
+        assertThat(firstFailure(named, mutant)).get().asString().contains(violation);
+    }
 
-        assertThat(failure.map(SeedResult::failure)).get().asString().contains(violation);
+    @Test
+    @Tag(Tier.FULL)
+    void detectsACoordinatorThatDoesNotCatchUpBeforeTheUpgrade() {
+        var mutant = FenceMutant.TRANSACTION_COORDINATOR_BEFORE_UPGRADE;
+
+        var failure = firstFailure(NamedScenario.KEPT_EPOCHS_BEFORE_UPGRADE, mutant);
+
+        assertThat(failure).get().asString().contains(mutant.violation());
+    }
+
+    private static Optional<String> firstFailure(NamedScenario named, MutationHooks mutant) {
+        return named.runs()
+                .limit(RUNS_MAX)
+                .map(scenario -> Simulation.run(scenario, mutant, false))
+                .filter(SeedResult::failed)
+                .map(SeedResult::failure)
+                .findFirst();
     }
 
     @Test

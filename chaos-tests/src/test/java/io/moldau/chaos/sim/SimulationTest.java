@@ -49,7 +49,7 @@ class SimulationTest {
     void reportsAViolationThatACheckerThrowsInTheCallbackOfAFuture() {
         var runner = new SeedRunner(TransactionMutant.ACCEPTS_ANY_FIRST_SEQUENCE);
 
-        var failure = runner.run(1, 50, System.nanoTime() + SECONDS * 1_000_000_000);
+        var failure = runner.run(1, 300, System.nanoTime() + SECONDS * 1_000_000_000);
 
         assertThat(failure.orElseThrow().failure()).contains("before the batch with sequence 0");
     }

@@ -87,9 +87,20 @@ final class LateRequestChecker {
         indexAtArrival.putIfAbsent(
                 new Arrival(nodeId, cluster.node(nodeId).nowMs()),
                 cluster.metadata().latestIndex());
+        var latest = cluster.latestImage();
+        cluster.context()
+                .mark(
+                        Mark.FORMER_COORDINATOR_GETS_END_BEFORE_UPGRADE,
+                        !latest.supports(FeatureLevel.ROLE_EPOCHS)
+                                && coordinatorIn(cluster.node(nodeId).image()).nodeId() == nodeId
+                                && coordinatorIn(latest).nodeId() != nodeId);
         if (ofTransaction != transaction) {
             nodesWithLateEnd.add(nodeId);
         }
+    }
+
+    private Role.TransactionCoordinator coordinatorIn(ClusterImage image) {
+        return Role.TransactionCoordinator.of(transactionalId, image);
     }
 
     private void onCommitted(Submission submission, Outcome outcome, ClusterImage before) {
@@ -117,8 +128,8 @@ final class LateRequestChecker {
             return;
         }
         boolean isRequested = Boolean.valueOf(end.isCommit()).equals(requestedCommit);
-        var handledAs = Role.TransactionCoordinator.of(transactionalId, submission.image());
-        var current = Role.TransactionCoordinator.of(transactionalId, before);
+        var handledAs = coordinatorIn(submission.image());
+        var current = coordinatorIn(before);
         boolean holdsRole = handledAs.equals(current) && current.nodeId() == submission.nodeId();
         if (outcome instanceof Outcome.Rejected) {
             cluster.context().mark(Mark.FORMER_COORDINATOR_IS_FENCED, !isRequested && !holdsRole);

@@ -240,7 +240,7 @@ public final class SimMetadataQuorum {
 
     Outcome commit(Submission submission) {
         var before = latestImage();
-        var submitted = hooks.decidedCommand(submission.submitted(), before);
+        var submitted = submission.submitted();
         var rejection =
                 hooks.checksRole(submitted) ? RoleFence.check(submitted, before, term) : null;
         var outcome =

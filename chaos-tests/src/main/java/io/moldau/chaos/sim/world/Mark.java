@@ -21,6 +21,9 @@ public enum Mark {
     /// A former coordinator submits the EndTxn request of an earlier transaction, and the quorum
     /// rejects it.
     FORMER_COORDINATOR_IS_FENCED,
+    /// Below feature level 15, an EndTxn request reaches a node that does not know yet that it is
+    /// no longer the coordinator.
+    FORMER_COORDINATOR_GETS_END_BEFORE_UPGRADE,
     /// A delayed EndTxn request reaches the current coordinator, and ends a later transaction.
     DELAYED_END_REACHES_COORDINATOR,
     /// Delayed offsets reach the current group coordinator, and become part of a later transaction.

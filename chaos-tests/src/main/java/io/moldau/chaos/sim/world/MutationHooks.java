@@ -163,13 +163,6 @@ public interface MutationHooks extends ReplicaStateMachineFactory {
         return PartitionRules.of(topic, image).minIsr();
     }
 
-    /// Returns the command of a node, and its role, as the quorum decides them.
-    ///
-    /// @param latest the quorum's image
-    default SubmittedCommand decidedCommand(SubmittedCommand submitted, ClusterImage latest) {
-        return submitted;
-    }
-
     /// Returns whether the quorum checks the role of the command.
     default boolean checksRole(SubmittedCommand submitted) {
         return true;
