@@ -15,6 +15,7 @@ import io.moldau.metadata.Outcome;
 import io.moldau.metadata.PartitionId;
 import io.moldau.metadata.ProducerEpoch;
 import io.moldau.metadata.Role;
+import io.moldau.metadata.SubmittedCommand;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.concurrent.CompletableFuture;
@@ -102,6 +103,13 @@ public enum TransactionMutant implements MutationHooks {
                 return submission.submit(inRole(role, store), command);
             }
         };
+    }
+
+    /// The mutants report markers as the coordinator, which the quorum would reject.
+    @Override
+    public boolean checksRole(SubmittedCommand submitted) {
+        return !(submitted.command() instanceof ConfirmTxnMarkers
+                && submitted.role() instanceof Role.TransactionCoordinator);
     }
 
     /// Returns a store that submits every command in `role`.
