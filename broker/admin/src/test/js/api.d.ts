@@ -465,6 +465,7 @@ declare namespace Api {
     name: string;
     source: string;
     state: "copying" | "paused" | "cutting_over" | "promoted" | "reversing";
+    condition: "copying" | "stalled" | "paused" | "failed" | "promoting" | "promoted" | "reversing" | "returning" | "returned";
     topics: number;
     failedTopics: number;
     lagRecords: string;
@@ -482,6 +483,7 @@ declare namespace Api {
     link: string;
     topic: string;
     state: string;
+    condition: "copying" | "stalled" | "paused" | "failed" | "promoting" | "promoted" | "reversing" | "returning" | "returned";
     partitions: number;
     lagRecords: string | null;
     lagSeconds: number | null;

@@ -64,7 +64,7 @@ abstract class CutoverCommand extends NamedLinkCommand {
 
     /// Waits until the controller has completed the cutover, or fails if it was rolled back.
     final CutoverResult await(LinkClient cluster, LinkResponse begun) throws InterruptedException {
-        LinkSummary.read(cluster, name()).partitionProblems().forEach(this::printNotice);
+        cluster.progress(name()).partitionProblems().forEach(this::printNotice);
         var progress = new ProgressLine(session());
         var link = cluster.describe(name(), false).getLinks(0);
         while (isPending(link, begun)) {
@@ -90,7 +90,7 @@ abstract class CutoverCommand extends NamedLinkCommand {
                             .formatted(
                                     result.getError(),
                                     result.getNoticesCount() == 0
-                                            ? LinkSummary.read(cluster, name())
+                                            ? cluster.progress(name())
                                                     .remainingFence()
                                                     .orElse("No topic has changed.")
                                             : String.join(" ", result.getNoticesList())));

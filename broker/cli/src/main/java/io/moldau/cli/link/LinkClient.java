@@ -3,6 +3,7 @@ package io.moldau.cli.link;
 import static io.moldau.metadata.FeatureLevel.FEATURE_NAME;
 
 import io.moldau.broker.client.ClusterClient;
+import io.moldau.broker.link.report.LinkProgress;
 import io.moldau.cli.common.CliException;
 import io.moldau.cli.common.ClientOptions;
 import io.moldau.env.HostPort;
@@ -60,6 +61,12 @@ final class LinkClient implements AutoCloseable {
                         .setLink(link)
                         .setDescribe(DescribeRequest.newBuilder().setWithoutTopics(!withTopics));
         return sendRepeatable(request);
+    }
+
+    LinkProgress progress(String link) throws InterruptedException {
+        var response = describe(link, true);
+        return new LinkProgress(
+                response.getLinks(0), response.getTopicsList(), response.getNowMs());
     }
 
     /// Sends a request that may be repeated to any node.

@@ -2,7 +2,8 @@ package io.moldau.cli.link;
 
 import static io.moldau.cli.text.Words.count;
 
-import io.moldau.broker.link.report.CopyDefects;
+import io.moldau.broker.link.report.LinkCondition;
+import io.moldau.broker.link.report.LinkProgress;
 import io.moldau.cli.common.CliException;
 import io.moldau.cli.common.ProgressLine;
 import io.moldau.cli.text.Table;
@@ -13,7 +14,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.function.Function;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -22,6 +22,7 @@ import picocli.CommandLine.Option;
         description = "Show the progress, the lag, the time left and the problems of a link.")
 final class LinkStatusCommand extends NamedLinkCommand {
     private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
+    private static final int BAR_WIDTH = 30;
 
     /// A link whose source keeps taking writes always has some lag. It has caught up if the lag is
     /// small in this many consecutive polls.
@@ -38,7 +39,7 @@ final class LinkStatusCommand extends NamedLinkCommand {
 
     @Override
     void run(LinkClient cluster) throws Exception {
-        var summary = LinkSummary.read(cluster, name());
+        var summary = cluster.progress(name());
         var progress = new ProgressLine(session());
         int currentPolls = 0;
         while (waits && !needsOperator(summary)) {
@@ -50,7 +51,7 @@ final class LinkStatusCommand extends NamedLinkCommand {
             var problems = problemsOf(summary);
             progress.show(problems.isEmpty() ? progressOf(summary) : problems.getFirst());
             Thread.sleep(POLL_INTERVAL);
-            summary = LinkSummary.read(cluster, name());
+            summary = cluster.progress(name());
         }
         progress.clear();
         if (asJson()) {
@@ -60,35 +61,38 @@ final class LinkStatusCommand extends NamedLinkCommand {
         }
         if (waits && needsOperator(summary)) {
             throw CliException.failure(
-                    "The link cannot catch up: its state is %s.".formatted(summary.state()));
+                    "The link cannot catch up: its state is %s."
+                            .formatted(summary.condition().displayName()));
         }
     }
 
     /// The controller reports after it has created the topics, so none is still to come.
-    private static boolean isCurrent(LinkSummary summary) {
+    private static boolean isCurrent(LinkProgress summary) {
         var link = summary.link();
         var percent = summary.percent();
         return (link.hasReport() || link.getPromoted())
                 && link.getReport().getProblem().isEmpty()
-                && !summary.state().equals("stalled")
+                && summary.condition() != LinkCondition.STALLED
                 && percent != null
                 && percent >= CURRENT_PERCENT_MIN
                 && summary.lagSeconds() <= CURRENT_SECONDS_MAX;
     }
 
-    private static boolean needsOperator(LinkSummary summary) {
-        return summary.state().equals("failed") || summary.state().equals("paused");
+    private static boolean needsOperator(LinkProgress summary) {
+        return summary.condition() == LinkCondition.FAILED
+                || summary.condition() == LinkCondition.PAUSED;
     }
 
-    private static String progressOf(LinkSummary summary) {
+    private static String progressOf(LinkProgress summary) {
         var lag = summary.lagRecords();
         if (lag == null) {
             return "waiting for the first reports of the partitions";
         }
-        var bar = LinkSummary.bar(summary.percent());
+        var bar = bar(summary.percent());
         if (lag == 0) {
             boolean isOutdated =
-                    summary.state().equals("stalled") || summary.state().equals("failed");
+                    summary.condition() == LinkCondition.STALLED
+                            || summary.condition() == LinkCondition.FAILED;
             return bar + (isOutdated ? "  no lag at the last fetch" : "  no lag");
         }
         var secondsLeft = summary.secondsLeft();
@@ -100,11 +104,16 @@ final class LinkStatusCommand extends NamedLinkCommand {
                         secondsLeft == null ? "time left unknown" : seconds(secondsLeft) + " left");
     }
 
+    static String bar(int percent) {
+        int filled = percent * BAR_WIDTH / 100;
+        return "[%s%s] %s%%".formatted("#".repeat(filled), "-".repeat(BAR_WIDTH - filled), percent);
+    }
+
     private static String seconds(long seconds) {
         return seconds == 0 ? "0 s" : UnitFormat.duration(seconds * 1000);
     }
 
-    private void printAsText(LinkSummary summary) {
+    private void printAsText(LinkProgress summary) {
         var out = session().out();
         var settings = summary.link().getSettings();
         var throttle =
@@ -113,14 +122,14 @@ final class LinkStatusCommand extends NamedLinkCommand {
                                 .formatted(UnitFormat.size(settings.getThrottleBytes()))
                         : "";
         var source = settings.getBootstrapServers();
-        var state = session().bold(summary.state());
+        var state = session().bold(summary.condition().displayName());
         out.println("Link %s from %s: %s%s".formatted(name(), source, state, throttle));
         out.println(progressOf(summary));
         if (!summary.topics().isEmpty()) {
             out.print("\n" + tableOf(summary).asText(session()::bold));
         }
         var problems = problemsOf(summary);
-        var notices = noticesOf(summary);
+        var notices = summary.notices();
         if (!problems.isEmpty() || !notices.isEmpty()) {
             out.println("");
         }
@@ -128,12 +137,12 @@ final class LinkStatusCommand extends NamedLinkCommand {
         notices.forEach(notice -> out.println("- " + notice));
     }
 
-    private void printAsJson(LinkSummary summary) {
+    private void printAsJson(LinkProgress summary) {
         var status = new LinkedHashMap<String, Object>();
         status.put("link", name());
         status.put("source", summary.link().getSettings().getBootstrapServers());
         status.put("sourceClusterId", summary.link().getSourceClusterId());
-        status.put("state", summary.state());
+        status.put("state", summary.condition().displayName());
         status.put("throttleBytes", summary.link().getSettings().getThrottleBytes());
         status.put("percent", summary.percent());
         status.put("lagRecords", summary.lagRecords());
@@ -141,25 +150,23 @@ final class LinkStatusCommand extends NamedLinkCommand {
         status.put("secondsLeft", summary.secondsLeft());
         status.put("topics", tableOf(summary).asObjects());
         status.put("problems", problemsOf(summary));
-        status.put("notices", noticesOf(summary));
+        status.put("notices", summary.notices());
         printJson(status);
     }
 
-    private static Table tableOf(LinkSummary all) {
-        Function<LinkedTopic, LinkSummary> summary =
-                topic -> new LinkSummary(all.link(), List.of(topic), all.nowMs());
+    private static Table tableOf(LinkProgress all) {
         return Table.of(all.topics())
                 .column("topic", LinkedTopic::getName)
-                .column("state", summary.andThen(LinkSummary::state))
+                .column("state", topic -> all.of(topic).condition().displayName())
                 .column("partitions", LinkedTopic::getProgressCount)
-                .column("percent", summary.andThen(LinkSummary::percent))
-                .column("lagRecords", summary.andThen(LinkSummary::lagRecords))
-                .column("lagSeconds", summary.andThen(LinkSummary::lagSeconds))
+                .column("percent", topic -> all.of(topic).percent())
+                .column("lagRecords", topic -> all.of(topic).lagRecords())
+                .column("lagSeconds", topic -> all.of(topic).lagSeconds())
                 .column("lostRecords", LinkedTopic::getLostRecords)
                 .build();
     }
 
-    private static List<String> problemsOf(LinkSummary summary) {
+    private static List<String> problemsOf(LinkProgress summary) {
         var problems = new ArrayList<String>();
         if (!summary.link().getReport().getProblem().isEmpty()) {
             problems.add(summary.link().getReport().getProblem() + ".");
@@ -181,19 +188,5 @@ final class LinkStatusCommand extends NamedLinkCommand {
         return Links.isCopy(topic)
                 ? "Delete the topic here to copy it again if the source still has it, or keep the copy with 'moldau link promote --force --topics'."
                 : "The topic still accepts writes here, and 'moldau link resume' checks it again.";
-    }
-
-    private static List<String> noticesOf(LinkSummary summary) {
-        var link = summary.link();
-        var notices = new ArrayList<>(link.getReport().getNoticesList());
-        if (link.hasCutover() && !link.getReport().getWaitingFor().isEmpty()) {
-            notices.add(
-                    "The cutover is waiting for %s.".formatted(link.getReport().getWaitingFor()));
-        } else if (!link.hasCutover() && !link.getResult().getError().isEmpty()) {
-            notices.add(
-                    "The last cutover was rolled back: %s.".formatted(link.getResult().getError()));
-        }
-        notices.addAll(CopyDefects.describe(summary.topics()));
-        return notices;
     }
 }

@@ -1,5 +1,6 @@
 package io.moldau.cli.link;
 
+import io.moldau.broker.link.report.LinkProgress;
 import io.moldau.cli.common.AdminCommand;
 import io.moldau.cli.text.Table;
 import org.apache.kafka.clients.admin.Admin;
@@ -17,11 +18,11 @@ final class ListLinksCommand extends AdminCommand {
                         response.getTopicsList().stream()
                                 .filter(topic -> topic.getLink().equals(link.getName()))
                                 .toList();
-                var summary = new LinkSummary(link, topics, response.getNowMs());
+                var summary = new LinkProgress(link, topics, response.getNowMs());
                 table.row(
                         link.getName(),
                         link.getSettings().getBootstrapServers(),
-                        summary.state(),
+                        summary.condition().displayName(),
                         topics.size(),
                         summary.lagRecords(),
                         summary.lagSeconds());

@@ -194,7 +194,7 @@ final class VerifyLinkCommand extends AdminCommand {
         int done = 0;
         try {
             for (var partition : partitions) {
-                var bar = LinkSummary.bar(100 * done / partitions.size());
+                var bar = LinkStatusCommand.bar(100 * done / partitions.size());
                 var range = verify(cluster, partition, progress, bar);
                 var result = "same";
                 if (!range.getDifference().isEmpty()) {

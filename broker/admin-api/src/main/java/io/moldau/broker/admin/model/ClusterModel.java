@@ -1,5 +1,6 @@
 package io.moldau.broker.admin.model;
 
+import io.moldau.broker.link.report.LinkCondition;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -147,6 +148,7 @@ public final class ClusterModel {
 
     public record PauseBalancerRequest(boolean paused) {}
 
+    /// What a link is meant to do, whether or not it succeeds.
     public enum LinkState {
         COPYING,
         PAUSED,
@@ -158,6 +160,7 @@ public final class ClusterModel {
     /// A cluster link.
     ///
     /// @param source the bootstrap servers of the source
+    /// @param condition what `moldau link status` shows as the state
     /// @param lagRecords of the partitions that have reported
     /// @param problem the first problem of the link or of one of its topics
     /// @param comparison the report of the latest verification or cutover
@@ -167,6 +170,7 @@ public final class ClusterModel {
             String name,
             String source,
             LinkState state,
+            LinkCondition condition,
             int topics,
             int failedTopics,
             @Exact long lagRecords,
@@ -180,12 +184,14 @@ public final class ClusterModel {
 
     /// @param state `copying`, `failed`, `promoted`, `reversing`, `reverse_failed`, `returned` or
     ///   `deleted`
+    /// @param condition what `moldau link status` shows as the state
     /// @param lagRecords null until all partitions have reported; likewise `lagSeconds`
     /// @param lostRecords those that were deleted before they were copied
     public record LinkTopic(
             String link,
             String topic,
             String state,
+            LinkCondition condition,
             int partitions,
             @Exact @Nullable Long lagRecords,
             @Nullable Long lagSeconds,

@@ -12,7 +12,7 @@ import io.moldau.broker.admin.model.Page;
 import io.moldau.broker.admin.route.ApiRoutes;
 import io.moldau.broker.link.report.Acceptance;
 import io.moldau.broker.link.report.Comparisons;
-import io.moldau.broker.link.report.CopyDefects;
+import io.moldau.broker.link.report.LinkProgress;
 import io.moldau.broker.link.report.Verdict;
 import io.moldau.env.Clock;
 import io.moldau.metadata.ClusterImage;
@@ -21,12 +21,9 @@ import io.moldau.metadata.link.Links;
 import io.moldau.proto.link.Comparison;
 import io.moldau.proto.link.Link;
 import io.moldau.proto.link.LinkedTopic;
-import io.moldau.proto.link.Progress;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /// The cluster links and their topics.
 final class LinkResource {
@@ -48,13 +45,13 @@ final class LinkResource {
 
     static List<LinkSummary> links(ClusterImage image, long nowMs) {
         return image.links().links().values().stream()
-                .map(link -> summary(link, topicsOf(image, link.getName()), nowMs))
+                .map(link -> summary(progressOf(link, image, nowMs)))
                 .toList();
     }
 
-    private static List<LinkedTopic> topicsOf(ClusterImage image, String link) {
+    private static LinkProgress progressOf(Link link, ClusterImage image, long nowMs) {
         var shown = new ArrayList<LinkedTopic>();
-        for (var linked : image.links().topicsOf(link)) {
+        for (var linked : image.links().topicsOf(link.getName())) {
             var topic = image.topic(linked.getName());
             shown.add(
                     topic == null
@@ -66,95 +63,51 @@ final class LinkResource {
                                             topic.partitions().get(i).leader()
                                                     != PartitionImage.NO_LEADER));
         }
-        return shown;
+        return new LinkProgress(link, shown, nowMs);
     }
 
     private static Page<LinkTopic> topics(
             ClusterImage image, LinkTopicsRequest request, long nowMs) {
         var topics =
-                image.links().links().keySet().stream()
-                        .filter(name -> request.link() == null || request.link().equals(name))
-                        .flatMap(name -> topicsOf(image, name).stream())
-                        .map(topic -> describe(topic, nowMs))
+                image.links().links().values().stream()
+                        .filter(link ->
+                                request.link() == null || request.link().equals(link.getName()))
+                        .map(link -> progressOf(link, image, nowMs))
+                        .flatMap(all ->
+                                all.topics().stream().map(topic -> describe(topic, all.of(topic))))
                         .toList();
         return Pages.of(
                 LinkTopic.class, topics, request.page(), Comparator.comparing(LinkTopic::topic));
     }
 
-    private static LinkTopic describe(LinkedTopic topic, long nowMs) {
-        var progress = progressOf(List.of(topic));
-        var lagSeconds = lagSeconds(progress, nowMs);
+    private static LinkTopic describe(LinkedTopic topic, LinkProgress progress) {
         return new LinkTopic(
                 topic.getLink(),
                 topic.getName(),
                 JsonType.nameOf(topic.getState()),
+                progress.condition(),
                 topic.getProgressCount(),
-                lagSeconds == null ? null : progress.stream().mapToLong(Links::lagOf).sum(),
-                lagSeconds,
+                progress.lagRecords(),
+                progress.lagSeconds(),
                 topic.getLostRecords(),
-                problemOf("", List.of(topic)));
+                progress.firstTopicProblem().orElse(null));
     }
 
-    private static LinkSummary summary(Link link, List<LinkedTopic> topics, long nowMs) {
-        var progress = progressOf(topics);
-        boolean hasReported = !topics.isEmpty() || link.hasReport() || link.getPromoted();
+    private static LinkSummary summary(LinkProgress progress) {
+        var link = progress.link();
+        var problem = link.getReport().getProblem();
         return new LinkSummary(
                 link.getName(),
                 link.getSettings().getBootstrapServers(),
-                stateOf(link, topics),
-                topics.size(),
-                (int) topics.stream().filter(topic -> !topic.getFailure().isEmpty()).count(),
-                progress.stream().mapToLong(Links::lagOf).sum(),
-                problemOf(link.getReport().getProblem(), topics),
+                stateOf(link, progress.topics()),
+                progress.condition(),
+                progress.topics().size(),
+                progress.failedTopics(),
+                progress.reportedLagRecords(),
+                problem.isEmpty() ? progress.firstTopicProblem().orElse(null) : problem,
                 link.hasComparison() ? reportOf(link.getComparison()) : null,
-                hasReported ? lagSeconds(progress, nowMs) : null,
-                noticesOf(link, topics));
-    }
-
-    /// Returns the partitions whose records are due in the other cluster.
-    private static List<Progress> progressOf(List<LinkedTopic> topics) {
-        return topics.stream()
-                .filter(topic -> Links.isCopy(topic) || Links.isReversed(topic))
-                .flatMap(topic -> topic.getProgressList().stream())
-                .toList();
-    }
-
-    /// Returns null until all partitions have reported.
-    private static @Nullable Long lagSeconds(List<Progress> partitions, long nowMs) {
-        if (!partitions.stream().allMatch(Progress::getKnown)) {
-            return null;
-        }
-        long sinceMs =
-                partitions.stream()
-                        .mapToLong(Progress::getBehindSinceMs)
-                        .filter(ms -> ms > 0)
-                        .min()
-                        .orElse(nowMs);
-        return Math.max(0, nowMs - sinceMs) / 1000;
-    }
-
-    private static @Nullable String problemOf(String linkProblem, List<LinkedTopic> topics) {
-        return Stream.of(
-                        Stream.of(linkProblem),
-                        topics.stream().map(LinkedTopic::getFailure),
-                        progressOf(topics).stream().map(Progress::getProblem))
-                .flatMap(texts -> texts)
-                .filter(text -> !text.isEmpty())
-                .findFirst()
-                .orElse(null);
-    }
-
-    private static List<String> noticesOf(Link link, List<LinkedTopic> topics) {
-        var notices = new ArrayList<>(link.getReport().getNoticesList());
-        if (link.hasCutover() && !link.getReport().getWaitingFor().isEmpty()) {
-            notices.add(
-                    "The cutover is waiting for %s.".formatted(link.getReport().getWaitingFor()));
-        } else if (!link.hasCutover() && !link.getResult().getError().isEmpty()) {
-            notices.add(
-                    "The last cutover was rolled back: %s.".formatted(link.getResult().getError()));
-        }
-        notices.addAll(CopyDefects.describe(topics));
-        return notices;
+                progress.lagSeconds(),
+                progress.notices());
     }
 
     private static LinkComparison reportOf(Comparison comparison) {

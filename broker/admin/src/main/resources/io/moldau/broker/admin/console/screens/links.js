@@ -39,9 +39,10 @@ const CHECK_COLUMNS = [
   },
 ];
 
-/** @param {Api.LinkSummary} link */
-function stateBadge(link) {
-  return badge(words(link.state), link.state === "paused" || link.problem ? "warning" : "info");
+/** @param {Api.LinkSummary | Api.LinkTopic} copy */
+function stateBadge({ condition, problem }) {
+  const needsAttention = condition === "paused" || problem;
+  return badge(words(condition), condition === "failed" ? "critical" : needsAttention ? "warning" : "info");
 }
 
 /** @param {Api.LinkSummary} link */
@@ -68,9 +69,8 @@ const TOPIC_COLUMNS = [
   },
   {
     label: "State",
-    sort: "state",
-    cell: ({ state, problem }) =>
-      badge(words(state), state.endsWith("failed") ? "critical" : problem ? "warning" : "info"),
+    sort: "condition",
+    cell: (each) => (each.state === "deleted" ? badge("Deleted") : stateBadge(each)),
   },
   { label: "Partitions", sort: "partitions", style: "number optional", cell: (each) => count(each.partitions) },
   { label: "Lag", sort: "lagRecords", style: "number", cell: lagOf },
@@ -149,10 +149,12 @@ function lastComparison({ name, comparison }) {
   );
 }
 
-/** @type {Partial<Record<Api.LinkSummary["state"], [purpose: string, verb: string]>>} */
+/** @type {Partial<Record<Api.LinkSummary["condition"], [purpose: string, verb: string]>>} */
 const NEXT_STEPS = {
   copying: ["To move the writes to this cluster, stop the source's producers and run:", "promote"],
   paused: ["To continue copying, run:", "resume"],
+  stalled: ["To see each problem, run:", "status"],
+  failed: ["To see each problem and its remedy, run:", "status"],
 };
 
 /**
@@ -160,7 +162,7 @@ const NEXT_STEPS = {
  * @param {string} tab
  */
 function content(link, tab) {
-  const next = NEXT_STEPS[link.state];
+  const next = NEXT_STEPS[link.condition];
   return [
     link.problem && notice("warning", text(link.problem)),
     link.notices.length > 0 &&

@@ -1,4 +1,4 @@
-package io.moldau.cli.link;
+package io.moldau.broker.link.report;
 
 import io.moldau.broker.text.NameLists;
 import io.moldau.metadata.link.Links;
@@ -7,21 +7,22 @@ import io.moldau.proto.link.LinkedTopic;
 import io.moldau.proto.link.Progress;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
-/// The state and the progress of some topics of a link.
+/// The condition and the progress of some topics of a link. The commands and the admin API only
+/// display what this class computes.
 ///
 /// @param nowMs the cluster's wall-clock time
-record LinkSummary(Link link, List<LinkedTopic> topics, long nowMs) {
-    private static final int BAR_WIDTH = 30;
-
-    static LinkSummary read(LinkClient cluster, String name) throws InterruptedException {
-        var response = cluster.describe(name, true);
-        return new LinkSummary(response.getLinks(0), response.getTopicsList(), response.getNowMs());
+@NullMarked
+public record LinkProgress(Link link, List<LinkedTopic> topics, long nowMs) {
+    /// Returns the progress of one of the topics.
+    public LinkProgress of(LinkedTopic topic) {
+        return new LinkProgress(link, List.of(topic), nowMs);
     }
 
     /// Returns the partitions whose records are due in the other cluster.
@@ -32,30 +33,61 @@ record LinkSummary(Link link, List<LinkedTopic> topics, long nowMs) {
                 .toList();
     }
 
-    /// Returns the state that needs the most attention.
-    String state() {
+    /// Returns the condition that needs the most attention.
+    public LinkCondition condition() {
         if (any(topic -> Links.isInCutover(link, topic))) {
-            return link.getCutover().getToSource() ? "returning" : "promoting";
+            return link.getCutover().getToSource()
+                    ? LinkCondition.RETURNING
+                    : LinkCondition.PROMOTING;
         }
-        if (any(topic -> !topic.getFailure().isEmpty())) {
-            return "failed";
+        if (failedTopics() > 0) {
+            return LinkCondition.FAILED;
         }
         if (!any(Links::isActive) && (!topics.isEmpty() || link.getPromoted())) {
             return any(topic -> topic.getState() == LinkedTopic.State.RETURNED)
-                    ? "returned"
-                    : "promoted";
+                    ? LinkCondition.RETURNED
+                    : LinkCondition.PROMOTED;
         }
         if (link.getPaused()) {
-            return "paused";
+            return LinkCondition.PAUSED;
         }
         if (partitions().stream().anyMatch(progress -> !progress.getProblem().isEmpty())) {
-            return "stalled";
+            return LinkCondition.STALLED;
         }
-        return any(Links::isReversed) && !any(Links::isCopy) ? "reversing" : "copying";
+        return any(Links::isReversed) && !any(Links::isCopy)
+                ? LinkCondition.REVERSING
+                : LinkCondition.COPYING;
+    }
+
+    public int failedTopics() {
+        return (int) topics.stream().filter(topic -> !topic.getFailure().isEmpty()).count();
+    }
+
+    /// Returns the first failure of a topic, or else the first problem of a partition.
+    public Optional<String> firstTopicProblem() {
+        return Stream.concat(
+                        topics.stream().map(LinkedTopic::getFailure),
+                        partitions().stream().map(Progress::getProblem))
+                .filter(text -> !text.isEmpty())
+                .findFirst();
+    }
+
+    /// Returns what was left out or lost, and the progress of a cutover.
+    public List<String> notices() {
+        var notices = new ArrayList<>(link.getReport().getNoticesList());
+        if (link.hasCutover() && !link.getReport().getWaitingFor().isEmpty()) {
+            notices.add(
+                    "The cutover is waiting for %s.".formatted(link.getReport().getWaitingFor()));
+        } else if (!link.hasCutover() && !link.getResult().getError().isEmpty()) {
+            notices.add(
+                    "The last cutover was rolled back: %s.".formatted(link.getResult().getError()));
+        }
+        notices.addAll(CopyDefects.describe(topics));
+        return notices;
     }
 
     /// Describes the ACLs of `--fence-source` that a rolled back promotion has not removed yet.
-    Optional<String> remainingFence() {
+    public Optional<String> remainingFence() {
         var names =
                 topics.stream()
                         .filter(topic ->
@@ -72,7 +104,7 @@ record LinkSummary(Link link, List<LinkedTopic> topics, long nowMs) {
     }
 
     /// Returns a sentence for each problem, with the partitions that have it.
-    List<String> partitionProblems() {
+    public List<String> partitionProblems() {
         var partitionsByProblem = new TreeMap<String, List<String>>();
         for (var topic : topics) {
             for (int i = 0; Links.isActive(topic) && i < topic.getProgressCount(); i++) {
@@ -102,11 +134,16 @@ record LinkSummary(Link link, List<LinkedTopic> topics, long nowMs) {
     }
 
     /// Returns null if it is unknown.
-    @Nullable Long lagRecords() {
-        return isKnown() ? partitions().stream().mapToLong(Links::lagOf).sum() : null;
+    public @Nullable Long lagRecords() {
+        return isKnown() ? reportedLagRecords() : null;
     }
 
-    @Nullable Long lagSeconds() {
+    /// Returns the lag of the partitions that have reported.
+    public long reportedLagRecords() {
+        return partitions().stream().mapToLong(Links::lagOf).sum();
+    }
+
+    public @Nullable Long lagSeconds() {
         long sinceMs =
                 partitions().stream()
                         .mapToLong(Progress::getBehindSinceMs)
@@ -117,7 +154,7 @@ record LinkSummary(Link link, List<LinkedTopic> topics, long nowMs) {
     }
 
     /// Returns null if the lag is not shrinking.
-    @Nullable Long secondsLeft() {
+    public @Nullable Long secondsLeft() {
         var lag = lagRecords();
         long rate =
                 link.getPaused()
@@ -130,7 +167,7 @@ record LinkSummary(Link link, List<LinkedTopic> topics, long nowMs) {
     }
 
     /// Returns the copied share of the offsets, rounded down.
-    @Nullable Integer percent() {
+    public @Nullable Integer percent() {
         var lag = lagRecords();
         if (lag == null) {
             return null;
@@ -140,15 +177,5 @@ record LinkSummary(Link link, List<LinkedTopic> topics, long nowMs) {
                         .mapToLong(each -> each.getEndOffset() - each.getStartOffset())
                         .sum();
         return lag == 0 ? 100 : Math.clamp((long) (100.0 * (total - lag) / total), 0, 99);
-    }
-
-    static String bar(int percent) {
-        int filled = percent * BAR_WIDTH / 100;
-        return String.format(
-                Locale.ROOT,
-                "[%s%s] %d%%",
-                "#".repeat(filled),
-                "-".repeat(BAR_WIDTH - filled),
-                percent);
     }
 }
