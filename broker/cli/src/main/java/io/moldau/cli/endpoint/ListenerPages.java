@@ -1,22 +1,17 @@
 package io.moldau.cli.endpoint;
 
 import io.moldau.broker.admin.route.PageFormats;
-import io.moldau.broker.client.ClusterClient;
 import io.moldau.cli.common.CliException;
+import io.moldau.cli.common.EnvelopeClient;
 import io.moldau.env.HostPort;
-import io.moldau.metadata.FeatureLevel;
 import io.moldau.proto.admin.PageRequest;
 import io.moldau.proto.admin.PageResponse;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.util.Optional;
 import java.util.Properties;
 import java.util.concurrent.ExecutionException;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.Node;
-import org.apache.kafka.common.message.EnvelopeRequestData;
-import org.apache.kafka.common.message.EnvelopeResponseData;
-import org.apache.kafka.common.protocol.Errors;
 
 /// Calls the admin API, and reads the pages that require a login, through a node's Kafka listener,
 /// which accepts every kind of credentials that the client can have. Thread-safe.
@@ -84,20 +79,12 @@ public final class ListenerPages {
 
     private <T> T request(int nodeId, Address address, PageRequest page, Parser<T> parser) {
         var target = page.getTarget();
-        var request = new EnvelopeRequestData().setRequestData(ByteBuffer.wrap(page.toByteArray()));
-        try (var client = new ClusterClient(clientProperties)) {
+        try (var client = new EnvelopeClient(clientProperties)) {
             var broker = address.find();
-            // Kafka would close the connection and log an error.
-            if (client.versionsOf(broker).supportedFeatures().find(FeatureLevel.FEATURE_NAME)
-                    == null) {
+            if (!client.isMoldau(broker)) {
                 throw new IOException("it is not a node of Moldau");
             }
-            var envelope = (EnvelopeResponseData) client.sendUnadvertised(broker, request);
-            if (envelope.errorCode() != Errors.NONE.code()) {
-                throw new IOException(
-                        "it responded with " + ClusterClient.describe(envelope.errorCode()));
-            }
-            return parser.parse(PageResponse.parseFrom(envelope.responseData()));
+            return parser.parse(client.send(broker, page, PageResponse.parser()));
         } catch (IOException | ExecutionException failure) {
             throw CliException.failure(
                     "Cannot read %s through the Kafka listener of node %s: %s."

@@ -1,56 +1,38 @@
 package io.moldau.cli.link;
 
-import static io.moldau.metadata.FeatureLevel.FEATURE_NAME;
-
-import io.moldau.broker.client.ClusterClient;
 import io.moldau.broker.link.report.LinkProgress;
 import io.moldau.cli.common.CliException;
 import io.moldau.cli.common.ClientOptions;
+import io.moldau.cli.common.EnvelopeClient;
 import io.moldau.env.HostPort;
 import io.moldau.metadata.FeatureLevel;
 import io.moldau.proto.link.DescribeRequest;
 import io.moldau.proto.link.LinkRequest;
 import io.moldau.proto.link.LinkResponse;
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.message.EnvelopeRequestData;
-import org.apache.kafka.common.message.EnvelopeResponseData;
-import org.apache.kafka.common.protocol.Errors;
 
 /// Sends link requests to a Moldau cluster.
 final class LinkClient implements AutoCloseable {
     /// A node may wait for several requests to the source.
     private static final int REQUEST_TIMEOUT_MS = 90_000;
 
-    /// Outlasts the failover of a node.
-    private static final Duration RETRY_TIMEOUT = Duration.ofSeconds(20);
-
-    private static final Duration RETRY_BACKOFF = Duration.ofMillis(250);
-
-    private final ClusterClient client;
-
-    private interface Attempt {
-        LinkResponse send() throws IOException;
-    }
+    private final EnvelopeClient client;
 
     LinkClient(ClientOptions options) {
         client =
-                new ClusterClient(
+                new EnvelopeClient(
                         options.properties(Map.of("request.timeout.ms", REQUEST_TIMEOUT_MS)));
     }
 
     /// Sends a request once, to any node.
     LinkResponse send(LinkRequest.Builder request) {
         try {
-            return checked(sendTo(client.anyBroker(), request));
+            return checked(sendTo(client.cluster().anyBroker(), request));
         } catch (IOException e) {
-            throw CliException.failure(
-                    "The request failed (%s); 'moldau link list' shows whether it took effect."
-                            .formatted(e.getMessage()));
+            throw EnvelopeClient.outcomeUnknown(e, "link list");
         }
     }
 
@@ -71,34 +53,21 @@ final class LinkClient implements AutoCloseable {
 
     /// Sends a request that may be repeated to any node.
     LinkResponse sendRepeatable(LinkRequest.Builder request) throws InterruptedException {
-        return retry(() -> sendTo(client.anyBroker(), request));
+        return retry(() -> sendTo(client.cluster().anyBroker(), request));
     }
 
     /// Sends a request that may be repeated to the leader of a partition.
     LinkResponse sendToLeader(TopicPartition partition, LinkRequest.Builder request)
             throws InterruptedException {
         return retry(() -> {
-            var leader = client.metadata(List.of(partition.topic())).leaderOf(partition);
+            var leader = client.cluster().metadata(List.of(partition.topic())).leaderOf(partition);
             return sendTo(leader.address(), request);
         });
     }
 
-    private LinkResponse retry(Attempt attempt) throws InterruptedException {
-        long deadlineNanos = System.nanoTime() + RETRY_TIMEOUT.toNanos();
-        while (true) {
-            boolean isLast = System.nanoTime() - deadlineNanos > 0;
-            try {
-                var response = attempt.send();
-                if (!response.getRetriable() || isLast) {
-                    return checked(response);
-                }
-            } catch (IOException e) {
-                if (isLast) {
-                    throw CliException.failure("The request failed: %s.".formatted(e.getMessage()));
-                }
-            }
-            Thread.sleep(RETRY_BACKOFF);
-        }
+    private static LinkResponse retry(EnvelopeClient.Attempt<LinkResponse> attempt)
+            throws InterruptedException {
+        return checked(EnvelopeClient.retry(attempt, LinkResponse::getRetriable));
     }
 
     private static LinkResponse checked(LinkResponse response) {
@@ -111,37 +80,20 @@ final class LinkClient implements AutoCloseable {
     }
 
     private LinkResponse sendTo(HostPort broker, LinkRequest.Builder request) throws IOException {
-        var feature = client.versionsOf(broker).supportedFeatures().find(FEATURE_NAME);
-        if (feature == null) {
+        if (!client.isMoldau(broker)) {
             throw CliException.failure(
                     "%s is not a Moldau node. -b names the Moldau cluster, and --from the source."
                             .formatted(broker));
         }
-        if (!FeatureLevel.CLUSTER_LINKS.isIn(feature.maxVersion())) {
+        if (!client.supports(broker, FeatureLevel.CLUSTER_LINKS)) {
             throw CliException.failure(
                     "The version of Moldau at %s has no cluster links; upgrade every node."
                             .formatted(broker));
         }
-        var envelope =
-                new EnvelopeRequestData()
-                        .setRequestData(ByteBuffer.wrap(request.build().toByteArray()));
-        var response = (EnvelopeResponseData) client.sendUnadvertised(broker, envelope);
-        if (response.errorCode() == Errors.CLUSTER_AUTHORIZATION_FAILED.code()) {
-            throw CliException.failure(
-                    "Authorization failed: this command needs the operation %s on the cluster."
-                            .formatted(request.hasDescribe() ? "Describe" : "Alter"));
-        }
-        if (response.errorCode() == Errors.TOPIC_AUTHORIZATION_FAILED.code()) {
-            throw CliException.failure(
-                    "Authorization failed: this command needs the operation %s on the topics of the link; 'moldau acls denials' names the missing permission."
-                            .formatted(request.hasDelete() ? "Delete" : "Read"));
-        }
-        if (response.errorCode() != Errors.NONE.code()) {
-            throw CliException.failure(
-                    "%s responded with %s; see its log."
-                            .formatted(broker, ClusterClient.describe(response.errorCode())));
-        }
-        return LinkResponse.parseFrom(response.responseData());
+        var topicPermission =
+                "%s on the topics of the link; 'moldau acls denials' names the missing permission"
+                        .formatted(request.hasDelete() ? "Delete" : "Read");
+        return client.send(broker, request.build(), LinkResponse.parser(), topicPermission);
     }
 
     @Override

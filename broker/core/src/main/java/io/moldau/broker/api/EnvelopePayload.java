@@ -1,11 +1,11 @@
 package io.moldau.broker.api;
 
 import static org.apache.kafka.common.acl.AclOperation.ALTER;
-import static org.apache.kafka.common.acl.AclOperation.DESCRIBE;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.MessageLite;
 import com.google.protobuf.Parser;
+import io.moldau.broker.acl.EnvelopeOperations;
 import io.moldau.proto.admin.PageRequest;
 import io.moldau.proto.backup.BackupCall;
 import io.moldau.proto.balancer.BalancerRequest;
@@ -45,25 +45,21 @@ public record EnvelopePayload(@Nullable MessageLite request, @Nullable AclOperat
         }
         var backup = parse(BackupCall.parser(), bytes);
         if (backup != null && backup.getKindCase() != BackupCall.KindCase.KIND_NOT_SET) {
-            boolean isRead =
-                    backup.hasListAfter()
-                            || backup.hasDescribe()
-                            || backup.hasFindManifest()
-                            || backup.getStore().hasDescribe()
-                            || backup.getStore().hasListStrays();
-            return new EnvelopePayload(backup, isRead ? DESCRIBE : ALTER);
+            return of(backup);
         }
         var balancer = parse(BalancerRequest.parser(), bytes);
         if (balancer == null) {
             return new EnvelopePayload(null, ALTER);
         }
         if (balancer.getKindCase() != BalancerRequest.KindCase.KIND_NOT_SET) {
-            boolean isRead = balancer.hasDescribe() || balancer.hasDescribeImpairments();
-            return new EnvelopePayload(balancer, isRead ? DESCRIBE : ALTER);
+            return of(balancer);
         }
-        // A link creates ACLs, which requires ALTER.
         var link = parse(LinkRequest.parser(), bytes);
-        return new EnvelopePayload(link, link != null && link.hasDescribe() ? DESCRIBE : ALTER);
+        return link == null ? new EnvelopePayload(null, ALTER) : of(link);
+    }
+
+    private static EnvelopePayload of(MessageLite request) {
+        return new EnvelopePayload(request, EnvelopeOperations.of(request));
     }
 
     private static <T> @Nullable T parse(Parser<T> parser, ByteBuffer bytes) {
