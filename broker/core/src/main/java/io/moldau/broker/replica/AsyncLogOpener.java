@@ -11,6 +11,7 @@ final class AsyncLogOpener {
     private final LogProvider logProvider;
     private final Supplier<LogConfig> config;
     private final Runnable onFinished;
+    private boolean awaitsPredecessor;
     private boolean inProgress;
     private boolean hasAwaitedTask;
     private boolean finished;
@@ -34,7 +35,11 @@ final class AsyncLogOpener {
     /// Starts the open unless it has finished. A request does not wait for the other logs that are
     /// queued, so it submits a second task.
     void start(boolean isAwaited) {
-        if (finished || cancelled || hasAwaitedTask || (inProgress && !isAwaited)) {
+        if (awaitsPredecessor
+                || finished
+                || cancelled
+                || hasAwaitedTask
+                || (inProgress && !isAwaited)) {
             return;
         }
         inProgress = true;
@@ -49,8 +54,22 @@ final class AsyncLogOpener {
                 () -> context.shard().offer(() -> finish(current)));
     }
 
-    boolean isInProgress() {
-        return inProgress;
+    /// Starts no open until a previous log of this name has been removed.
+    void awaitPredecessor() {
+        awaitsPredecessor = true;
+    }
+
+    void onPredecessorDeleted() {
+        awaitsPredecessor = false;
+    }
+
+    boolean awaitsPredecessor() {
+        return awaitsPredecessor;
+    }
+
+    /// Returns true while an open is in progress or waits for the predecessor.
+    boolean isBusy() {
+        return awaitsPredecessor || inProgress;
     }
 
     private void finish(int ended) {

@@ -2,6 +2,11 @@ package io.moldau.broker.replica;
 
 import io.moldau.broker.disk.DataDir;
 import io.moldau.broker.disk.DiskSpaceLevel;
+import io.moldau.broker.replica.LogHandleState.Closed;
+import io.moldau.broker.replica.LogHandleState.Deleted;
+import io.moldau.broker.replica.LogHandleState.Detached;
+import io.moldau.broker.replica.LogHandleState.Failed;
+import io.moldau.broker.replica.LogHandleState.Open;
 import io.moldau.env.DiskErrorType;
 import io.moldau.env.FailureCauses;
 import io.moldau.log.LogConfig;
@@ -21,7 +26,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Owns the log of one replica. It opens the log on first use and closes it when the disk fails;
-/// [ReplicaLogFlusher] flushes it. Confined to the partition's shard thread.
+/// [ReplicaLogFlusher] flushes it, and [LogHandleState] has its states. Confined to the partition's
+/// shard thread.
 ///
 /// Operations that wait for the disk run on threads of the log's directory. The log is *busy* while
 /// it is opened there, while its predecessor is deleted, and while it is *detached* from the shard
@@ -69,15 +75,11 @@ public final class ReplicaLogHandle {
     private final ReopenBackoff backoff = new ReopenBackoff();
     private final WaitingTasks waiting;
 
-    private @Nullable PartitionLog log;
-    private DataDir directory;
-    private boolean deleted;
-    private volatile @Nullable Throwable failure;
-    private long appendedBytes;
-    private boolean awaitsPredecessor;
+    /// Other threads only read it.
+    private volatile LogHandleState state = LogHandleState.CLOSED;
 
-    /// The directory whose thread has the log, or null if it is not detached.
-    private volatile @Nullable DataDir awaitedDirectory;
+    private DataDir directory;
+    private long appendedBytes;
 
     ReplicaLogHandle(
             ReplicaContext context,
@@ -100,7 +102,7 @@ public final class ReplicaLogHandle {
                 new ReplicaLogFlusher(
                         context,
                         logProvider,
-                        () -> log,
+                        this::heldLog,
                         this::whenAttached,
                         listener::onFlushed,
                         this::onFlushFailed);
@@ -108,7 +110,7 @@ public final class ReplicaLogHandle {
                 new LogStartCheckpoint(
                         context,
                         logProvider,
-                        () -> log,
+                        this::heldLog,
                         this::whenAttached,
                         listener::onLogStartStored);
         this.corruption = new KnownCorruption(name, logProvider);
@@ -130,33 +132,47 @@ public final class ReplicaLogHandle {
     /// Keeps the log closed until a previous log of this name has been removed. Must be called
     /// before the shard can see this replica.
     public void awaitPredecessor(CompletableFuture<?> deletion) {
-        awaitsPredecessor = true;
+        asyncOpener.awaitPredecessor();
         var _ = deletion.whenComplete((_, _) -> context.shard().offer(this::onPredecessorDeleted));
     }
 
     private void onPredecessorDeleted() {
-        awaitsPredecessor = false;
+        asyncOpener.onPredecessorDeleted();
         startOpening(!waiting.isEmpty());
-        if (!asyncOpener.isInProgress()) {
+        if (!asyncOpener.isBusy()) {
             waiting.resume(listener::onAsyncOpenFinished); // It has failed or was removed.
         }
     }
 
     private void startOpening(boolean isAwaited) {
-        // If a caller that cannot wait has opened the log, it stays busy until a queued open has
-        // run.
-        if ((log == null || asyncOpener.isInProgress())
-                && !awaitsPredecessor
-                && (failure == null || backoff.hasElapsed(context.nowMs()))) {
+        boolean needsOpen =
+                switch (state) {
+                    case Closed _ -> true;
+                    case Failed _ -> backoff.hasElapsed(context.nowMs());
+                    // If a caller that cannot wait has opened the log, it stays busy until a queued
+                    // open has run.
+                    case Open _, Detached _ -> asyncOpener.isBusy();
+                    case Deleted _ -> false;
+                };
+        if (needsOpen) {
             asyncOpener.start(isAwaited);
         }
+    }
+
+    /// Returns the log if it is open or detached.
+    private @Nullable PartitionLog heldLog() {
+        return switch (state) {
+            case Open(var log) -> log;
+            case Detached(var log, _) -> log;
+            case Closed _, Failed _, Deleted _ -> null;
+        };
     }
 
     /// Returns true until the log has been opened on another thread. The first call starts the
     /// open. A caller that cannot wait may still call [#log()].
     public boolean isOpeningAsync() {
         startOpening(false);
-        return awaitsPredecessor || asyncOpener.isInProgress();
+        return asyncOpener.isBusy();
     }
 
     /// Returns true if [#log()] neither waits for the disk nor fails because the log is busy.
@@ -192,29 +208,31 @@ public final class ReplicaLogHandle {
 
     boolean isBusy() {
         context.shard().checkThread();
-        return awaitsPredecessor || asyncOpener.isInProgress() || isDetached();
+        return asyncOpener.isBusy() || isDetached();
     }
 
     boolean isDetached() {
-        return awaitedDirectory != null;
+        return state instanceof Detached;
     }
 
     /// Returns the directory that the log waits for while it is detached, and otherwise null. May
     /// be called from any thread.
     public @Nullable DataDir awaitedDirectory() {
-        return awaitedDirectory;
+        return state instanceof Detached(_, var awaited) ? awaited : null;
     }
 
     /// Gives another thread the exclusive use of the log, until [#reattach].
     public PartitionLog detach(DataDir awaited) {
         var detached = log();
-        awaitedDirectory = awaited;
+        state = new Detached(detached, awaited);
         return detached;
     }
 
     /// @param first runs before the tasks that have waited
     public void reattach(Runnable first) {
-        awaitedDirectory = null;
+        if (state instanceof Detached(var log, _)) {
+            state = new Open(log);
+        }
         waiting.resume(first);
     }
 
@@ -224,33 +242,34 @@ public final class ReplicaLogHandle {
     ///   or waits for its predecessor
     public PartitionLog log() {
         context.shard().checkThread();
-        if (awaitsPredecessor || isDetached()) {
-            throw new LogBusyException(name);
+        if (state instanceof Open(var log)) {
+            return log;
         }
-        if (log == null) {
-            open();
-        }
-        return log;
+        open();
+        return log();
     }
 
     private void open() {
-        if (deleted) {
+        if (asyncOpener.awaitsPredecessor() || isDetached()) {
+            throw new LogBusyException(name);
+        }
+        if (state instanceof Deleted) {
             throw new KafkaStorageException(name + " was deleted or moved");
         }
-        if (failure != null && !backoff.hasElapsed(context.nowMs())) {
+        if (state instanceof Failed(var cause) && !backoff.hasElapsed(context.nowMs())) {
             throw new KafkaStorageException(
-                    "the log of %s is unavailable: %s".formatted(name, failure.getMessage()),
-                    failure);
+                    "the log of %s is unavailable: %s".formatted(name, cause.getMessage()), cause);
         }
+        PartitionLog log;
         try {
             var currentConfig = config.get();
             log = logProvider.open(name, context.topicId(), currentConfig);
+            state = new Open(log);
             // The config changed after the asynchronous open.
             if (!log.config().equals(currentConfig)) {
                 log.reconfigure(currentConfig);
             }
             directory = logProvider.directoryOf(name);
-            failure = null;
             backoff.onOpened(context.nowMs());
         } catch (UncheckedIOException e) {
             var errorType = logProvider.onDiskError(name, e);
@@ -272,34 +291,35 @@ public final class ReplicaLogHandle {
 
     void onOpened() {
         flusher.onOpened();
-        listener.onOpened(log);
+        listener.onOpened(heldLog());
     }
 
     /// Gives the open log to the handle of another shard, where it is detached until [#reattach].
     void handOver(ReplicaLogHandle successor) {
-        successor.log = log();
+        var log = log();
         successor.directory = directory;
-        successor.awaitedDirectory = directory;
+        successor.state = new Detached(log, directory);
         successor.corruption.inherit(corruption);
         asyncOpener.cancel();
-        log = null;
-        deleted = true;
+        state = LogHandleState.DELETED;
     }
 
     /// Returns true if the log is open and not detached.
     public boolean isOpen() {
         context.shard().checkThread();
-        return log != null && !isDetached();
+        return state instanceof Open;
     }
 
     /// Returns the log start offset, or -1 while the log is not open.
     public long logStartOffset() {
+        var log = heldLog();
         return log == null ? -1 : log.logStartOffset();
     }
 
     /// Returns the checkpointed log start offset, or -1 while the log is not open. Records below it
     /// do not reappear after a crash.
     long durableStartOffset() {
+        var log = heldLog();
         return log == null ? -1 : log.durableStartOffset();
     }
 
@@ -322,7 +342,7 @@ public final class ReplicaLogHandle {
     /// Returns true if the log has failed and was not reopened since. May be called from any
     /// thread.
     public boolean hasFailed() {
-        return failure != null;
+        return state instanceof Failed;
     }
 
     /// Cancels the reopen backoff, because the disk is online again.
@@ -352,12 +372,13 @@ public final class ReplicaLogHandle {
     /// Tells the log that the cluster no longer relies on the records that were corrupt.
     void onCorruptionReported() {
         if (isOpen()) {
-            log.recoveryLoss().onReported();
+            log().recoveryLoss().onReported();
         }
     }
 
     /// Tells the log which of its batches were copied from another log, if it is open.
     void setForeignEpochs(PartitionImage image) {
+        var log = heldLog();
         if (log != null) {
             log.setForeignEpochEnd(ForeignEpochs.end(image));
         }
@@ -422,15 +443,15 @@ public final class ReplicaLogHandle {
     /// Continues with an empty log that starts at `offset`, and keeps the files of this one.
     void setAsideAndStartAt(long offset, String reason) {
         logProvider.setAside(name, log(), reason);
-        log = null;
+        state = LogHandleState.CLOSED;
         truncateFullyAndStartAt(offset);
     }
 
     /// Continues with the copy of the log in another data directory. All of its records are
     /// durable, and the role does not change.
     public void onMoved(PartitionLog moved) {
-        long endOffset = log.logEndOffset();
-        log = moved;
+        long endOffset = heldLog().logEndOffset();
+        state = new Open(moved);
         directory = logProvider.directoryOf(name);
         if (moved.logEndOffset() != endOffset) { // The last segment is corrupt.
             markFailed(
@@ -451,7 +472,7 @@ public final class ReplicaLogHandle {
     public void reconfigure() {
         if (isDetached()) {
             waiting.add(this::reconfigure);
-        } else if (log != null) {
+        } else if (state instanceof Open(var log)) {
             log.reconfigure(config.get());
             flusher.onReconfigured();
         }
@@ -463,9 +484,8 @@ public final class ReplicaLogHandle {
         var idle = new CompletableFuture<Void>();
         var removed =
                 idle.thenCompose(_ -> {
-                    var open = log;
-                    log = null;
-                    deleted = true;
+                    var open = heldLog();
+                    state = LogHandleState.DELETED;
                     return new LogRemover(context, logProvider, config).start(removal, open);
                 });
         whenIdle(() -> idle.complete(null));
@@ -520,7 +540,7 @@ public final class ReplicaLogHandle {
 
     private void onFlushFailed(RuntimeException cause) {
         boolean isDiskFailure = reportToDirectory(cause);
-        markFailed(cause, isDiskFailure || log.syncFailure() != null);
+        markFailed(cause, isDiskFailure || heldLog().syncFailure() != null);
     }
 
     /// Only a disk failure may be reported as a loss, which removes this replica from the ELR even
@@ -551,15 +571,17 @@ public final class ReplicaLogHandle {
             waiting.add(() -> markFailed(cause, mayHaveLostRecords));
             return;
         }
-        if (failure == null) {
+        if (!hasFailed()) {
             logFailure(cause);
         }
+        var log = heldLog();
         backoff.onFailed(log != null, context.nowMs());
-        failure = cause;
+        if (!(state instanceof Deleted)) {
+            state = new Failed(cause);
+        }
         asyncOpener.onLogFailed();
         if (log != null) {
             logProvider.abandon(name, log);
-            log = null;
         }
         listener.onFailed(cause, mayHaveLostRecords);
     }
