@@ -7,13 +7,13 @@ import io.moldau.broker.replica.Replica;
 import io.moldau.broker.replica.ReplicaContext;
 import io.moldau.broker.replica.ReplicaListener;
 import io.moldau.broker.shard.Shard;
+import io.moldau.broker.storage.LogHandOver;
 import io.moldau.broker.storage.LogManager;
 import io.moldau.broker.storage.MovableLog;
 import io.moldau.broker.traffic.TopicTraffic;
 import io.moldau.log.AppendResult;
 import io.moldau.log.LogConfig;
 import io.moldau.log.LogDirectory;
-import io.moldau.log.LogTiering;
 import io.moldau.log.PartitionLog;
 import io.moldau.log.batch.BatchPolicy;
 import io.moldau.log.segment.LogCorruption;
@@ -43,21 +43,14 @@ import org.slf4j.LoggerFactory;
 /// All state except the identity and the leadership is confined to one shard thread. The log is
 /// opened on first use, so an idle partition costs only a few small objects.
 ///
-/// The shard never changes. When the log moves to another directory, a *successor* on a shard of
-/// that directory takes the place of this instance, which then behaves like a removed replica.
+/// The shard never changes. After a [move][PartitionMove] of the log, this instance behaves like a
+/// removed replica.
 public final class Partition implements MovableLog {
     private static final Logger LOGGER = LoggerFactory.getLogger(Partition.class);
 
-    /// The groups of partitions that the periodic tasks of a node visit.
-    enum Subset {
-        COMPACTED,
-        WITH_UNCHECKED_TRANSACTIONS,
-        EVER_CORRUPT
-    }
-
     /// Records the subsets to which a partition belongs.
     interface IndexWriter {
-        void set(Subset subset, Partition partition, boolean isMember);
+        void set(PartitionIndexEntry.Subset subset, Partition partition, boolean isMember);
     }
 
     private final ReplicaContext context;
@@ -66,22 +59,18 @@ public final class Partition implements MovableLog {
     private final Supplier<LogConfig> config;
     private final Replica replica;
     private final DelayedFetches delayedFetches;
-    private final IndexWriter index;
+    private final PartitionIndexEntry indexEntry;
     private final TransactionAppender transactionAppender;
     private final LinkWriteCheck linkCheck;
     private final LeaderAppender appender;
     private final PartitionTier tier;
-    private final DeletionLimit deletionLimit;
+    private final PartitionRetention retention;
     private final RecordDeleter recordDeleter;
     private final AppendsAwaitingLeadership awaitingLeadership;
     private List<Runnable> observers = List.of();
     private @Nullable RemoteTimestamps remoteTimestamps;
     private final PendingCut pendingCut = new PendingCut();
-    private final Consumer<Partition> onMoved;
-    private @Nullable AppendGate<Partition> appendGate;
-    private @Nullable Partition successor;
-    private boolean hasUncheckedTransactions;
-    private boolean isRemoved;
+    private final PartitionMove<Partition> move;
 
     Partition(
             ReplicaContext context,
@@ -94,10 +83,12 @@ public final class Partition implements MovableLog {
             PartitionView view,
             Consumer<Partition> onMoved) {
         this.context = context;
-        this.index = index;
+        this.indexEntry =
+                new PartitionIndexEntry(
+                        (subset, isMember) -> index.set(subset, this, isMember),
+                        context.shard(),
+                        config);
         this.delayedFetches = new DelayedFetches(context.shard());
-        this.onMoved = onMoved;
-        this.appendGate = context.shard().fileReader() == null ? null : new AppendGate<>(this);
         this.logManager = logManager;
         this.traffic = traffic;
         this.config = config;
@@ -106,8 +97,21 @@ public final class Partition implements MovableLog {
         this.linkCheck = new LinkWriteCheck(context.name().topic(), replica, image);
         this.appender = new LeaderAppender(context, replica, transactionAppender, linkCheck);
         this.tier = new PartitionTier(replica, remoteLogs);
-        this.deletionLimit = new DeletionLimit(context, remoteLogs, this::onTierChanged);
         this.recordDeleter = new RecordDeleter(context, replica, linkCheck, tier, pendingCut);
+        this.retention =
+                new PartitionRetention(
+                        context,
+                        replica,
+                        linkCheck,
+                        tier,
+                        recordDeleter,
+                        new DeletionLimit(context, remoteLogs, this::onTierChanged));
+        this.move =
+                new PartitionMove<>(
+                        this,
+                        replica,
+                        context.shard().fileReader() != null,
+                        moved -> onMoved(moved, onMoved));
         this.awaitingLeadership = new AppendsAwaitingLeadership(context, replica, this::notLeader);
     }
 
@@ -354,6 +358,7 @@ public final class Partition implements MovableLog {
         var _ =
                 shard().offer(() ->
                         whenReady(() -> {
+                            var successor = successor();
                             if (successor == null) {
                                 transactionAppender.onRejected(producer, sequence, transactionV2);
                             } else {
@@ -387,40 +392,10 @@ public final class Partition implements MovableLog {
             var _ = query(_ -> transactionAppender.endOrphans(), 0);
         }
         var log = openLog();
-        setUncheckedTransactions(
+        indexEntry.setUncheckedTransactions(
                 log == null
                         ? replica.logHandle().awaitedDirectory() != null
                         : replica.isLeader() && !log.transactions().open().isEmpty());
-    }
-
-    private void setUncheckedTransactions(boolean mayHaveAny) {
-        if (mayHaveAny != hasUncheckedTransactions && !isRemoved) {
-            hasUncheckedTransactions = mayHaveAny;
-            index.set(Subset.WITH_UNCHECKED_TRANSACTIONS, this, mayHaveAny);
-        }
-    }
-
-    /// Called for each instance of the log that this partition uses.
-    private void addToIndex(PartitionLog log) {
-        if (!isRemoved) {
-            index.set(Subset.COMPACTED, this, config.get().compacts());
-            index.set(Subset.EVER_CORRUPT, this, isCorrupt());
-            log.transactions().setLoadListener(this::onProducersLoaded);
-            hasUncheckedTransactions = true;
-            index.set(Subset.WITH_UNCHECKED_TRANSACTIONS, this, true);
-        }
-    }
-
-    /// Another thread has the log while it is truncated or moved.
-    private void onProducersLoaded() {
-        var _ = shard().offer(() -> setUncheckedTransactions(true));
-    }
-
-    private void removeFromIndex() {
-        isRemoved = true;
-        for (var subset : Subset.values()) {
-            index.set(subset, this, false);
-        }
     }
 
     /// Returns true if this node is the leader and the log has an open transaction of `producer`.
@@ -490,37 +465,7 @@ public final class Partition implements MovableLog {
     }
 
     private boolean maintain(boolean mayRoll) {
-        if (awaitsRecovery()) {
-            return false;
-        }
-        return query(
-                open -> {
-                    long nowMs = context.clock().wallMs();
-                    // A linked topic follows the source's log start offset instead of its own
-                    // retention, unless its records stay in the object store.
-                    long deletableEnd =
-                            linkCheck.isCopy() && tier.state() == null
-                                    ? 0
-                                    : Math.min(
-                                            highWatermark(),
-                                            deletionLimit.offset(tier.state(), open));
-                    recordDeleter.followTieredStart();
-                    replica.followLeaderStart();
-                    boolean deletedSegments =
-                            mayRoll
-                                    ? open.maintain(nowMs, deletableEnd)
-                                    : open.applyRetention(nowMs, deletableEnd);
-                    deletionLimit.raiseTo(
-                            new LogTiering(open).localExpiredEnd(), tier.state(), open);
-                    if (deletedSegments) {
-                        replica.onLogStartAdvanced();
-                    }
-                    if (open.flushDue()) {
-                        replica.logHandle().startFlush();
-                    }
-                    return deletedSegments;
-                },
-                false);
+        return !awaitsRecovery() && query(log -> retention.apply(log, mayRoll), false);
     }
 
     @Override
@@ -534,44 +479,19 @@ public final class Partition implements MovableLog {
     }
 
     @Nullable AppendGate<Partition> appendGate() {
-        return appendGate;
+        return move.gate();
     }
 
     @Override
-    public boolean isSameReplica(@Nullable MovableLog other) {
-        return equals(other)
-                || (appendGate != null
-                        && other instanceof Partition partition
-                        && appendGate.equals(partition.appendGate));
+    public LogHandOver move() {
+        return move;
     }
 
-    @Override
-    public boolean tryDetach(DataDir target) {
-        if ((appendGate != null && !appendGate.close()) || !replica.mayHandOver()) {
-            return false;
-        }
-        var _ = replica.logHandle().detach(target);
-        return true;
-    }
-
-    @Override
-    public void resumeAppends() {
-        if (appendGate != null) {
-            appendGate.open();
-        }
-    }
-
-    @Override
-    public void reattach(Runnable first) {
-        replica.logHandle().reattach(first);
-    }
-
-    @Override
-    public void onMoved(PartitionLog moved) {
-        replica.logHandle().onMoved(moved);
-        addToIndex(moved);
-        onMoved.accept(this);
-        if (successor == null) {
+    /// @param replace may [hand the log over][#handOver] to a successor
+    private void onMoved(PartitionLog moved, Consumer<Partition> replace) {
+        indexEntry.onLogOpened(moved, isCorrupt());
+        replace.accept(this);
+        if (successor() == null) {
             replica.onDiskStateChanged(logManager.directoryOf(name()));
         }
     }
@@ -579,14 +499,9 @@ public final class Partition implements MovableLog {
     /// Gives the log to an instance that no other thread can see yet. The requests that wait here
     /// get a retriable error.
     void handOver(Partition next) {
-        successor = next;
-        removeFromIndex();
-        next.appendGate = appendGate;
+        indexEntry.remove();
         next.transactionAppender.inherit(transactionAppender);
-        replica.handOver(next.replica);
-        if (appendGate != null) {
-            appendGate.setOwner(next);
-        }
+        move.handOver(next.move);
         failDelayedRequests(notLeader());
         recordDeleter.failAll(Errors.NOT_LEADER_OR_FOLLOWER);
     }
@@ -594,21 +509,19 @@ public final class Partition implements MovableLog {
     /// Returns the instance that has taken over the log, if any. The observers are called when that
     /// happens, before any request can reach it. Must run on the shard thread.
     public @Nullable Partition successor() {
-        return successor;
+        return move.successor();
     }
 
     /// Applies changed topic configs.
     void reconfigure() {
         replica.logHandle().reconfigure();
-        if (!isRemoved) {
-            index.set(Subset.COMPACTED, this, config.get().compacts());
-        }
+        indexEntry.onReconfigured();
     }
 
     /// Removes the files of a partition that is no longer assigned to this node. The result
     /// completes when its name can be used again.
     CompletableFuture<?> delete(LogRemoval removal) {
-        removeFromIndex();
+        indexEntry.remove();
         replica.stop();
         failDelayedRequests(notLeader());
         recordDeleter.failAll(Errors.UNKNOWN_TOPIC_OR_PARTITION);
@@ -670,7 +583,7 @@ public final class Partition implements MovableLog {
         @Override
         public void onRoleStarted() {
             if (replica.isLeader()) {
-                setUncheckedTransactions(true);
+                indexEntry.setUncheckedTransactions(true);
                 awaitingLeadership.appendAll(Partition.this::append);
             }
         }
@@ -696,7 +609,7 @@ public final class Partition implements MovableLog {
             if (replica.isFollower()) {
                 traffic.receivedFromLeader(bytes);
             } else {
-                setUncheckedTransactions(true);
+                indexEntry.setUncheckedTransactions(true);
             }
         }
 
@@ -707,9 +620,7 @@ public final class Partition implements MovableLog {
 
         @Override
         public long onLeaderStartAdvanced(long offset) {
-            var log = replica.logHandle().log();
-            deletionLimit.raiseTo(offset, tier.state(), log);
-            return Math.min(offset, deletionLimit.offset(tier.state(), log));
+            return retention.allowedStart(offset);
         }
 
         @Override
@@ -724,12 +635,12 @@ public final class Partition implements MovableLog {
 
         @Override
         public void onLogOpened(PartitionLog log) {
-            addToIndex(log);
+            indexEntry.onLogOpened(log, isCorrupt());
         }
 
         @Override
         public void onLogCorrupted() {
-            index.set(Subset.EVER_CORRUPT, Partition.this, !isRemoved);
+            indexEntry.onCorrupted();
         }
 
         @Override

@@ -8,7 +8,7 @@ import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.NullMarked;
 
 /// The partitions of this node that a periodic task must visit, so that the others cost it nothing.
-/// Each [Partition] maintains its own entries. Thread-safe.
+/// Each partition has a [PartitionIndexEntry] that maintains it. Thread-safe.
 @NullMarked
 public final class PartitionIndex {
     // Keyed by name, so that a simulation replays with the same order.
@@ -20,7 +20,7 @@ public final class PartitionIndex {
     /// Shared by all partitions of the node.
     final Partition.IndexWriter writer = this::set;
 
-    private void set(Partition.Subset subset, Partition partition, boolean isMember) {
+    private void set(PartitionIndexEntry.Subset subset, Partition partition, boolean isMember) {
         var members =
                 switch (subset) {
                     case COMPACTED -> compacted;

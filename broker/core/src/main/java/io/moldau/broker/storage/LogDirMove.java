@@ -161,7 +161,7 @@ final class LogDirMove {
             }
             finishAndReturn(running);
         } finally {
-            replica.resumeAppends();
+            replica.move().resumeAppends();
         }
         LOGGER.atInfo()
                 .addKeyValue("partition", replica.name())
@@ -190,7 +190,7 @@ final class LogDirMove {
                             Long.MAX_VALUE); // Only the appends in flight can add to the rest.
         }
         if (round != Round.LAST) {
-            replica.resumeAppends();
+            replica.move().resumeAppends();
         }
         if (round == Round.DRAIN) {
             backOff();
@@ -234,14 +234,14 @@ final class LogDirMove {
         if (!running.isWithin(lastRoundBytes)) {
             return Round.COPY;
         }
-        return replica.tryDetach(target) ? Round.LAST : Round.DRAIN;
+        return replica.move().tryDetach(target) ? Round.LAST : Round.DRAIN;
     }
 
     private void finishAndReturn(LogCopier running) {
         Runnable onReturned = () -> {};
         try {
             var moved = finish(running);
-            onReturned = () -> replica.onMoved(moved);
+            onReturned = () -> replica.move().onMoved(moved);
         } catch (UncheckedIOException e) {
             if (ended && !discarded) {
                 onReturned = () -> replica.fail(e);
@@ -249,7 +249,8 @@ final class LogDirMove {
             throw e;
         } finally {
             var first = onReturned;
-            CompletableFuture.runAsync(() -> replica.reattach(first), replica.shard()).join();
+            CompletableFuture.runAsync(() -> replica.move().reattach(first), replica.shard())
+                    .join();
             pausedMs = TimeUnit.NANOSECONDS.toMillis(clock.monotonicNanos() - pausedAtNanos);
         }
     }

@@ -1,7 +1,5 @@
 package io.moldau.broker.storage;
 
-import io.moldau.broker.disk.DataDir;
-import io.moldau.log.PartitionLog;
 import org.jspecify.annotations.Nullable;
 
 /// A log that [LogDirMover] can move to another data directory.
@@ -9,21 +7,11 @@ public interface MovableLog extends ManagedLog {
     /// Runs `task` once the log is not busy on another thread. Must run on the shard thread.
     void whenReady(Runnable task);
 
-    /// Returns true if `other` is this replica, before or after any move. Thread-safe.
-    boolean isSameReplica(@Nullable MovableLog other);
-
-    /// Holds the clients' appends until [#resumeAppends()]. Once nothing is in flight that another
-    /// shard could not continue, returns true and keeps the shard from using the open log until
-    /// [#reattach]. Must run on the shard thread.
-    boolean tryDetach(DataDir target);
-
     /// Thread-safe.
-    void resumeAppends();
+    LogHandOver move();
 
-    /// Runs `first`, and then the requests that have waited. Must run on the shard thread.
-    void reattach(Runnable first);
-
-    /// Continues with the copy of the log in the new directory, as another instance on a shard of
-    /// that directory. Must run on the shard thread.
-    void onMoved(PartitionLog moved);
+    /// Returns true if `other` is this replica, before or after any move. Thread-safe.
+    default boolean isSameReplica(@Nullable MovableLog other) {
+        return other != null && move().isSameReplica(other.move());
+    }
 }
