@@ -6,19 +6,12 @@ import io.moldau.cli.common.AdminCommand;
 import io.moldau.cli.common.CliException;
 import io.moldau.cli.common.CommandGroup;
 import io.moldau.cli.text.Table;
-import io.moldau.metadata.FeatureLevel;
-import java.util.Comparator;
 import java.util.Map;
-import java.util.OptionalInt;
 import java.util.concurrent.ExecutionException;
 import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.DescribeClusterOptions;
-import org.apache.kafka.clients.admin.DescribeFeaturesOptions;
-import org.apache.kafka.clients.admin.FeatureMetadata;
 import org.apache.kafka.clients.admin.FeatureUpdate;
 import org.apache.kafka.clients.admin.FeatureUpdate.UpgradeType;
 import org.apache.kafka.clients.admin.UpdateFeaturesOptions;
-import org.apache.kafka.common.Node;
 import org.apache.kafka.common.errors.InvalidUpdateVersionException;
 import picocli.CommandLine.Command;
 
@@ -36,35 +29,19 @@ final class UpgradeCommand extends CommandGroup {
     static final class Status extends AdminCommand {
         @Override
         protected void run(Admin admin) throws Exception {
-            var nodes =
-                    admin.describeCluster(new DescribeClusterOptions().includeFencedBrokers(true))
-                            .nodes()
-                            .get();
-            int finalized = finalizedLevel(admin.describeFeatures().featureMetadata().get());
+            var levels = FeatureLevels.read(admin);
             var table =
                     new Table("node", "supportedLevel", "finalizedLevel")
                             .withLegacyField("knows", "supportedLevel")
                             .withLegacyField("inUse", "finalizedLevel");
-            int commonLevel = Integer.MAX_VALUE;
-            for (var node : nodes.stream().sorted(Comparator.comparingInt(Node::id)).toList()) {
-                var supported =
-                        node.isFenced() ? OptionalInt.empty() : supportedLevel(admin, node.id());
-                commonLevel = Math.min(commonLevel, supported.orElse(0));
-                table.row(
-                        node.id(), supported.isPresent() ? supported.getAsInt() : null, finalized);
-            }
+            levels.supported()
+                    .forEach((node, level) ->
+                            table.row(
+                                    node,
+                                    level.isPresent() ? level.getAsInt() : null,
+                                    levels.finalized()));
             print(table, "No node is registered.");
-            printStatus(advice(commonLevel, finalized));
-        }
-
-        private static String advice(int commonLevel, int finalized) {
-            if (commonLevel == 0) {
-                return "Not all nodes responded; remove any node that is permanently gone.";
-            }
-            return commonLevel > finalized
-                    ? "All nodes support level %s. 'moldau cluster upgrade finalize' enables it; after that no node can be downgraded."
-                            .formatted(commonLevel)
-                    : "There is nothing to finalize.";
+            printStatus(levels.advice());
         }
     }
 
@@ -76,9 +53,9 @@ final class UpgradeCommand extends CommandGroup {
     static final class Finalize extends AdminCommand {
         @Override
         protected void run(Admin admin) throws Exception {
-            var features = admin.describeFeatures().featureMetadata().get();
-            int level = supportedLevel(features);
-            if (level == finalizedLevel(features)) {
+            var levels = FeatureLevels.read(admin);
+            int level = levels.toFinalize();
+            if (level == levels.finalized()) {
                 printStatus("Feature level %s is already finalized.".formatted(level));
                 return;
             }
@@ -95,25 +72,5 @@ final class UpgradeCommand extends CommandGroup {
             }
             printStatus("Finalized feature level %s.".formatted(level));
         }
-    }
-
-    private static OptionalInt supportedLevel(Admin admin, int nodeId) throws InterruptedException {
-        var options = new DescribeFeaturesOptions().nodeId(nodeId);
-        try {
-            return OptionalInt.of(
-                    supportedLevel(admin.describeFeatures(options).featureMetadata().get()));
-        } catch (ExecutionException failure) {
-            return OptionalInt.empty();
-        }
-    }
-
-    private static int supportedLevel(FeatureMetadata features) {
-        var range = features.supportedFeatures().get(FEATURE_NAME);
-        return range == null ? FeatureLevel.INITIAL.number() : range.maxVersion();
-    }
-
-    private static int finalizedLevel(FeatureMetadata features) {
-        var level = features.finalizedFeatures().get(FEATURE_NAME);
-        return level == null ? FeatureLevel.INITIAL.number() : level.maxVersionLevel();
     }
 }

@@ -1,0 +1,33 @@
+package io.moldau.cli.admin;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.OptionalInt;
+import java.util.TreeMap;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class FeatureLevelsTest {
+    /// A supported level of 0 stands for a node that does not respond.
+    @ParameterizedTest
+    @CsvSource({
+        "14, 14, 15, 15, Only some nodes support level 15",
+        "14, 15, 14, 15, Only some nodes support level 15",
+        "14, 15, 15, 15, All nodes support level 15",
+        "13, 14, 15, 14, All nodes support level 14",
+        "14, 0, 15, 15, Not all nodes responded",
+        "15, 0, 15, 15, Not all nodes responded",
+        "15, 15, 15, 15, There is nothing to finalize"
+    })
+    void theLevelToFinalizeDependsOnAllNodes(
+            int finalized, int first, int second, int expected, String advice) {
+        var supported = new TreeMap<Integer, OptionalInt>();
+        supported.put(1, first == 0 ? OptionalInt.empty() : OptionalInt.of(first));
+        supported.put(2, OptionalInt.of(second));
+
+        var levels = new FeatureLevels(supported, finalized);
+
+        assertThat(levels.toFinalize()).isEqualTo(expected);
+        assertThat(levels.advice()).startsWith(advice);
+    }
+}
