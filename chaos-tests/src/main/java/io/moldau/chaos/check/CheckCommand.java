@@ -46,6 +46,11 @@ public final class CheckCommand implements Callable<Integer> {
                     metadata == null
                             ? HistoryFileChecker.check(history)
                             : HistoryFileChecker.check(history, metadata, List.of());
+            if (result.operations().isEmpty() && result.anomalies().isEmpty()) {
+                throw new IllegalArgumentException(
+                        "%s has no completed send or poll, so there is nothing to check"
+                                .formatted(history));
+            }
             HistoryCheckFormatter.of(result).forEach(out::println);
             out.flush();
             return result.anomalies().isEmpty() ? 0 : FAILED;

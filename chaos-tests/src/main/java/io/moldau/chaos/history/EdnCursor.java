@@ -159,7 +159,11 @@ final class EdnCursor {
                 text.substring(
                         Math.min(position, text.length()), Math.min(position + 20, text.length()));
         return new IllegalArgumentException(
-                "column %s: expected %s, found '%s'".formatted(position + 1, expected, near),
+                "column %s: expected %s, found %s"
+                        .formatted(
+                                position + 1,
+                                expected,
+                                near.isEmpty() ? "the end of the line" : "'" + near + "'"),
                 cause);
     }
 

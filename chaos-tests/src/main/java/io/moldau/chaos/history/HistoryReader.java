@@ -1,8 +1,11 @@
 package io.moldau.chaos.history;
 
+import io.moldau.env.FailureCauses;
 import io.moldau.env.TextFile;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.function.Consumer;
 
@@ -35,7 +38,13 @@ public final class HistoryReader {
                 }
             }
         } catch (IOException e) {
-            throw new UncheckedIOException(e);
+            var reason =
+                    e instanceof NoSuchFileException
+                            ? "it does not exist"
+                            : Files.isDirectory(file)
+                                    ? "it is a directory"
+                                    : FailureCauses.describe(e);
+            throw new UncheckedIOException("cannot read %s: %s".formatted(file, reason), e);
         }
     }
 

@@ -63,6 +63,29 @@ class CheckCommandTest {
         assertThat(err.toString()).contains("line 1").contains(":type");
     }
 
+    @Test
+    void doesNotPassAHistoryWithoutOperations() throws IOException {
+        var file =
+                Files.writeString(directory.resolve("history.edn"), "; Moldau history, format 2\n");
+
+        assertThat(check(file.toString())).isEqualTo(2);
+        assertThat(err.toString()).contains("there is nothing to check");
+    }
+
+    @Test
+    void saysWhyAFileCannotBeRead() throws IOException {
+        var truncated = Files.writeString(directory.resolve("history.edn"), "{:index 0, ");
+
+        assertThat(check(truncated.toString())).isEqualTo(2);
+        assertThat(check(directory.resolve("missing.edn").toString())).isEqualTo(2);
+        assertThat(check(directory.toString())).isEqualTo(2);
+        assertThat(err.toString())
+                .contains(
+                        "found the end of the line",
+                        "missing.edn: it does not exist",
+                        "it is a directory");
+    }
+
     private int check(String... arguments) {
         return new CommandLine(new CheckCommand())
                 .setOut(new PrintWriter(out, true))
