@@ -3,11 +3,10 @@ package io.moldau.metadata.machine;
 import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.FeatureLevel;
 import io.moldau.metadata.ImageEdit;
-import io.moldau.metadata.Role;
 import io.moldau.metadata.decision.Decision;
 import org.jspecify.annotations.NullMarked;
 
-/// Starts a new epoch of [Role.FirstBroker] whenever another process takes that role. A paused
+/// Starts a new epoch of `Role.FirstBroker` whenever another process takes that role. A paused
 /// broker regains the role as soon as it is unfenced, so its ID does not show that it had lost it.
 @NullMarked
 final class FirstBrokerTracker {

@@ -197,9 +197,8 @@ final class TxnMarkerWriter {
                                 releaseAfterBarrier(batch);
                             } else if (outcome instanceof Outcome.Rejected(var error, _)
                                     && error == Errors.NOT_LEADER_OR_FOLLOWER) {
-                                written.addAll(
-                                        batch); // The next report omits the partitions with a new
-                                // epoch.
+                                // The next report omits the partitions with a new epoch.
+                                written.addAll(batch);
                                 onReportEnded();
                             } else {
                                 release(batch);
