@@ -1,6 +1,6 @@
 package io.moldau.broker.fetch;
 
-import io.moldau.broker.partition.FetchItem;
+import io.moldau.broker.partition.fetch.FetchItem;
 import java.util.List;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;

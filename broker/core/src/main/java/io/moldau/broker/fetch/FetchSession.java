@@ -1,6 +1,6 @@
 package io.moldau.broker.fetch;
 
-import io.moldau.broker.partition.FetchItem;
+import io.moldau.broker.partition.fetch.FetchItem;
 import io.moldau.env.MemoryAccount;
 import java.util.LinkedHashMap;
 import java.util.List;

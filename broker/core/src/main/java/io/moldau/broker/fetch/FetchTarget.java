@@ -1,6 +1,6 @@
 package io.moldau.broker.fetch;
 
-import io.moldau.broker.partition.FetchItem;
+import io.moldau.broker.partition.fetch.FetchItem;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.FetchRequestData.FetchPartition;
 

@@ -1,5 +1,9 @@
 package io.moldau.broker.partition;
 
+import io.moldau.broker.partition.append.AppendOptions;
+import io.moldau.broker.partition.append.AppendScheduler;
+import io.moldau.broker.partition.append.PendingAppend;
+import io.moldau.broker.partition.append.TransactionAppender;
 import io.moldau.broker.shard.WorkTime;
 import io.moldau.broker.traffic.LocalTime;
 import io.moldau.broker.traffic.TopicTraffic;

@@ -2,7 +2,7 @@ package io.moldau.broker.partition;
 
 /// The wait of a delayed fetch for new records in one partition. Called on the partition's shard
 /// thread.
-interface FetchWaiter {
+public interface FetchWaiter {
     /// Signals that `bytes` more bytes are committed. A fetch with `read_committed` can read only
     /// up to `stableOffset`.
     void onCommitted(int bytes, long stableOffset);

@@ -8,7 +8,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import org.apache.kafka.common.TopicPartition;
 
 /// Holds fetches that carry a newer leader epoch than this node has applied, until the metadata
-/// arrives. The timeout is the same as for [AppendsAwaitingLeadership].
+/// arrives. The timeout is the same as for `AppendsAwaitingLeadership`.
 final class FetchesAwaitingEpoch {
     private final Queue<HeldFetch> waiting = new ConcurrentLinkedQueue<>();
 

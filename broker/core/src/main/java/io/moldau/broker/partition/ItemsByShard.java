@@ -8,15 +8,15 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /// The items of one request, grouped by shard. Order is preserved within each group.
-final class ItemsByShard<T> {
+public final class ItemsByShard<T> {
     private static final int ITEMS_PER_QUERY = 512;
 
     /// The items for one shard.
-    record Group<T>(Shard shard, List<T> items) {}
+    public record Group<T>(Shard shard, List<T> items) {}
 
     private final List<Group<T>> groups = new ArrayList<>(4);
 
-    void add(Shard shard, T item) {
+    public void add(Shard shard, T item) {
         for (int i = 0; i < groups.size(); i++) {
             var group = groups.get(i);
             if (group.shard().equals(shard)) {
@@ -29,7 +29,7 @@ final class ItemsByShard<T> {
         groups.add(group);
     }
 
-    List<Group<T>> all() {
+    public List<Group<T>> all() {
         return groups;
     }
 

@@ -1,6 +1,7 @@
 package io.moldau.broker.partition;
 
 import io.moldau.broker.disk.DiskSpaceLevel;
+import io.moldau.broker.partition.append.LeaderAppender;
 import io.moldau.broker.replica.Replica;
 import io.moldau.log.AppendResult;
 import io.moldau.log.EpochEnd;
@@ -155,7 +156,7 @@ public final class LinkedLog {
         boolean isLoading =
                 position != null
                         && offset < position.endOffset()
-                        && PartitionReader.prefetch(
+                        && PartitionPrefetcher.prefetch(
                                 partition,
                                 Math.max(offset, position.startOffset()),
                                 maxBytes,

@@ -1,6 +1,14 @@
 package io.moldau.broker.partition;
 
 import io.moldau.broker.disk.DataDir;
+import io.moldau.broker.partition.append.AppendGate;
+import io.moldau.broker.partition.append.AppendOptions;
+import io.moldau.broker.partition.append.AppendTarget;
+import io.moldau.broker.partition.append.AppendsAwaitingLeadership;
+import io.moldau.broker.partition.append.LeaderAppender;
+import io.moldau.broker.partition.append.LinkWriteCheck;
+import io.moldau.broker.partition.append.PendingCut;
+import io.moldau.broker.partition.append.TransactionAppender;
 import io.moldau.broker.replica.LogRemoval;
 import io.moldau.broker.replica.PartitionView;
 import io.moldau.broker.replica.Replica;
@@ -45,7 +53,7 @@ import org.slf4j.LoggerFactory;
 ///
 /// The shard never changes. After a [move][PartitionMove] of the log, this instance behaves like a
 /// removed replica.
-public final class Partition implements MovableLog {
+public final class Partition implements MovableLog, AppendTarget {
     private static final Logger LOGGER = LoggerFactory.getLogger(Partition.class);
 
     /// Records the subsets to which a partition belongs.
@@ -323,9 +331,8 @@ public final class Partition implements MovableLog {
         return replica.isHighWatermarkCurrent() && !tier.isAdopting();
     }
 
-    /// Returns the settings that [#append] would apply now, or null if it would not read the batch.
-    /// Does not open the log. Must run on the shard thread.
-    @Nullable BatchPolicy batchPolicy() {
+    @Override
+    public @Nullable BatchPolicy batchPolicy() {
         if (!replica.isLeader() && !replica.mayBecomeLeader()) {
             return null;
         }
@@ -333,11 +340,7 @@ public final class Partition implements MovableLog {
         return log == null ? config.get().batchPolicy() : log.batchPolicy();
     }
 
-    /// Appends a producer's batch and passes the result to `callback`. The result is delayed until
-    /// the flush that `flush.messages` requires and, if `acksAll` is set, until the records are
-    /// committed. Must run on the shard thread.
-    ///
-    /// @param records one record batch; its base offset and leader epoch are overwritten in place
+    @Override
     public void append(ByteBuffer records, AppendOptions options, Consumer<AppendResult> callback) {
         if (mustWaitForLog()) {
             whenReady(() -> append(records, options, callback));
@@ -411,12 +414,12 @@ public final class Partition implements MovableLog {
     }
 
     /// See [TransactionAppender#mayHaveOpenTransaction].
-    boolean mayHaveOpenTransaction(PartitionLog log) {
+    public boolean mayHaveOpenTransaction(PartitionLog log) {
         return transactionAppender.mayHaveOpenTransaction(log);
     }
 
     /// Notifies `waiter` of new records until it is done. Must run on the shard thread.
-    void addWaiter(FetchWaiter waiter) {
+    public void addWaiter(FetchWaiter waiter) {
         delayedFetches.add(waiter);
     }
 

@@ -14,7 +14,7 @@ public sealed interface PartitionLookup {
     /// @param leaderId -1 if unknown
     /// @param leaderEpoch -1 if unknown
     record Unavailable(Errors error, int leaderId, int leaderEpoch) implements PartitionLookup {
-        static Unavailable withError(Errors error) {
+        public static Unavailable withError(Errors error) {
             return new Unavailable(error, -1, -1);
         }
     }

@@ -1,6 +1,7 @@
 package io.moldau.broker.partition;
 
 import io.moldau.broker.disk.DataDir;
+import io.moldau.broker.partition.append.AppendGate;
 import io.moldau.broker.replica.Replica;
 import io.moldau.broker.storage.LogHandOver;
 import io.moldau.log.PartitionLog;

@@ -176,7 +176,7 @@ public final class PartitionTier {
     }
 
     /// Runs `counter` unless this node has no object store. May be called from any thread.
-    void count(Consumer<RemoteLogs> counter) {
+    public void count(Consumer<RemoteLogs> counter) {
         var logs = remoteLogs.get();
         if (logs != null) {
             counter.accept(logs);

@@ -1,5 +1,8 @@
 package io.moldau.broker.partition;
 
+import io.moldau.broker.partition.append.DelayedAcks;
+import io.moldau.broker.partition.append.LinkWriteCheck;
+import io.moldau.broker.partition.append.PendingCut;
 import io.moldau.broker.replica.Replica;
 import io.moldau.broker.replica.ReplicaContext;
 import io.moldau.env.Tasks;

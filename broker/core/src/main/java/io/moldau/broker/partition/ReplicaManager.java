@@ -1,6 +1,7 @@
 package io.moldau.broker.partition;
 
 import io.moldau.broker.disk.DataDir;
+import io.moldau.broker.partition.append.AppendScheduler;
 import io.moldau.broker.replica.LogRemoval;
 import io.moldau.broker.replica.PartitionView;
 import io.moldau.broker.replica.ReplicaContext;

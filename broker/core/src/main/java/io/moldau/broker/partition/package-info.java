@@ -1,9 +1,9 @@
 /// Client operations on the partitions that have a replica on this node. Each operation runs on the
 /// partition's shard thread.
 ///
-/// The package contains append, fetch and record deletion, delayed acks and fetches, the partition
-/// registry that tracks the metadata image, and the startup of replication. A produce or fetch for
-/// several partitions is split by shard here, and the results are merged.
+/// The package contains the partition registry that tracks the metadata image, record deletion,
+/// retention, and the startup of replication. A produce for several partitions is split by shard
+/// here. A partition appends with the classes of `append`, and those of `fetch` read from it.
 ///
 /// It uses the replica (`broker.replica`) and its log, `broker.storage`, the replication streams,
 /// the metadata image and shards, but no socket and no request class. `broker.api` calls it from

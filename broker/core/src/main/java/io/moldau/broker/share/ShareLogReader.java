@@ -1,8 +1,9 @@
 package io.moldau.broker.share;
 
 import io.moldau.broker.partition.Partition;
-import io.moldau.broker.partition.PartitionReader;
+import io.moldau.broker.partition.PartitionPrefetcher;
 import io.moldau.broker.partition.RemoteChunk;
+import io.moldau.broker.partition.fetch.PartitionReader;
 import io.moldau.broker.share.core.AcquiredRange;
 import io.moldau.broker.share.core.OffsetRange;
 import io.moldau.log.PartitionLog;
@@ -95,7 +96,7 @@ record ShareLogReader(Partition partition) {
 
     /// See [PartitionReader#prefetch].
     boolean prefetch(long offset, Runnable onLoaded) {
-        return PartitionReader.prefetch(
+        return PartitionPrefetcher.prefetch(
                 partition, offset, PREFETCH_BYTES, PREFETCHED_READS, onLoaded);
     }
 

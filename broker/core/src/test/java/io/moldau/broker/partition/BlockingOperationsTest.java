@@ -6,6 +6,10 @@ import static org.awaitility.Awaitility.await;
 
 import io.moldau.broker.disk.FaultyDisk;
 import io.moldau.broker.disk.FaultyDisk.DiskCall;
+import io.moldau.broker.partition.append.AppendOptions;
+import io.moldau.broker.partition.fetch.FetchItem;
+import io.moldau.broker.partition.fetch.FetchItems;
+import io.moldau.broker.partition.fetch.FetchJob;
 import io.moldau.broker.replication.ReplicationSettings;
 import io.moldau.broker.storage.DataDirs;
 import io.moldau.broker.storage.LogDirMover;
@@ -110,7 +114,7 @@ class BlockingOperationsTest {
             assertAppendedAt(second, 1);
             assertThat(fetched).succeedsWithin(TIMEOUT);
             assertThat(item.highWatermark()).isPositive();
-            item.releaseSlice();
+            FetchItems.release(item);
         }
     }
 

@@ -4,6 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.moldau.broker.disk.FaultyDisk;
+import io.moldau.broker.partition.fetch.FetchItem;
+import io.moldau.broker.partition.fetch.FetchItems;
+import io.moldau.broker.partition.fetch.FetchJob;
 import io.moldau.broker.replication.ReplicationSettings;
 import io.moldau.log.AppendResult;
 import io.moldau.metadata.FeatureLevel;
@@ -144,10 +147,10 @@ class ColdReadTest {
                 .start()
                 .join();
 
-        assertThat(items.getFirst().sizeBytes()).isPositive();
-        assertThat(items.getLast().sizeBytes()).isZero();
+        assertThat(FetchItems.sizeBytes(items.getFirst())).isPositive();
+        assertThat(FetchItems.sizeBytes(items.getLast())).isZero();
         assertThat(items.getLast().highWatermark()).isEqualTo(values.size());
-        items.forEach(FetchItem::releaseSlice);
+        items.forEach(FetchItems::release);
     }
 
     @Test
@@ -161,9 +164,9 @@ class ColdReadTest {
 
         new FetchJob(items, 0, 0, this, (_, _) -> () -> {}).withResponseBytesMax(1).start().join();
 
-        assertThat(items.getFirst().sizeBytes()).isZero();
-        assertThat(items.getLast().sizeBytes()).isPositive();
-        items.forEach(FetchItem::releaseSlice);
+        assertThat(FetchItems.sizeBytes(items.getFirst())).isZero();
+        assertThat(FetchItems.sizeBytes(items.getLast())).isPositive();
+        items.forEach(FetchItems::release);
     }
 
     /// Returns the number of record bytes in the response.
@@ -172,8 +175,8 @@ class ColdReadTest {
         return new FetchJob(List.of(item), 0, 0, this, (_, _) -> () -> {})
                 .start()
                 .thenApply(_ -> {
-                    int bytes = item.sizeBytes();
-                    item.releaseSlice();
+                    int bytes = FetchItems.sizeBytes(item);
+                    FetchItems.release(item);
                     return bytes;
                 });
     }

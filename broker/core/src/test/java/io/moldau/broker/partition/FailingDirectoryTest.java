@@ -8,6 +8,9 @@ import io.moldau.broker.disk.DataDir;
 import io.moldau.broker.disk.DiskMonitor;
 import io.moldau.broker.disk.DiskSpaceThresholds;
 import io.moldau.broker.disk.FaultyDisk;
+import io.moldau.broker.partition.append.AppendOptions;
+import io.moldau.broker.partition.fetch.FetchItem;
+import io.moldau.broker.partition.fetch.FetchItems;
 import io.moldau.env.Clock;
 import io.moldau.log.AppendResult;
 import io.moldau.log.LogDirectory;
@@ -80,7 +83,7 @@ class FailingDirectoryTest {
     private Errors read(int index) {
         var partition = fixture.partition(TOPIC, index);
         var item = new FetchItem(partition, 0, 1 << 20, -1);
-        CompletableFuture.runAsync(() -> PartitionReader.read(item), partition.shard())
+        CompletableFuture.runAsync(() -> FetchItems.read(item), partition.shard())
                 .orTimeout(20, TimeUnit.SECONDS)
                 .join();
         var error = item.error();

@@ -3,6 +3,9 @@ package io.moldau.broker.partition;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.moldau.broker.partition.fetch.FetchItem;
+import io.moldau.broker.partition.fetch.FetchItems;
+import io.moldau.broker.partition.fetch.FetchJob;
 import io.moldau.broker.replication.ReplicationSettings;
 import io.moldau.broker.shard.ResponseMemory;
 import io.moldau.env.MemoryAccount;
@@ -93,10 +96,10 @@ class FetchJobTest {
                         .start();
 
         assertThat(result).succeedsWithin(TIMEOUT);
-        long bytes = items.stream().mapToLong(FetchItem::sizeBytes).sum();
+        long bytes = items.stream().mapToLong(FetchItems::sizeBytes).sum();
         assertThat(bytes).isBetween(98_000L, 100_000L).isEqualTo(account.usedBytes());
         assertThat(items).allMatch(item -> item.highWatermark() == 1);
-        items.forEach(FetchItem::releaseSlice);
+        items.forEach(FetchItems::release);
         assertThat(account.usedBytes()).isZero();
     }
 
@@ -107,7 +110,9 @@ class FetchJobTest {
 
         new FetchJob(items, 1, HOUR_MS, this, NEVER).withMemory(memory).start().join();
 
-        assertThat(items).filteredOn(item -> item.sizeBytes() > 0).containsOnly(items.getFirst());
+        assertThat(items)
+                .filteredOn(item -> FetchItems.sizeBytes(item) > 0)
+                .containsOnly(items.getFirst());
     }
 
     @Test
@@ -116,7 +121,7 @@ class FetchJobTest {
 
         new FetchJob(items, 1, HOUR_MS, this, NEVER).withResponseBytesMax(10_000).start().join();
 
-        assertThat(items.stream().mapToLong(FetchItem::sizeBytes).sum())
+        assertThat(items.stream().mapToLong(FetchItems::sizeBytes).sum())
                 .isBetween(10_000L, 11_500L);
     }
 }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.broker.group.InMemoryMetadataStore;
 import io.moldau.broker.partition.GroupLags.TopicLag;
+import io.moldau.broker.partition.append.AppendOptions;
 import io.moldau.broker.storage.DataDirs;
 import io.moldau.env.Clock;
 import io.moldau.log.AppendResult;

@@ -2,6 +2,7 @@ package io.moldau.broker.partition;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.moldau.broker.partition.append.AppendOptions;
 import io.moldau.log.LogConfig;
 import io.moldau.metadata.MetadataCommand.DeleteTopic;
 import java.nio.file.Path;

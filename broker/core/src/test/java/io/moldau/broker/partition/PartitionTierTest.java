@@ -2,6 +2,10 @@ package io.moldau.broker.partition;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.moldau.broker.partition.append.AppendOptions;
+import io.moldau.broker.partition.fetch.FetchItem;
+import io.moldau.broker.partition.fetch.FetchItems;
+import io.moldau.broker.partition.fetch.FetchJob;
 import io.moldau.broker.replica.PartitionView;
 import io.moldau.log.AppendResult;
 import io.moldau.log.LogConfig;
@@ -91,8 +95,8 @@ class PartitionTierTest {
 
     private FetchItem fetch(long offset) {
         var item = new FetchItem(partition, offset, 1_000, -1);
-        PartitionReader.read(item);
-        item.releaseSlice();
+        FetchItems.read(item);
+        FetchItems.release(item);
         return item;
     }
 

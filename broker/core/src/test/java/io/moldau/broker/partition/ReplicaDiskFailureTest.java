@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.broker.disk.DiskSpaceThresholds;
 import io.moldau.broker.disk.FaultyDisk;
+import io.moldau.broker.partition.append.LeaderAppender;
 import io.moldau.broker.replication.ReplicationSettings;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -3,6 +3,7 @@ package io.moldau.broker.partition;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.moldau.broker.partition.append.AppendOptions;
 import io.moldau.log.AppendResult;
 import io.moldau.metadata.MetadataCommand;
 import java.nio.file.Path;

@@ -5,6 +5,10 @@ import static io.moldau.broker.partition.AppendResponses.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.broker.disk.FaultyDisk;
+import io.moldau.broker.partition.append.AppendOptions;
+import io.moldau.broker.partition.append.DelayedAcks;
+import io.moldau.broker.partition.fetch.FetchItem;
+import io.moldau.broker.partition.fetch.FetchItems;
 import io.moldau.broker.replica.ReplicationQuotas;
 import io.moldau.broker.replication.ReplicationSettings;
 import io.moldau.log.AppendResult;
@@ -436,7 +440,7 @@ class ReplicationServiceTest {
         var _ =
                 former.onShard(partition -> {
                     partition.log().truncateTo(1);
-                    PartitionReader.read(read);
+                    FetchItems.read(read);
                     return true;
                 });
 

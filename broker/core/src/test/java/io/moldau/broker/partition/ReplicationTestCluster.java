@@ -8,6 +8,9 @@ import io.moldau.broker.disk.DiskMonitor;
 import io.moldau.broker.disk.DiskSpaceLevel;
 import io.moldau.broker.disk.DiskSpaceThresholds;
 import io.moldau.broker.disk.FaultyDisk;
+import io.moldau.broker.partition.append.AppendOptions;
+import io.moldau.broker.partition.fetch.FetchItem;
+import io.moldau.broker.partition.fetch.FetchItems;
 import io.moldau.broker.replica.ReplicationQuotas;
 import io.moldau.broker.replication.ReplicaStateMachineFactory;
 import io.moldau.broker.replication.ReplicationSettings;
@@ -353,7 +356,7 @@ final class ReplicationTestCluster implements AutoCloseable {
         private FetchItem read(FetchItem item) {
             var _ =
                     onShard(partition -> {
-                        PartitionReader.read(item);
+                        FetchItems.read(item);
                         return true;
                     });
             return item;

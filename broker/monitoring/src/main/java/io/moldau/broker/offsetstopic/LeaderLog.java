@@ -1,7 +1,7 @@
 package io.moldau.broker.offsetstopic;
 
-import io.moldau.broker.partition.AppendOptions;
 import io.moldau.broker.partition.Partition;
+import io.moldau.broker.partition.append.AppendOptions;
 import io.moldau.broker.replica.BackgroundReads;
 import io.moldau.env.Tasks;
 import io.moldau.log.AppendResult;

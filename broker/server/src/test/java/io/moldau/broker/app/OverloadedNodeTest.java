@@ -6,8 +6,8 @@ import static io.moldau.broker.app.ThreeNodes.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.moldau.broker.partition.AppendOptions;
 import io.moldau.broker.partition.ReplicaManagerFixture;
+import io.moldau.broker.partition.append.AppendOptions;
 import io.moldau.log.AppendResult;
 import io.moldau.metadata.FeatureLevel;
 import io.moldau.testing.Tier;

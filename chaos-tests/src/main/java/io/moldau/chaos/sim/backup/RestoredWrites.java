@@ -4,7 +4,7 @@ import static io.moldau.chaos.sim.world.InvariantViolation.require;
 
 import io.moldau.broker.backup.restore.InheritingStore;
 import io.moldau.broker.partition.AppendJob;
-import io.moldau.broker.partition.AppendOptions;
+import io.moldau.broker.partition.append.AppendOptions;
 import io.moldau.chaos.sim.cluster.SimCluster;
 import io.moldau.chaos.sim.cluster.SimNode;
 import io.moldau.chaos.sim.world.SimRandom;

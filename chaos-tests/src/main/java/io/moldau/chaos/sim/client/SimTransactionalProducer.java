@@ -2,7 +2,7 @@ package io.moldau.chaos.sim.client;
 
 import static io.moldau.chaos.sim.world.InvariantViolation.require;
 
-import io.moldau.broker.partition.AppendOptions;
+import io.moldau.broker.partition.append.AppendOptions;
 import io.moldau.chaos.sim.client.TransactionRequestSender.Request;
 import io.moldau.chaos.sim.cluster.SimCluster;
 import io.moldau.chaos.sim.cluster.SimTransactionApis;

@@ -2,7 +2,7 @@ package io.moldau.broker.api.records;
 
 import io.moldau.broker.api.ClientConnection;
 import io.moldau.broker.api.MetadataAccess;
-import io.moldau.broker.partition.FetchItem;
+import io.moldau.broker.partition.fetch.FetchItem;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 

@@ -5,10 +5,10 @@ import static org.awaitility.Awaitility.await;
 
 import io.moldau.broker.api.RecordPayload;
 import io.moldau.broker.api.TestConnection;
-import io.moldau.broker.partition.AppendOptions;
 import io.moldau.broker.partition.OffsetsTopicCopy;
 import io.moldau.broker.partition.Partition;
 import io.moldau.broker.partition.ReplicaManagerFixture;
+import io.moldau.broker.partition.append.AppendOptions;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;

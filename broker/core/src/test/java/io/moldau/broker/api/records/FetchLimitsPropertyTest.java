@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.broker.api.RecordPayload;
 import io.moldau.broker.api.TestConnection;
-import io.moldau.broker.partition.AppendOptions;
 import io.moldau.broker.partition.ReplicaManagerFixture;
+import io.moldau.broker.partition.append.AppendOptions;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;

@@ -3,8 +3,8 @@ package io.moldau.broker.api.records;
 import static io.moldau.broker.api.HandlerFixture.call;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.moldau.broker.partition.AppendOptions;
 import io.moldau.broker.partition.ReplicaManagerFixture;
+import io.moldau.broker.partition.append.AppendOptions;
 import io.moldau.log.AppendResult;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;

@@ -7,9 +7,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.broker.api.NodeAddresses;
 import io.moldau.broker.api.cluster.LogDirs;
-import io.moldau.broker.partition.AppendOptions;
 import io.moldau.broker.partition.RecordDeletionResult;
 import io.moldau.broker.partition.ReplicaManagerFixture;
+import io.moldau.broker.partition.append.AppendOptions;
 import io.moldau.log.AppendResult;
 import io.moldau.metadata.MetadataCommand;
 import java.nio.ByteBuffer;

@@ -5,8 +5,8 @@ import static org.awaitility.Awaitility.await;
 
 import io.moldau.broker.api.RecordPayload;
 import io.moldau.broker.api.TestConnection;
-import io.moldau.broker.partition.AppendOptions;
 import io.moldau.broker.partition.ReplicaManagerFixture;
+import io.moldau.broker.partition.append.AppendOptions;
 import io.moldau.log.AppendMode;
 import io.moldau.log.AppendResult;
 import io.moldau.log.PartitionLog;

@@ -1,5 +1,9 @@
-package io.moldau.broker.partition;
+package io.moldau.broker.partition.fetch;
 
+import io.moldau.broker.partition.Partition;
+import io.moldau.broker.partition.PartitionLookup;
+import io.moldau.broker.partition.PartitionTier;
+import io.moldau.broker.partition.RemoteChunk;
 import io.moldau.log.PartitionLog;
 import io.moldau.log.batch.BatchLayout;
 import io.moldau.log.segment.AbortedTransaction;
@@ -79,7 +83,7 @@ public final class FetchItem {
         return item;
     }
 
-    /// Returns a failed item for a partition whose [OffsetsTopicCopy] is behind.
+    /// Returns a failed item for a partition whose `OffsetsTopicCopy` is behind.
     public static FetchItem outOfDate() {
         return unavailable(PartitionLookup.Unavailable.withError(Errors.OFFSET_NOT_AVAILABLE));
     }

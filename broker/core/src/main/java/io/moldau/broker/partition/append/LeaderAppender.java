@@ -1,4 +1,4 @@
-package io.moldau.broker.partition;
+package io.moldau.broker.partition.append;
 
 import io.moldau.broker.disk.DiskSpaceLevel;
 import io.moldau.broker.replica.Replica;
@@ -16,7 +16,7 @@ import org.apache.kafka.common.protocol.Errors;
 
 /// Appends produced records to a partition that this node leads, and delays each response until the
 /// records are committed or flushed, as required. Confined to the partition's shard thread.
-final class LeaderAppender {
+public final class LeaderAppender {
     private static final AppendResult TIMED_OUT =
             AppendResult.Rejected.of(
                     Errors.REQUEST_TIMED_OUT,
@@ -32,7 +32,7 @@ final class LeaderAppender {
     private final DelayedAcks<AppendResult> awaitingFlush;
     private long uncommittedBytes;
 
-    LeaderAppender(
+    public LeaderAppender(
             ReplicaContext context,
             Replica replica,
             TransactionAppender transactions,
@@ -52,8 +52,8 @@ final class LeaderAppender {
                 new DelayedAcks<>(context.shard(), context.clock(), TIMED_OUT, _ -> true);
     }
 
-    /// See [Partition#append]. This node must be the leader.
-    void append(ByteBuffer records, AppendOptions options, Consumer<AppendResult> callback) {
+    /// See `Partition.append`. This node must be the leader.
+    public void append(ByteBuffer records, AppendOptions options, Consumer<AppendResult> callback) {
         if (options.acksAll() && replica.view().isUnderMinIsr()) {
             callback.accept(notEnoughReplicas(Errors.NOT_ENOUGH_REPLICAS));
             return;
@@ -79,8 +79,8 @@ final class LeaderAppender {
                 : replica.append(records, options.prepared(), AppendMode.CLIENT);
     }
 
-    /// See [Partition#writeMarker]. This node must be the leader.
-    void writeMarker(
+    /// See `Partition.writeMarker`. This node must be the leader.
+    public void writeMarker(
             DecidedTransaction decided, int coordinatorEpoch, Consumer<AppendResult> callback) {
         respond(
                 catchStorageErrors(() -> write(decided, coordinatorEpoch)),
@@ -139,7 +139,7 @@ final class LeaderAppender {
     }
 
     /// Counts bytes that were appended by a client or replicated from the leader.
-    void onBytesAppended(int bytes) {
+    public void onBytesAppended(int bytes) {
         uncommittedBytes += bytes;
     }
 
@@ -147,7 +147,7 @@ final class LeaderAppender {
     /// of records, and subtracts them from the uncommitted bytes.
     ///
     /// @param highWatermark the previous high watermark
-    long commitBytes(long highWatermark, long offset) {
+    public long commitBytes(long highWatermark, long offset) {
         long uncommittedRecords = logHandle.log().logEndOffset() - highWatermark;
         long committedRecords = offset - highWatermark;
         long bytes =
@@ -159,28 +159,28 @@ final class LeaderAppender {
     }
 
     /// Completes the appends that waited for the high watermark to reach `offset`.
-    void onCommitted(long offset) {
+    public void onCommitted(long offset) {
         awaitingCommit.advance(offset);
     }
 
     /// Completes the appends that waited for a flush up to [ReplicaLogHandle#ackableEndOffset()].
-    void onFlushed() {
+    public void onFlushed() {
         awaitingFlush.advance(logHandle.ackableEndOffset());
     }
 
     /// Resets the uncommitted bytes, because a failed log has nothing left to commit.
-    void onLogFailed() {
+    public void onLogFailed() {
         uncommittedBytes = 0;
     }
 
     /// Fails the appends that wait for a commit, because the partition is under min ISR.
-    void failUncommitted() {
+    public void failUncommitted() {
         if (!awaitingCommit.isEmpty()) {
             awaitingCommit.failAll(notEnoughReplicas(Errors.NOT_ENOUGH_REPLICAS_AFTER_APPEND));
         }
     }
 
-    void failAll(AppendResult errorResult) {
+    public void failAll(AppendResult errorResult) {
         awaitingCommit.failAll(errorResult);
         awaitingFlush.failAll(errorResult);
     }
@@ -207,7 +207,7 @@ final class LeaderAppender {
                                 context.name(), view.image().isr().size(), view.effectiveMinIsr()));
     }
 
-    static AppendResult storageFailure(String message) {
+    public static AppendResult storageFailure(String message) {
         return AppendResult.Rejected.of(Errors.KAFKA_STORAGE_ERROR, message);
     }
 }

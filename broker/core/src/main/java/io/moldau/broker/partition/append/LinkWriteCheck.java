@@ -1,4 +1,4 @@
-package io.moldau.broker.partition;
+package io.moldau.broker.partition.append;
 
 import io.moldau.broker.replica.Replica;
 import io.moldau.log.AppendResult;
@@ -17,9 +17,9 @@ import org.jspecify.annotations.Nullable;
 
 /// Rejects the writes to a partition that a cluster link does not allow, and writes the markers of
 /// a reversed link. Confined to the partition's shard thread.
-record LinkWriteCheck(String topicName, Replica replica, Supplier<ClusterImage> image) {
+public record LinkWriteCheck(String topicName, Replica replica, Supplier<ClusterImage> image) {
     /// Returns true if only the link may change the log. That excludes markers and retention too.
-    boolean isCopy() {
+    public boolean isCopy() {
         var current = image.get();
         return current != null && current.links().isCopy(topicName);
     }

@@ -1,4 +1,4 @@
-package io.moldau.broker.partition;
+package io.moldau.broker.partition.append;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -12,20 +12,20 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param <P> the partition that receives the batches
 @NullMarked
-final class AppendGate<P> {
+public final class AppendGate<P> {
     private P owner;
     private int inFlight;
 
     /// Null while the gate is open.
     private @Nullable List<Consumer<P>> held;
 
-    AppendGate(P owner) {
+    public AppendGate(P owner) {
         this.owner = owner;
     }
 
     /// Returns the partition that must append a batch, or null if `later` receives it when the gate
     /// opens. [#onCompleted()] must follow in both cases.
-    synchronized @Nullable P admit(Consumer<P> later) {
+    public synchronized @Nullable P admit(Consumer<P> later) {
         if (held != null) {
             held.add(later);
             return null;
@@ -34,24 +34,24 @@ final class AppendGate<P> {
         return owner;
     }
 
-    synchronized void onCompleted() {
+    public synchronized void onCompleted() {
         inFlight--;
     }
 
     /// Holds further batches, and returns true if all earlier ones have their results.
-    synchronized boolean close() {
+    public synchronized boolean close() {
         if (held == null) {
             held = new ArrayList<>();
         }
         return inFlight == 0;
     }
 
-    synchronized void setOwner(P successor) {
+    public synchronized void setOwner(P successor) {
         owner = successor;
     }
 
     /// Submits the held batches under the lock, so that no later one overtakes them.
-    synchronized void open() {
+    public synchronized void open() {
         var released = held;
         held = null;
         if (released != null) {

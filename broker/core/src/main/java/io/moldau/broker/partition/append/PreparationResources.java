@@ -1,4 +1,4 @@
-package io.moldau.broker.partition;
+package io.moldau.broker.partition.append;
 
 import io.moldau.env.Clock;
 import io.moldau.env.MemoryAccount;

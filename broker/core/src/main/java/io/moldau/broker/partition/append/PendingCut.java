@@ -1,4 +1,4 @@
-package io.moldau.broker.partition;
+package io.moldau.broker.partition.append;
 
 import java.util.concurrent.atomic.AtomicReferenceFieldUpdater;
 import org.jspecify.annotations.Nullable;
@@ -8,19 +8,19 @@ import org.jspecify.annotations.Nullable;
 /// The backup must contain no marker of a transaction that ended after it began. A request on the
 /// shard can see such later metadata before the task's turn has come, so whatever acts on
 /// transactions or deletes records runs the task first.
-final class PendingCut {
+public final class PendingCut {
     private static final AtomicReferenceFieldUpdater<PendingCut, Runnable> TASK =
             AtomicReferenceFieldUpdater.newUpdater(PendingCut.class, Runnable.class, "task");
 
     private volatile @Nullable Runnable task;
 
     /// Replaces the task of an earlier attempt, which has failed.
-    void set(Runnable next) {
+    public void set(Runnable next) {
         task = next;
     }
 
     /// Must run on the shard thread, after the metadata was read.
-    void run() {
+    public void run() {
         var due = task == null ? null : TASK.getAndSet(this, null);
         if (due != null) {
             due.run();

@@ -1,4 +1,4 @@
-package io.moldau.broker.partition;
+package io.moldau.broker.partition.append;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;

@@ -1,4 +1,4 @@
-package io.moldau.broker.partition;
+package io.moldau.broker.partition.append;
 
 import io.moldau.broker.shard.Shard;
 import io.moldau.env.Clock;
@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 /// Confined to the partition's shard thread.
 ///
 /// @param <R> the type of the result
-final class DelayedAcks<R> {
+public final class DelayedAcks<R> {
     /// How often a request that is past its timeout checks whether it now waits for a follower.
     private static final long RECHECK_NANOS = 100_000_000;
 
@@ -36,14 +36,14 @@ final class DelayedAcks<R> {
     /// @param timeoutResult the result for requests that time out
     /// @param awaitsOnlyOwnStep whether no follower keeps the partition from reaching an offset;
     ///   see [#OWN_STEP_TIMEOUT_MS_MIN]
-    DelayedAcks(Shard shard, Clock clock, R timeoutResult, LongPredicate awaitsOnlyOwnStep) {
+    public DelayedAcks(Shard shard, Clock clock, R timeoutResult, LongPredicate awaitsOnlyOwnStep) {
         this.awaitsOnlyOwnStep = awaitsOnlyOwnStep;
         this.shard = shard;
         this.clock = clock;
         this.timeoutResult = timeoutResult;
     }
 
-    boolean isEmpty() {
+    public boolean isEmpty() {
         return queue == null || queue.isEmpty();
     }
 
@@ -53,10 +53,10 @@ final class DelayedAcks<R> {
     /// The least time for a step that waits for no follower, such as a write to the leader's disk.
     /// Kafka takes such steps before a request's timeout starts, or not at all, so they must
     /// succeed even with a timeout of 0.
-    static final int OWN_STEP_TIMEOUT_MS_MIN = 5_000;
+    public static final int OWN_STEP_TIMEOUT_MS_MIN = 5_000;
 
     /// Passes `result` to `callback` once the partition reaches `endOffset`.
-    void add(long endOffset, int timeoutMs, R result, Consumer<R> callback) {
+    public void add(long endOffset, int timeoutMs, R result, Consumer<R> callback) {
         shard.checkThread();
         long now = clock.monotonicNanos();
         long deadline = timeoutMs == NO_TIMEOUT ? Long.MAX_VALUE : now + timeoutMs * 1_000_000L;
@@ -82,7 +82,7 @@ final class DelayedAcks<R> {
     }
 
     /// Completes the requests at the head of the queue that wait for `offset` or less.
-    void advance(long offset) {
+    public void advance(long offset) {
         if (queue == null) {
             return;
         }
@@ -96,7 +96,7 @@ final class DelayedAcks<R> {
     }
 
     /// Fails all waiting requests with `errorResult`.
-    void failAll(R errorResult) {
+    public void failAll(R errorResult) {
         shard.checkThread();
         if (queue == null) {
             return;

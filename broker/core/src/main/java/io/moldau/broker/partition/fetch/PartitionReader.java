@@ -1,6 +1,5 @@
-package io.moldau.broker.partition;
+package io.moldau.broker.partition.fetch;
 
-import io.moldau.broker.replica.BackgroundReads;
 import io.moldau.log.segment.CorruptLogException;
 import org.apache.kafka.common.errors.KafkaStorageException;
 import org.apache.kafka.common.protocol.Errors;
@@ -8,14 +7,10 @@ import org.jspecify.annotations.NullMarked;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Reads a partition's records for consumers, and loads them first if they are not in memory. All
-/// methods must run on the partition's shard thread.
+/// Reads a partition's records for consumers. All methods must run on the partition's shard thread.
 @NullMarked
 public final class PartitionReader {
     private static final Logger LOGGER = LoggerFactory.getLogger(PartitionReader.class);
-
-    /// The delay before a download that has failed is tried again.
-    private static final long REMOTE_RETRY_MS = 500;
 
     private PartitionReader() {}
 
@@ -72,36 +67,5 @@ public final class PartitionReader {
     private static boolean canServe(FetchItem item) {
         var replica = item.partition().replica();
         return replica.isLeader() || (item.anyReplica() && replica.isFollower());
-    }
-
-    /// Starts to load the records at `offset` if they are in the object store and not cached, or on
-    /// the disk and perhaps not in the page cache. Returns true in that case, and later calls
-    /// `onLoaded` on the shard.
-    ///
-    /// @param reads how many consecutive reads of `readBytes` to load from the disk
-    public static boolean prefetch(
-            Partition partition, long offset, int readBytes, int reads, Runnable onLoaded) {
-        return partition.query(
-                log -> {
-                    var remote = partition.tier().remoteAt(log, offset);
-                    if (remote == null) {
-                        return BackgroundReads.prefetch(
-                                partition.replica().logHandle(),
-                                offset,
-                                readBytes,
-                                reads,
-                                onLoaded);
-                    }
-                    var load = partition.tier().read(remote, log, offset);
-                    if (load.isCompletedExceptionally()) {
-                        var _ = partition.shard().schedule(REMOTE_RETRY_MS, onLoaded);
-                    } else if (load.isDone()) {
-                        return false;
-                    } else {
-                        var _ = load.whenComplete((_, _) -> partition.shard().offer(onLoaded));
-                    }
-                    return true;
-                },
-                false);
     }
 }

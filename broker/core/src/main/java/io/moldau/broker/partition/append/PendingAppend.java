@@ -1,4 +1,4 @@
-package io.moldau.broker.partition;
+package io.moldau.broker.partition.append;
 
 import io.moldau.broker.shard.WorkTime;
 import io.moldau.env.Tasks;
@@ -16,7 +16,7 @@ import org.slf4j.LoggerFactory;
 
 /// One batch of a request on its way to the log. It belongs to the partition's shard, except while
 /// a worker runs [#prepare].
-final class PendingAppend {
+public final class PendingAppend {
     private static final Logger LOGGER = LoggerFactory.getLogger(PendingAppend.class);
 
     /// A worker prepares a batch that would take longer. Passing it there and back costs about a
@@ -38,7 +38,7 @@ final class PendingAppend {
             AppendResult.Rejected.of(Errors.NOT_LEADER_OR_FOLLOWER, "the node is shutting down");
 
     /// Receives the result of the append on the shard thread.
-    interface Listener extends Consumer<AppendResult> {
+    public interface Listener extends Consumer<AppendResult> {
         /// Called on any thread, if the shard has closed before the append.
         void onAbandoned(AppendResult result);
 
@@ -46,7 +46,7 @@ final class PendingAppend {
         void onSubmitted();
     }
 
-    private final Partition partition;
+    private final AppendTarget partition;
     private final ByteBuffer records;
     private final AppendOptions options;
     private final @Nullable WorkTime workTime;
@@ -63,8 +63,8 @@ final class PendingAppend {
     /// The memory that stays reserved for a worker's result.
     private long heldBytes;
 
-    PendingAppend(
-            Partition partition,
+    public PendingAppend(
+            AppendTarget partition,
             ByteBuffer records,
             AppendOptions options,
             @Nullable WorkTime workTime,
@@ -197,7 +197,7 @@ final class PendingAppend {
     }
 
     /// Fails the append because the shard has closed.
-    void abandon() {
+    public void abandon() {
         listener.onAbandoned(STOPPED);
     }
 

@@ -1,5 +1,8 @@
-package io.moldau.broker.partition;
+package io.moldau.broker.partition.fetch;
 
+import io.moldau.broker.partition.DelayedRequest;
+import io.moldau.broker.partition.FetchWaiter;
+import io.moldau.broker.partition.ItemsByShard;
 import io.moldau.broker.replica.BackgroundReads;
 import io.moldau.broker.shard.ItemsInTurns;
 import io.moldau.broker.shard.ResponseMemory;

@@ -1,4 +1,4 @@
-package io.moldau.broker.partition;
+package io.moldau.broker.partition.append;
 
 import io.moldau.broker.shard.Shard;
 import io.moldau.env.Clock;
@@ -28,7 +28,7 @@ public final class AppendScheduler {
     private final Clock clock;
     private volatile PreparationResources resources;
 
-    AppendScheduler(int shards, Clock clock) {
+    public AppendScheduler(int shards, Clock clock) {
         this.queuesByShard =
                 Stream.<Map<Object, AppendQueue>>generate(HashMap::new).limit(shards).toList();
         this.clock = clock;
@@ -47,7 +47,7 @@ public final class AppendScheduler {
     }
 
     /// Appends the batches in order, after the client's earlier ones. Must run on `shard`.
-    void submit(Shard shard, Object client, List<PendingAppend> appends) {
+    public void submit(Shard shard, Object client, List<PendingAppend> appends) {
         var queues = queuesByShard.get(shard.index());
         var queue = queues.isEmpty() ? null : queues.get(client);
         int appended = queue == null ? appendNow(shard, appends) : 0;

@@ -1,4 +1,4 @@
-package io.moldau.broker.partition;
+package io.moldau.broker.partition.append;
 
 import io.moldau.broker.replica.Replica;
 import io.moldau.broker.replica.ReplicaContext;
@@ -29,7 +29,7 @@ import org.slf4j.LoggerFactory;
 /// The first batch of a transaction is checked against the metadata image, and a marker is written
 /// only after the outcome is visible in that image. Either the batch is rejected or the marker
 /// follows it, so no transaction hangs.
-final class TransactionAppender {
+public final class TransactionAppender {
     private static final Logger LOGGER = LoggerFactory.getLogger(TransactionAppender.class);
 
     /// The quorum orders all transaction outcomes, so coordinators never need to fence each other.
@@ -47,7 +47,7 @@ final class TransactionAppender {
 
     /// @param image supplies an image that is at least as new as any response that this node has
     ///   sent
-    TransactionAppender(
+    public TransactionAppender(
             ReplicaContext context,
             Replica replica,
             Supplier<ClusterImage> image,
@@ -61,19 +61,19 @@ final class TransactionAppender {
 
     /// Returns true if the batch header has the transactional flag. The batch is not validated yet
     /// and may be corrupt.
-    static boolean isTransactional(ByteBuffer records) {
+    public static boolean isTransactional(ByteBuffer records) {
         return records.remaining() >= BatchLayout.HEADER_BYTES
                 && BatchLayout.isTransactional(records, records.position());
     }
 
-    static ProducerEpoch producerOf(ByteBuffer records) {
+    public static ProducerEpoch producerOf(ByteBuffer records) {
         int position = records.position();
         return new ProducerEpoch(
                 BatchLayout.producerId(records, position),
                 BatchLayout.producerEpoch(records, position));
     }
 
-    static int sequenceOf(ByteBuffer records) {
+    public static int sequenceOf(ByteBuffer records) {
         return BatchLayout.baseSequence(records, records.position());
     }
 
@@ -97,12 +97,12 @@ final class TransactionAppender {
     }
 
     /// Takes over the state of a partition that has changed its shard.
-    void inherit(TransactionAppender predecessor) {
+    public void inherit(TransactionAppender predecessor) {
         firstSequences = predecessor.firstSequences;
     }
 
     /// Keeps the producer's first batch from skipping one that was rejected.
-    void onRejected(ProducerEpoch producer, int sequence, boolean transactionV2) {
+    public void onRejected(ProducerEpoch producer, int sequence, boolean transactionV2) {
         firstSequences.limit(producer, sequence, transactionV2);
     }
 
@@ -160,7 +160,7 @@ final class TransactionAppender {
 
     /// Returns false if the log is known to have no open transaction, although its producer state
     /// is not loaded. Such a transaction would be in the metadata, or come from a cluster link.
-    boolean mayHaveOpenTransaction(PartitionLog log) {
+    public boolean mayHaveOpenTransaction(PartitionLog log) {
         if (log.transactions().isLoaded()) {
             return true;
         }
@@ -182,7 +182,7 @@ final class TransactionAppender {
     ///
     /// @return the number of transactions that were ended
     /// @throws KafkaStorageException see [Replica#append]
-    int endOrphans() {
+    public int endOrphans() {
         var currentImage = image.get();
         var topic = currentImage.topic(partition.topicId());
         if (topic == null

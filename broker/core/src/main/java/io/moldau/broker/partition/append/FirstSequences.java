@@ -1,4 +1,4 @@
-package io.moldau.broker.partition;
+package io.moldau.broker.partition.append;
 
 import io.moldau.metadata.ProducerEpoch;
 import java.util.LinkedHashMap;

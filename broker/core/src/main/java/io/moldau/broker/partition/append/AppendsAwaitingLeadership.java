@@ -1,4 +1,4 @@
-package io.moldau.broker.partition;
+package io.moldau.broker.partition.append;
 
 import io.moldau.broker.replica.Replica;
 import io.moldau.broker.replica.ReplicaContext;
@@ -16,7 +16,7 @@ import java.util.function.Supplier;
 /// the new leader from a node that is ahead of this one. A rejected client would look up the leader
 /// again and retry after 100 ms at best. The append therefore waits briefly for this node to apply
 /// the change. Confined to the partition's shard thread.
-final class AppendsAwaitingLeadership {
+public final class AppendsAwaitingLeadership {
     /// For this long after the node loses leadership, appends are not held, because the client more
     /// likely has stale metadata.
     private static final long FORMER_LEADER_NANOS = TimeUnit.SECONDS.toNanos(5);
@@ -32,12 +32,12 @@ final class AppendsAwaitingLeadership {
             ByteBuffer records, AppendOptions options, Consumer<AppendResult> callback) {}
 
     /// Performs the appends that were held.
-    interface Target {
+    public interface Target {
         void append(ByteBuffer records, AppendOptions options, Consumer<AppendResult> callback);
     }
 
     /// @param errorResult supplies the result for appends that time out
-    AppendsAwaitingLeadership(
+    public AppendsAwaitingLeadership(
             ReplicaContext context, Replica replica, Supplier<AppendResult> errorResult) {
         this.context = context;
         this.replica = replica;
@@ -48,7 +48,8 @@ final class AppendsAwaitingLeadership {
     ///
     /// @return false if the append was not held, because this node is not expected to become the
     ///   leader
-    boolean tryHold(ByteBuffer records, AppendOptions options, Consumer<AppendResult> callback) {
+    public boolean tryHold(
+            ByteBuffer records, AppendOptions options, Consumer<AppendResult> callback) {
         if (!replica.mayBecomeLeader() || wasLeaderRecently()) {
             return false;
         }
@@ -74,19 +75,19 @@ final class AppendsAwaitingLeadership {
     }
 
     /// Records that this node has just lost leadership.
-    void onLeadershipLost() {
+    public void onLeadershipLost() {
         wasLeader = true;
         resignedAtNanos = context.nowNanos();
     }
 
     /// Performs all held appends in arrival order. This node must be the leader.
-    void appendAll(Target target) {
+    public void appendAll(Target target) {
         for (var held : drain()) {
             target.append(held.records(), held.options(), held.callback());
         }
     }
 
-    void failAll(AppendResult errorResult) {
+    public void failAll(AppendResult errorResult) {
         drain().forEach(held -> held.callback().accept(errorResult));
     }
 

@@ -1,4 +1,4 @@
-package io.moldau.broker.partition;
+package io.moldau.broker.partition.fetch;
 
 import io.moldau.broker.shard.ResponseMemory;
 import io.moldau.log.segment.FileSlice;

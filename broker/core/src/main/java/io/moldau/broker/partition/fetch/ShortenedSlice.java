@@ -1,4 +1,4 @@
-package io.moldau.broker.partition;
+package io.moldau.broker.partition.fetch;
 
 import io.moldau.log.batch.BatchLayout;
 import io.moldau.log.segment.FileSlice;
