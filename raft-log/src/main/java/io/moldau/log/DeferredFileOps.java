@@ -14,7 +14,7 @@ import org.slf4j.LoggerFactory;
 ///
 /// A crash may lose pending operations. The log then finds more files than it needs and schedules
 /// the operations again.
-final class DeferredFileOps {
+public final class DeferredFileOps {
     private static final Logger LOGGER = LoggerFactory.getLogger(DeferredFileOps.class);
 
     private final Executor backgroundExecutor;
@@ -27,7 +27,7 @@ final class DeferredFileOps {
         this.backgroundExecutor = backgroundExecutor;
     }
 
-    void add(Runnable task) {
+    public void add(Runnable task) {
         tasks.add(task);
         schedule();
     }
@@ -45,7 +45,7 @@ final class DeferredFileOps {
     /// in-memory state.
     ///
     /// @throws UncheckedIOException if an operation fails
-    void runPending() {
+    public void runPending() {
         runLock.lock();
         try {
             for (var task = tasks.peek(); task != null && !abandoned; task = tasks.peek()) {
@@ -72,12 +72,12 @@ final class DeferredFileOps {
     }
 
     /// Returns true if an operation is running.
-    boolean isRunning() {
+    public boolean isRunning() {
         return runLock.isLocked();
     }
 
     /// Waits for the operation that was running when the log was released.
-    void awaitTermination() {
+    public void awaitTermination() {
         abandon();
         runPending();
     }

@@ -22,8 +22,8 @@ import org.jspecify.annotations.Nullable;
 /// ```
 ///
 /// See KIP-101 and KIP-279.
-final class EpochCache {
-    static final String FILE = "leader-epoch-checkpoint";
+public final class EpochCache {
+    public static final String FILE = "leader-epoch-checkpoint";
 
     private record Entry(int epoch, long startOffset) {}
 
@@ -52,7 +52,7 @@ final class EpochCache {
     }
 
     /// Returns the latest epoch in the file, or -1 if it is empty, missing or corrupt.
-    static int latestIn(Disk disk, Path directory) {
+    public static int latestIn(Disk disk, Path directory) {
         return new EpochCache(disk, directory, new DeferredFileOps(Runnable::run), true).latest();
     }
 
@@ -250,7 +250,7 @@ final class EpochCache {
     ///
     /// New epochs may be written in the background. Removed epochs are written synchronously,
     /// because recovery would otherwise treat the records that replace them as torn.
-    void store() {
+    public void store() {
         if (!dirty) {
             return;
         }

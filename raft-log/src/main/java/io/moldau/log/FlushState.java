@@ -15,9 +15,9 @@ import org.jspecify.annotations.Nullable;
 
 /// Tracks the recovery point of one log and the flush in progress. Confined to the partition's
 /// shard thread, unless a method states otherwise.
-final class FlushState {
+public final class FlushState {
     /// The approximate maximum number of bytes per log that recovery reads after a process kill.
-    static final long UNFLUSHED_BYTES_MAX = 64L << 20;
+    public static final long UNFLUSHED_BYTES_MAX = 64L << 20;
 
     private static final long LARGE_FLUSH_BYTES = 4L << 20;
 

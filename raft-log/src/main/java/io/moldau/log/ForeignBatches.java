@@ -1,5 +1,7 @@
 package io.moldau.log;
 
+import io.moldau.log.producer.ProducerTable;
+
 /// The batches at the start of a log that were copied from another log; see
 /// [PartitionLog#setForeignEpochEnd].
 ///

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 /// @param corruption the loss of flushed or committed records; null if there is none
 /// @param unreadable flushed records that are unreadable but still in the log; null if recovery
 ///   found none
-record LoadedLog(
+public record LoadedLog(
         TopicPartition partition,
         Uuid topicId,
         Path directory,
@@ -27,7 +27,7 @@ record LoadedLog(
         boolean clean) {
     /// Returns this state, marked as corrupt if the log ends before `committed`. A process kill
     /// does not lose records, so missing ones indicate corruption.
-    LoadedLog requireEndOffset(long committed) {
+    public LoadedLog requireEndOffset(long committed) {
         if (corruption != null || logEndOffset >= committed) {
             return this;
         }

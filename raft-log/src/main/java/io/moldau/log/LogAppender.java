@@ -13,6 +13,7 @@ import io.moldau.log.batch.BatchValidationError;
 import io.moldau.log.batch.PreparedBatch;
 import io.moldau.log.batch.ReplicaBatchValidator;
 import io.moldau.log.batch.TxnEndMarker;
+import io.moldau.log.producer.ProducerEntry;
 import io.moldau.log.segment.CorruptLogException;
 import io.moldau.log.segment.LogCorruption;
 import io.moldau.log.segment.Segment;

@@ -92,7 +92,7 @@ public final class LogCleaning {
     }
 
     /// Restores the compaction progress from the cleaner checkpoint.
-    void resumeAt(long offset) {
+    public void resumeAt(long offset) {
         cleanedUpTo = Math.clamp(offset, 0, bounds.endOffset());
     }
 

@@ -2,6 +2,7 @@ package io.moldau.log;
 
 import io.moldau.env.Clock;
 import io.moldau.env.Disk;
+import io.moldau.log.producer.ProducerMemory;
 import io.moldau.log.segment.AsyncFileDeleter;
 import io.moldau.log.segment.FilePool;
 import java.util.concurrent.Executor;
@@ -22,7 +23,7 @@ import org.apache.kafka.common.TopicPartition;
 /// @param flushedBytes the bytes flushed since the last checkpoint
 /// @param onRecovered receives the number of segment bytes that recovery has processed
 /// @param producerMemory read when a log is opened
-record LogContext(
+public record LogContext(
         Disk disk,
         FilePool files,
         AsyncFileDeleter fileDeleter,

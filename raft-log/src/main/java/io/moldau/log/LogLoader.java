@@ -28,7 +28,7 @@ import org.slf4j.LoggerFactory;
 /// Loads a log from its partition directory. After a clean shutdown it relies on file names and
 /// checkpoints; otherwise it recovers the log by reading every batch that may not have been
 /// flushed.
-final class LogLoader {
+public final class LogLoader {
     private static final Logger LOGGER = LoggerFactory.getLogger(LogLoader.class);
 
     private static final Set<String> NOT_LEFTOVERS =
@@ -62,7 +62,7 @@ final class LogLoader {
     /// @param compacted whether the log was ever compacted, regardless of its current cleanup
     ///   policy
     /// @param setAside copies files of the log to a stray directory
-    LogLoader(
+    public LogLoader(
             LogContext context,
             LogConfig config,
             Path directory,
@@ -81,7 +81,7 @@ final class LogLoader {
     /// @param clean whether the last shutdown was clean
     /// @param recoveryPoint the offset below which records were flushed; empty if unknown
     /// @param checkpointedStart the log start offset from the last checkpoint
-    LoadedLog open(
+    public LoadedLog open(
             Uuid topicId,
             boolean clean,
             OptionalLong recoveryPoint,

@@ -1,6 +1,8 @@
 package io.moldau.log;
 
 import io.moldau.log.clean.RetentionPolicy;
+import io.moldau.log.producer.ProducerSnapshot;
+import io.moldau.log.producer.ProducerTable;
 import io.moldau.log.segment.HeaderCheck;
 import io.moldau.log.segment.Segment;
 import java.nio.ByteBuffer;

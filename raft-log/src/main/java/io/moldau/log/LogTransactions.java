@@ -1,5 +1,6 @@
 package io.moldau.log;
 
+import io.moldau.log.producer.ProducerView;
 import io.moldau.log.segment.AbortedTransaction;
 import io.moldau.log.segment.CorruptLogException;
 import java.io.UncheckedIOException;

@@ -6,13 +6,13 @@ import org.jspecify.annotations.NullMarked;
 /// checkpoints of an idle directory visit no log. Any thread may report a change; only one thread
 /// at a time may write checkpoints.
 @NullMarked
-final class OffsetChanges {
+public final class OffsetChanges {
     private volatile boolean sinceCheckpoint = true;
     private volatile boolean sinceHighWatermarks = true;
 
     /// Must be called after the change. Writes only once per checkpoint, because all shards call
     /// it.
-    void onChanged() {
+    public void onChanged() {
         if (!sinceCheckpoint) {
             sinceCheckpoint = true;
         }
@@ -21,18 +21,18 @@ final class OffsetChanges {
         }
     }
 
-    boolean anySinceCheckpoint() {
+    public boolean anySinceCheckpoint() {
         return sinceCheckpoint;
     }
 
-    boolean anySinceHighWatermarks() {
+    public boolean anySinceHighWatermarks() {
         return sinceHighWatermarks;
     }
 
     /// Runs `write`. If it fails, the changes remain.
     ///
     /// @param isComplete false if it writes only the high watermarks
-    void write(boolean isComplete, Runnable write) {
+    public void write(boolean isComplete, Runnable write) {
         sinceHighWatermarks = false;
         if (isComplete) {
             sinceCheckpoint = false;

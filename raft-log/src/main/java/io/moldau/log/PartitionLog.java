@@ -5,6 +5,7 @@ import io.moldau.env.Invariant;
 import io.moldau.log.batch.BatchPolicy;
 import io.moldau.log.batch.PreparedBatch;
 import io.moldau.log.batch.TxnEndMarker;
+import io.moldau.log.producer.ProducerView;
 import io.moldau.log.segment.LogCorruption;
 import io.moldau.log.segment.PooledFile;
 import java.io.IOException;
@@ -27,7 +28,7 @@ public final class PartitionLog {
     private final LogContext context;
     private final TopicPartition partition;
     private final Uuid topicId;
-    final Path directory;
+    public final Path directory;
     final LogSegments segments;
     final EpochCache epochs;
     final ProducerStore producers;
@@ -47,7 +48,7 @@ public final class PartitionLog {
     volatile long highWatermark;
     private boolean closed;
 
-    PartitionLog(LogContext context, LogConfig config, LoadedLog loaded) {
+    public PartitionLog(LogContext context, LogConfig config, LoadedLog loaded) {
         long nowMs = context.clock().wallMs();
         this.context = context;
         this.partition = loaded.partition();
@@ -88,7 +89,11 @@ public final class PartitionLog {
         return partition;
     }
 
-    Disk disk() {
+    public Path directory() {
+        return directory;
+    }
+
+    public Disk disk() {
         return context.disk();
     }
 
@@ -96,7 +101,7 @@ public final class PartitionLog {
         return topicId;
     }
 
-    DeferredFileOps deferredOps() {
+    public DeferredFileOps deferredOps() {
         return segments.deferredOps();
     }
 
@@ -279,7 +284,7 @@ public final class PartitionLog {
         return bounds.durableStartOffset();
     }
 
-    void onStartStored(long offset) {
+    public void onStartStored(long offset) {
         bounds.onStartStored(offset);
     }
 
@@ -496,7 +501,7 @@ public final class PartitionLog {
     }
 
     /// Writes the last changes of the files. Returns true if they need a flush.
-    boolean beginClose() {
+    public boolean beginClose() {
         if (closed) {
             return false;
         }
@@ -517,7 +522,7 @@ public final class PartitionLog {
 
     /// @param needsFlush the result of [#beginClose()]
     /// @param isSynced whether the file system was synced since then
-    void finishClose(boolean needsFlush, boolean isSynced) {
+    public void finishClose(boolean needsFlush, boolean isSynced) {
         if (needsFlush) {
             var ticket = (FlushState.Ticket) beginFlush();
             (isSynced ? ticket.afterFileSystemSync() : ticket).sync();
@@ -530,7 +535,7 @@ public final class PartitionLog {
 
     /// Releases all resources without flushing, because the directory is being deleted or the
     /// process is exiting. Returns the segment files, which may still be in use by readers.
-    List<PooledFile> release() {
+    public List<PooledFile> release() {
         closed = true;
         producers.release();
         cleaning.close();

@@ -3,6 +3,7 @@ package io.moldau.log;
 import io.moldau.log.batch.BatchContinuityCheck;
 import io.moldau.log.batch.BatchLayout;
 import io.moldau.log.batch.TxnEndMarker;
+import io.moldau.log.producer.ProducerEntry;
 import io.moldau.log.segment.AbortedTransaction;
 import io.moldau.log.segment.BatchScanner;
 import io.moldau.log.segment.CorruptLogException;

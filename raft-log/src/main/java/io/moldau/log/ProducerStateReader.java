@@ -1,5 +1,7 @@
 package io.moldau.log;
 
+import io.moldau.log.producer.ProducerEntry;
+import io.moldau.log.producer.ProducerSnapshot;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Comparator;

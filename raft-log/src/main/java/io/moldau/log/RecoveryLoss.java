@@ -31,13 +31,13 @@ public final class RecoveryLoss {
 
     /// Records that records below `offset` were lost, which the cluster still assumes this replica
     /// has.
-    void recordUpTo(long offset) {
+    public void recordUpTo(long offset) {
         endOffset = offset;
     }
 
     /// Returns the end offset of lost records that the cluster still assumes this replica has, or 0
     /// if there are none.
-    long endOffset() {
+    public long endOffset() {
         return endOffset;
     }
 

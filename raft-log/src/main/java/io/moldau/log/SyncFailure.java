@@ -16,7 +16,7 @@ import org.slf4j.LoggerFactory;
 /// all unflushed data.
 ///
 /// See "Can applications recover from fsync failures?", USENIX ATC 2020.
-final class SyncFailure {
+public final class SyncFailure {
     static final String FILE = PartitionMetadata.SYNC_FAILURE_FILE;
 
     private static final Logger LOGGER = LoggerFactory.getLogger(SyncFailure.class);
@@ -26,7 +26,7 @@ final class SyncFailure {
     /// Marks the directory without using disk space, because the disk may also be full: renames
     /// `partition.metadata` to the marker file, where [PartitionMetadata#read] still finds the
     /// topic id. May be retried until it succeeds.
-    static void mark(Disk disk, Path directory) {
+    public static void mark(Disk disk, Path directory) {
         try {
             if (!disk.exists(directory.resolve(FILE))) {
                 disk.rename(directory.resolve(PartitionMetadata.FILE), directory.resolve(FILE));
@@ -42,7 +42,7 @@ final class SyncFailure {
     /// Returns the error for reopening a log after an fsync failure. The operating system may still
     /// serve data from the page cache that it will never write, and recovery would treat that data
     /// as durable.
-    static UncheckedIOException rejectReopen(
+    public static UncheckedIOException rejectReopen(
             Disk disk, Path directory, UncheckedIOException failure) {
         mark(disk, directory); // The first attempt may have failed.
         return new UncheckedIOException(

@@ -3,6 +3,8 @@ package io.moldau.log;
 import io.moldau.env.AtomicFile;
 import io.moldau.env.Disk;
 import io.moldau.log.batch.BatchLayout;
+import io.moldau.log.producer.ProducerSnapshot;
+import io.moldau.log.producer.ProducerTable;
 import io.moldau.log.segment.AbortedTransaction;
 import io.moldau.log.segment.BatchScanner;
 import io.moldau.log.segment.BatchVisitor;

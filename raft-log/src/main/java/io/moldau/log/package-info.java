@@ -1,5 +1,5 @@
 /// The log of one partition, stored in Kafka's file formats: append, read, truncation, leader
-/// epochs, producer state and recovery, and the log directory that holds many logs.
+/// epochs, producer state and recovery.
 ///
 /// A log is accessed only by its partition's shard thread, unless a method states otherwise.
 ///

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.moldau.env.Disk;
 import io.moldau.log.batch.TestBatches;
+import io.moldau.log.directory.LogDirectory;
 import io.moldau.log.layout.OffsetCheckpoint;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -9,6 +9,7 @@ import io.moldau.log.clean.CleanJob;
 import io.moldau.log.clean.CleaningStoppedException;
 import io.moldau.log.clean.IoThrottler;
 import io.moldau.log.clean.LogCleaner;
+import io.moldau.log.directory.LogDirectory;
 import io.moldau.log.segment.Segment;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;

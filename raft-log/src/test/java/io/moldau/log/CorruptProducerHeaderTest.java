@@ -8,6 +8,7 @@ import io.moldau.log.AppendResult.Appended;
 import io.moldau.log.AppendResult.Duplicate;
 import io.moldau.log.batch.BatchLayout;
 import io.moldau.log.batch.TestBatches;
+import io.moldau.log.producer.ProducerView;
 import io.moldau.log.segment.CorruptLogException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;

@@ -7,6 +7,7 @@ import io.moldau.log.AppendResult.Duplicate;
 import io.moldau.log.LogFixture.ManualClock;
 import io.moldau.log.batch.BatchLayout;
 import io.moldau.log.batch.TestBatches;
+import io.moldau.log.directory.LogDirectory;
 import io.moldau.log.layout.PartitionMetadata;
 import java.io.IOException;
 import java.io.UncheckedIOException;

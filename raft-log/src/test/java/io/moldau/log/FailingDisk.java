@@ -8,11 +8,11 @@ import java.nio.file.Path;
 import java.util.List;
 
 /// A disk that fails every directory operation after a given number have succeeded.
-final class FailingDisk implements Disk {
+public final class FailingDisk implements Disk {
     private final Disk disk;
     private long changesLeft = Long.MAX_VALUE;
 
-    FailingDisk(Disk disk) {
+    public FailingDisk(Disk disk) {
         this.disk = disk;
     }
 

@@ -8,6 +8,7 @@ import io.moldau.env.sim.SimDisk;
 import io.moldau.log.AppendResult.Appended;
 import io.moldau.log.batch.TestBatches;
 import io.moldau.log.batch.TxnEndMarker;
+import io.moldau.log.directory.LogDirectory;
 import io.moldau.log.segment.AbortedTransaction;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;

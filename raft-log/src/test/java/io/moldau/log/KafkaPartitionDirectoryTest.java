@@ -4,6 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
 import io.moldau.log.batch.TestBatches;
+import io.moldau.log.directory.LogDirectory;
+import io.moldau.log.producer.ProducerSnapshotTest;
+import io.moldau.log.producer.ProducerView;
 import io.moldau.log.segment.AbortedTransaction;
 import java.io.IOException;
 import java.io.UncheckedIOException;

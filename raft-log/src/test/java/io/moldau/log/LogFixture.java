@@ -3,6 +3,7 @@ package io.moldau.log;
 import io.moldau.env.Clock;
 import io.moldau.env.Disk;
 import io.moldau.log.batch.TestBatches;
+import io.moldau.log.directory.LogDirectory;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -13,9 +14,9 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 
 /// A log directory with one log and a manually advanced clock.
-final class LogFixture implements AutoCloseable {
-    static final TopicPartition ORDERS = new TopicPartition("orders", 0);
-    static final Uuid ORDERS_ID = new Uuid(7, 11);
+public final class LogFixture implements AutoCloseable {
+    public static final TopicPartition ORDERS = new TopicPartition("orders", 0);
+    public static final Uuid ORDERS_ID = new Uuid(7, 11);
     static final int EPOCH = 3;
 
     final ManualClock clock = new ManualClock();
@@ -23,16 +24,16 @@ final class LogFixture implements AutoCloseable {
     private final Disk disk;
     private LogDirectory directory;
     private LogConfig config;
-    PartitionLog log;
+    public PartitionLog log;
 
-    LogFixture(Path root, Disk disk, LogConfig config) {
+    public LogFixture(Path root, Disk disk, LogConfig config) {
         this.root = root;
         this.disk = disk;
         this.config = config;
         open();
     }
 
-    static LogFixture on(Path root) {
+    public static LogFixture on(Path root) {
         return new LogFixture(root, Disk.system(), LogConfig.defaults());
     }
 
@@ -40,12 +41,12 @@ final class LogFixture implements AutoCloseable {
         return new LogFixture(root, Disk.system(), config);
     }
 
-    void open() {
+    public void open() {
         directory = LogDirectory.open(root, disk, clock, 16);
         log = directory.openLog(ORDERS, ORDERS_ID, config);
     }
 
-    LogDirectory directory() {
+    public LogDirectory directory() {
         return directory;
     }
 
@@ -63,13 +64,13 @@ final class LogFixture implements AutoCloseable {
         }
     }
 
-    void reopenCleanly() {
+    public void reopenCleanly() {
         directory.close();
         open();
     }
 
     /// Reopens the log as after `kill -9`: written data is present, but no shutdown work was done.
-    void reopenAfterKill() {
+    public void reopenAfterKill() {
         directory.abandon();
         open();
     }
@@ -78,14 +79,14 @@ final class LogFixture implements AutoCloseable {
         return log.append(batch, AppendMode.CLIENT, EPOCH, clock.wallMs());
     }
 
-    void append(int batches, int recordsEach) {
+    public void append(int batches, int recordsEach) {
         for (int i = 0; i < batches; i++) {
             append(TestBatches.batch().timestamps(clock.wallMs()).records(recordsEach).build());
         }
     }
 
     /// Returns all records from `offset`, as `offset=value`.
-    List<String> values(long offset) {
+    public List<String> values(long offset) {
         var all = new ArrayList<String>();
         long next = offset;
         while (next < log.logEndOffset()) {
@@ -103,7 +104,7 @@ final class LogFixture implements AutoCloseable {
     }
 
     /// Reads the slice and releases it.
-    static ByteBuffer bytes(LogRead read) {
+    public static ByteBuffer bytes(LogRead read) {
         var buffer = ByteBuffer.allocate(read.sizeBytes());
         if (read.slice() != null) {
             read.slice().readFully(buffer);
@@ -117,7 +118,7 @@ final class LogFixture implements AutoCloseable {
         directory.close();
     }
 
-    static final class ManualClock implements Clock {
+    public static final class ManualClock implements Clock {
         private long nowMs = 1_700_000_000_000L;
 
         private long wallOffsetMs;

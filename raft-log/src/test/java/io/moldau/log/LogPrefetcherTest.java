@@ -3,6 +3,7 @@ package io.moldau.log;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.env.Clock;
+import io.moldau.log.directory.LogDirectory;
 import java.nio.file.Path;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;

@@ -4,6 +4,8 @@ import static io.moldau.log.batch.TestBatches.batchOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.env.Clock;
+import io.moldau.log.directory.LogDirectory;
+import io.moldau.log.directory.LogName;
 import java.nio.file.Path;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;

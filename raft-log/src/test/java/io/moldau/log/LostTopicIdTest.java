@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.moldau.env.Clock;
 import io.moldau.env.sim.DiskFault;
 import io.moldau.env.sim.SimDisk;
+import io.moldau.log.directory.LogDirectory;
 import io.moldau.log.layout.PartitionMetadata;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -6,6 +6,7 @@ import io.moldau.log.AppendResult.Appended;
 import io.moldau.log.AppendResult.Duplicate;
 import io.moldau.log.AppendResult.Rejected;
 import io.moldau.log.batch.TestBatches;
+import io.moldau.log.producer.ProducerView;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.apache.kafka.common.protocol.Errors;

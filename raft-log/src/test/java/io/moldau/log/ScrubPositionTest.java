@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.env.Clock;
 import io.moldau.env.Disk;
+import io.moldau.log.directory.LogDirectory;
 import io.moldau.log.layout.ScrubPosition;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -7,6 +7,7 @@ import io.moldau.env.sim.DiskFault;
 import io.moldau.env.sim.SimDisk;
 import io.moldau.log.batch.TestBatches;
 import io.moldau.log.batch.TxnEndMarker;
+import io.moldau.log.directory.LogDirectory;
 import io.moldau.log.segment.AbortedTransaction;
 import io.moldau.log.segment.PooledFile;
 import java.nio.file.Path;

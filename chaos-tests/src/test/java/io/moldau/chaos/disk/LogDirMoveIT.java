@@ -44,14 +44,14 @@ class LogDirMoveIT {
     /// The methods at whose start the broker is killed, in the order of a move.
     private static final List<String> STEPS =
             List.of(
-                    "io.moldau.log.FutureLog#markIncomplete",
-                    "io.moldau.log.LogCopier#copy",
-                    "io.moldau.log.LogCopier#copyWhole",
-                    "io.moldau.log.LogCopier#complete",
-                    "io.moldau.log.FutureLog#markComplete",
-                    "io.moldau.log.LogDirectory#deleteMoved",
-                    "io.moldau.log.FutureLog#rename",
-                    "io.moldau.log.FutureLog#open");
+                    "io.moldau.log.directory.FutureLog#markIncomplete",
+                    "io.moldau.log.directory.LogCopier#copy",
+                    "io.moldau.log.directory.LogCopier#copyWhole",
+                    "io.moldau.log.directory.LogCopier#complete",
+                    "io.moldau.log.directory.FutureLog#markComplete",
+                    "io.moldau.log.directory.LogDirectory#deleteMoved",
+                    "io.moldau.log.directory.FutureLog#rename",
+                    "io.moldau.log.directory.FutureLog#open");
 
     private List<Path> directories;
 

@@ -3,7 +3,7 @@ package io.moldau.chaos.fault;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.env.Clock;
-import io.moldau.log.LogDirectory;
+import io.moldau.log.directory.LogDirectory;
 import io.moldau.log.layout.ScrubPosition;
 import java.io.IOException;
 import java.nio.ByteBuffer;

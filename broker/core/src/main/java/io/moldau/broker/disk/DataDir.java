@@ -7,7 +7,7 @@ import io.moldau.env.DiskErrorType;
 import io.moldau.env.ExponentialBackoff;
 import io.moldau.env.FailureCauses;
 import io.moldau.env.RateLimitedLogger;
-import io.moldau.log.LogDirectory;
+import io.moldau.log.directory.LogDirectory;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;

@@ -1,7 +1,7 @@
 package io.moldau.broker.limits;
 
 import io.moldau.broker.config.definition.LimitSettings;
-import io.moldau.log.ProducerMemory;
+import io.moldau.log.producer.ProducerMemory;
 import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.NodeMemory;
 import java.util.function.Supplier;

@@ -1,6 +1,6 @@
 package io.moldau.broker.storage;
 
-import io.moldau.log.LogName;
+import io.moldau.log.directory.LogName;
 import io.moldau.metadata.ClusterImage;
 import java.util.function.IntSupplier;
 import org.apache.kafka.common.Uuid;

@@ -4,7 +4,7 @@ import io.moldau.broker.disk.DataDir;
 import io.moldau.env.Clock;
 import io.moldau.env.DaemonThreads;
 import io.moldau.env.Tasks;
-import io.moldau.log.LogDirectory;
+import io.moldau.log.directory.LogDirectory;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;

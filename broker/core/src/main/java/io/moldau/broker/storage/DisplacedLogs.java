@@ -1,7 +1,7 @@
 package io.moldau.broker.storage;
 
 import io.moldau.broker.disk.DataDir;
-import io.moldau.log.LogDirectory;
+import io.moldau.log.directory.LogDirectory;
 import io.moldau.log.layout.PartitionDirectoryName;
 import io.moldau.log.layout.StrayLog;
 import io.moldau.metadata.ClusterImage;

@@ -1,8 +1,8 @@
 package io.moldau.broker.storage;
 
 import io.moldau.broker.disk.DataDir;
-import io.moldau.log.FutureLog;
-import io.moldau.log.LogName;
+import io.moldau.log.directory.FutureLog;
+import io.moldau.log.directory.LogName;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;

@@ -4,7 +4,7 @@ import io.moldau.broker.disk.DataDir;
 import io.moldau.env.Clock;
 import io.moldau.env.DaemonThreads;
 import io.moldau.log.LogConfig;
-import io.moldau.log.LogDirectory;
+import io.moldau.log.directory.LogDirectory;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;

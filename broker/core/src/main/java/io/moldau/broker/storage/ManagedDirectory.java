@@ -2,7 +2,7 @@ package io.moldau.broker.storage;
 
 import io.moldau.broker.disk.DataDir;
 import io.moldau.env.RateLimitedLogger;
-import io.moldau.log.LogDirectory;
+import io.moldau.log.directory.LogDirectory;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.concurrent.Executor;

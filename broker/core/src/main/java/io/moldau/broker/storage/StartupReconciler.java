@@ -1,7 +1,7 @@
 package io.moldau.broker.storage;
 
-import io.moldau.log.LogDirectory;
-import io.moldau.log.LogName;
+import io.moldau.log.directory.LogDirectory;
+import io.moldau.log.directory.LogName;
 import io.moldau.metadata.ClusterImage;
 import java.util.ArrayList;
 import java.util.Comparator;

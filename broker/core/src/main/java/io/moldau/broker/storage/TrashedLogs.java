@@ -1,7 +1,7 @@
 package io.moldau.broker.storage;
 
 import io.moldau.broker.disk.DataDir;
-import io.moldau.log.LogTrash;
+import io.moldau.log.directory.LogTrash;
 import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.TopicImage;
 import java.util.HashSet;

@@ -11,7 +11,7 @@ import io.moldau.broker.storage.LogDirMover;
 import io.moldau.broker.storage.LogManager;
 import io.moldau.env.Clock;
 import io.moldau.log.LogConfig;
-import io.moldau.log.LogDirectory;
+import io.moldau.log.directory.LogDirectory;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;

@@ -8,7 +8,7 @@ import io.moldau.broker.storage.AssignedReplicas;
 import io.moldau.broker.storage.LogManager;
 import io.moldau.env.Clock;
 import io.moldau.env.sim.SimDisk;
-import io.moldau.log.LogDirectory;
+import io.moldau.log.directory.LogDirectory;
 import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.ImageEdit;
 import io.moldau.metadata.MoveReason;

@@ -13,7 +13,7 @@ import io.moldau.broker.partition.fetch.FetchItem;
 import io.moldau.broker.partition.fetch.FetchItems;
 import io.moldau.env.Clock;
 import io.moldau.log.AppendResult;
-import io.moldau.log.LogDirectory;
+import io.moldau.log.directory.LogDirectory;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

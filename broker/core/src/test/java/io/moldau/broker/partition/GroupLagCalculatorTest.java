@@ -9,7 +9,7 @@ import io.moldau.broker.storage.DataDirs;
 import io.moldau.env.Clock;
 import io.moldau.log.AppendResult;
 import io.moldau.log.LogConfig;
-import io.moldau.log.LogDirectory;
+import io.moldau.log.directory.LogDirectory;
 import io.moldau.metadata.CommittedOffsets;
 import io.moldau.metadata.GroupLag;
 import io.moldau.metadata.MetadataCommand.CommitOffsets;

@@ -13,7 +13,7 @@ import io.moldau.broker.storage.LogManager;
 import io.moldau.env.Clock;
 import io.moldau.log.AppendMode;
 import io.moldau.log.LogConfig;
-import io.moldau.log.LogDirectory;
+import io.moldau.log.directory.LogDirectory;
 import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.MetadataCommand;
 import io.moldau.metadata.NodeEndpoint;

@@ -12,7 +12,7 @@ import io.moldau.broker.txn.TransactionLimits;
 import io.moldau.broker.txn.TxnPartitionVerifier;
 import io.moldau.env.Clock;
 import io.moldau.log.LogConfig;
-import io.moldau.log.LogDirectory;
+import io.moldau.log.directory.LogDirectory;
 import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.MetadataCommand;
 import io.moldau.metadata.NodeEndpoint;

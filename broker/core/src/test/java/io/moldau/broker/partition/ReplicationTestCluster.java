@@ -24,7 +24,7 @@ import io.moldau.env.Clock;
 import io.moldau.env.HostPort;
 import io.moldau.log.AppendResult;
 import io.moldau.log.LogConfig;
-import io.moldau.log.LogDirectory;
+import io.moldau.log.directory.LogDirectory;
 import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.CommittedOffsets;
 import io.moldau.metadata.FeatureLevel;

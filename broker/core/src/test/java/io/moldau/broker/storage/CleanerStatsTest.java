@@ -7,7 +7,7 @@ import io.moldau.broker.disk.DataDir;
 import io.moldau.env.Clock;
 import io.moldau.env.MemoryAccount;
 import io.moldau.log.LogConfig;
-import io.moldau.log.LogDirectory;
+import io.moldau.log.directory.LogDirectory;
 import java.nio.file.Path;
 import java.time.Duration;
 import org.junit.jupiter.api.AfterEach;

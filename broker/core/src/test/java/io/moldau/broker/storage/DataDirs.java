@@ -3,7 +3,7 @@ package io.moldau.broker.storage;
 import io.moldau.broker.disk.DataDir;
 import io.moldau.broker.disk.DiskSpaceThresholds;
 import io.moldau.env.Disk;
-import io.moldau.log.LogDirectory;
+import io.moldau.log.directory.LogDirectory;
 
 /// Creates [DataDir]s for tests.
 public final class DataDirs {

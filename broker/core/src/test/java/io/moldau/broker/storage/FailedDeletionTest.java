@@ -7,7 +7,7 @@ import io.moldau.broker.disk.DiskSpaceThresholds;
 import io.moldau.broker.disk.FaultyDisk;
 import io.moldau.env.Clock;
 import io.moldau.log.LogConfig;
-import io.moldau.log.LogDirectory;
+import io.moldau.log.directory.LogDirectory;
 import java.nio.file.Path;
 import org.apache.kafka.common.Uuid;
 import org.junit.jupiter.api.Test;

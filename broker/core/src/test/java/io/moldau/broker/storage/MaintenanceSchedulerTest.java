@@ -10,7 +10,7 @@ import io.moldau.broker.disk.FaultyDisk.DiskCall;
 import io.moldau.env.Clock;
 import io.moldau.env.MemoryAccount;
 import io.moldau.log.LogConfig;
-import io.moldau.log.LogDirectory;
+import io.moldau.log.directory.LogDirectory;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;

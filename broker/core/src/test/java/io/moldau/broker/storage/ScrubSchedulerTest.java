@@ -6,7 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.moldau.broker.disk.DataDir;
 import io.moldau.env.Clock;
 import io.moldau.log.LogConfig;
-import io.moldau.log.LogDirectory;
+import io.moldau.log.directory.LogDirectory;
 import io.moldau.log.layout.ScrubPosition;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -1,7 +1,7 @@
 package io.moldau.broker.kafkaimport;
 
 import io.moldau.broker.kafkaimport.KafkaPartition.SourceFile;
-import io.moldau.log.LogDirectoryWriter.Checkpoints;
+import io.moldau.log.directory.LogDirectoryWriter.Checkpoints;
 import io.moldau.log.segment.SegmentNames;
 import io.moldau.metadata.ImportEntry;
 import io.moldau.metadata.ImportOffer;

@@ -5,7 +5,7 @@ import io.moldau.broker.kafkaimport.KafkaPartition.SourceFile;
 import io.moldau.env.Disk;
 import io.moldau.env.DurableFiles;
 import io.moldau.env.UnitFormat;
-import io.moldau.log.LogDirectoryWriter;
+import io.moldau.log.directory.LogDirectoryWriter;
 import io.moldau.log.layout.PartitionDirectoryName;
 import io.moldau.metadata.codec.ImportFileCodec;
 import io.moldau.quorum.QuorumIdentity;

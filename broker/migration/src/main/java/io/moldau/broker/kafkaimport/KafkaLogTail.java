@@ -1,6 +1,6 @@
 package io.moldau.broker.kafkaimport;
 
-import io.moldau.log.ProducerSnapshot;
+import io.moldau.log.producer.ProducerSnapshot;
 import io.moldau.log.segment.SegmentNames;
 import io.moldau.metadata.ImportedLogs;
 import io.moldau.metadata.ImportedLogs.Unended;

@@ -1,6 +1,6 @@
 package io.moldau.broker.kafkaimport;
 
-import io.moldau.log.LogDirectoryWriter.Checkpoints;
+import io.moldau.log.directory.LogDirectoryWriter.Checkpoints;
 import io.moldau.log.segment.SegmentNames;
 import io.moldau.metadata.ImportOffer;
 import java.io.IOException;

@@ -2,7 +2,7 @@ package io.moldau.broker.jmx;
 
 import io.moldau.broker.partition.Partition;
 import io.moldau.log.PartitionLog;
-import io.moldau.log.ProducerView;
+import io.moldau.log.producer.ProducerView;
 import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.PartitionId;
 import java.util.ArrayList;

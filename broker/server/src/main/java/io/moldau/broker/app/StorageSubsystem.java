@@ -40,7 +40,7 @@ import io.moldau.broker.storage.OverloadCause;
 import io.moldau.broker.storage.ScrubScheduler;
 import io.moldau.env.Clock;
 import io.moldau.env.MemoryUse;
-import io.moldau.log.ProducerMemory;
+import io.moldau.log.producer.ProducerMemory;
 import io.moldau.metadata.CordonedLogDirs;
 import io.moldau.metadata.decision.PartitionRules;
 import java.util.List;

@@ -7,7 +7,7 @@ import io.moldau.broker.storage.AssignedReplicas;
 import io.moldau.broker.storage.DataDirs;
 import io.moldau.broker.storage.LogManager;
 import io.moldau.env.Clock;
-import io.moldau.log.LogDirectory;
+import io.moldau.log.directory.LogDirectory;
 import io.moldau.metadata.FeatureLevel;
 import io.moldau.metadata.MetadataCommand.RaiseFeatureLevel;
 import io.moldau.metadata.MetadataCommand.RestoreTopic;

@@ -9,7 +9,7 @@ import io.moldau.cli.common.ExitStatus;
 import io.moldau.env.Clock;
 import io.moldau.env.Disk;
 import io.moldau.log.LogConfig;
-import io.moldau.log.LogDirectory;
+import io.moldau.log.directory.LogDirectory;
 import io.moldau.log.layout.StrayLog;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

@@ -1,7 +1,7 @@
 package io.moldau.chaos.sim.invariant;
 
 import io.moldau.chaos.sim.disk.SimRecords;
-import io.moldau.log.ProducerView;
+import io.moldau.log.producer.ProducerView;
 import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.ProducerEpoch;
 import java.util.HashSet;

@@ -12,7 +12,7 @@ import io.moldau.broker.tiering.Activity;
 import io.moldau.broker.tiering.format.ChunkBuffers;
 import io.moldau.broker.tiering.format.SegmentReader;
 import io.moldau.env.FailureCauses;
-import io.moldau.log.LogTrash;
+import io.moldau.log.directory.LogTrash;
 import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.tier.KeyPrefixes;
 import io.moldau.proto.backup.BackupChange;

@@ -8,7 +8,7 @@ import io.moldau.broker.partition.Partition;
 import io.moldau.broker.partition.PartitionLookup;
 import io.moldau.broker.partition.ReplicaManager;
 import io.moldau.env.MappedList;
-import io.moldau.log.ProducerView;
+import io.moldau.log.producer.ProducerView;
 import java.util.ArrayList;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.TopicPartition;

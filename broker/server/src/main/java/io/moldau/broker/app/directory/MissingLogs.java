@@ -2,9 +2,9 @@ package io.moldau.broker.app.directory;
 
 import io.moldau.broker.disk.DataDir;
 import io.moldau.broker.storage.AssignedReplicas;
-import io.moldau.log.FutureLog;
-import io.moldau.log.LogName;
-import io.moldau.log.LogTrash;
+import io.moldau.log.directory.FutureLog;
+import io.moldau.log.directory.LogName;
+import io.moldau.log.directory.LogTrash;
 import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.PartitionImage;
 import java.nio.file.Files;

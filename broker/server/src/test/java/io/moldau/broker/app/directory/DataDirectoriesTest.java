@@ -21,7 +21,7 @@ import io.moldau.broker.app.DataFixture;
 import io.moldau.broker.app.exit.ExitReason;
 import io.moldau.broker.app.exit.StartupException;
 import io.moldau.env.Clock;
-import io.moldau.log.LogDirectory;
+import io.moldau.log.directory.LogDirectory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

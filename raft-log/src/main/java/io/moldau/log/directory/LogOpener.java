@@ -1,0 +1,50 @@
+package io.moldau.log.directory;
+
+import io.moldau.log.LogConfig;
+import io.moldau.log.LogContext;
+import io.moldau.log.LogLoader;
+import io.moldau.log.PartitionLog;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
+
+/// Opens the logs of one log directory with their checkpointed offsets.
+record LogOpener(
+        LogContext context,
+        PartitionDirectories partitionDirectories,
+        DirectoryCheckpoints checkpoints,
+        LogTrash trash) {
+
+    /// Restores the log from the trash or creates it if it has no directory. The caller holds the
+    /// partition's lock.
+    ///
+    /// @param clean whether the log was closed cleanly, so that it needs no recovery
+    PartitionLog open(TopicPartition partition, Uuid topicId, LogConfig config, boolean clean) {
+        boolean restored = trash.restore(partition, topicId);
+        var partitionDirectory = partitionDirectories.getOrCreate(partition, topicId);
+        long cleaned = checkpoints.cleanedUpTo(partition).orElse(0);
+        var loader =
+                new LogLoader(
+                        context,
+                        config,
+                        partitionDirectory,
+                        partition,
+                        cleaned > 0,
+                        files -> partitionDirectories.setAsideAfterGap(partition, topicId, files));
+        var loaded =
+                loader.open(
+                        topicId,
+                        clean && !restored,
+                        checkpoints.recoveryPoint(partition),
+                        checkpoints.logStart(partition));
+        long committed = checkpoints.highWatermark(partition);
+        long requiredEndOffset = Math.max(committed, checkpoints.dataLossEndOffset(partition));
+        var log = new PartitionLog(context, config, loaded.requireEndOffset(requiredEndOffset));
+        log.updateHighWatermark(Math.max(committed, log.logStartOffset()));
+        if (log.recoveryLoss().truncated() != null) {
+            long flushed = checkpoints.recoveryPoint(partition).orElse(0);
+            log.recoveryLoss().recordUpTo(Math.max(requiredEndOffset, flushed));
+        }
+        log.cleaning().resumeAt(cleaned);
+        return log;
+    }
+}
