@@ -180,10 +180,11 @@ final class LateRequestChecker {
         var last = lastDecided.get(marker.producer());
         var id = marker.partition();
         if (last != null && decided != null && decided.pendingMarkers().contains(id)) {
-            var reportedAs =
-                    submission.image().topic(id.topicId()).partitions().get(id.partition());
-            var current = before.topic(id.topicId()).partitions().get(id.partition());
-            if (reportedAs.leader() == submission.nodeId()
+            var reportedAs = submission.image().partition(id);
+            var current = before.partition(id);
+            if (reportedAs != null
+                    && current != null
+                    && reportedAs.leader() == submission.nodeId()
                     && reportedAs.leaderEpoch() < current.leaderEpoch()
                     && !atomicityChecker.wasDecidedAt(last, submission.image().appliedIndex())) {
                 atomicityChecker.exempt(last);
