@@ -123,7 +123,18 @@ public final class CliErrors {
     private static String withoutPeriod(String message) {
         return message == null
                 ? "no reason given"
-                : message.strip().replaceAll("\\s*\\n\\s*", " ").replaceAll("\\.$", "");
+                : withoutClientInternals(message)
+                        .strip()
+                        .replaceAll("\\s*\\n\\s*", " ")
+                        .replaceAll("\\.$", "");
+    }
+
+    /// Kafka's admin client puts the `toString()` of its own objects into some messages.
+    private static String withoutClientInternals(String message) {
+        return message.replaceAll("CoordinatorKey\\(idValue='(.*?)', type=\\w+\\)", "$1")
+                .replaceAll(
+                        "Call\\(callName=(.*?), deadlineMs=[^)]*\\) timed out at \\d+",
+                        "$1 timed out");
     }
 
     /// The broker's reason for rejecting a request.

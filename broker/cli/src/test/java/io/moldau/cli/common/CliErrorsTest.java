@@ -7,6 +7,8 @@ import java.io.UncheckedIOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.apache.kafka.common.errors.TimeoutException;
+import org.apache.kafka.common.errors.TransactionalIdAuthorizationException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -26,5 +28,21 @@ class CliErrorsTest {
 
         assertThat(CliErrors.toCliException(failure))
                 .hasMessage(file + ": No such file or directory.");
+    }
+
+    @Test
+    void leavesOutTheObjectsOfTheAdminClient() {
+        var denied =
+                new TransactionalIdAuthorizationException(
+                        "transactionalId `CoordinatorKey(idValue='pay', type=TRANSACTION)` failed");
+        var timeout =
+                new TimeoutException(
+                        "Call(callName=listNodes, deadlineMs=17, tries=2, nextAllowedTryMs=19) timed out at 18 after 2 attempt(s)");
+
+        assertThat(CliErrors.toCliException(denied))
+                .hasMessageStartingWith("transactionalId `pay` failed.");
+        assertThat(CliErrors.toCliException(timeout))
+                .hasMessage(
+                        "The request to the broker timed out (listNodes timed out after 2 attempt(s)).");
     }
 }
