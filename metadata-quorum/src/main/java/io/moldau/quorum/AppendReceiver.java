@@ -1,9 +1,13 @@
 package io.moldau.quorum;
 
 import com.google.common.primitives.Longs;
-import io.moldau.quorum.QuorumStream.EntryState;
-import io.moldau.quorum.QuorumStream.MessageType;
 import io.moldau.quorum.progress.RaftCallGate;
+import io.moldau.quorum.ratis.RatisInternals;
+import io.moldau.quorum.replication.QuorumStream;
+import io.moldau.quorum.replication.QuorumStream.EntryState;
+import io.moldau.quorum.replication.QuorumStream.MessageType;
+import io.moldau.quorum.replication.RaftLink;
+import io.moldau.quorum.submit.ForwardingAppender;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -16,12 +20,11 @@ import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.TermIndexProto;
 import org.apache.ratis.protocol.RaftPeerId;
-import org.apache.ratis.server.impl.ElectionTimer;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.jspecify.annotations.Nullable;
 
-/// The follower's end of a [QuorumStream]: passes the entries of an [AppendPipeline] to Ratis, and
+/// The follower's end of a [QuorumStream]: passes the entries of an `AppendPipeline` to Ratis, and
 /// forwards this node's batches.
 ///
 /// It runs on the event loop. The leader opens a stream only after this node has caught up, so an
@@ -117,8 +120,8 @@ final class AppendReceiver implements QuorumStream.Receiver, ForwardingAppender.
         var division = current.target().division();
         long term = current.template().getLeaderTerm();
         if (!link.gate()
-                .callWithoutWaiting(
-                        () -> ElectionTimer.restart(division, current.leader(), term))) {
+                .callWithoutWaiting(() ->
+                        RatisInternals.restartElectionTimer(division, current.leader(), term))) {
             throw new IOException("this node does not follow the sender");
         }
 

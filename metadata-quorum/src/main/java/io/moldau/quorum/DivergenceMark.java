@@ -1,6 +1,7 @@
 package io.moldau.quorum;
 
 import io.moldau.env.DurableFiles;
+import io.moldau.quorum.common.QuorumStartException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

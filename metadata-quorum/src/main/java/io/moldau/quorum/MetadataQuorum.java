@@ -14,10 +14,22 @@ import io.moldau.metadata.decision.BrokerOnlyPlacement;
 import io.moldau.metadata.machine.RoleSubmitter;
 import io.moldau.peer.PeerChannels;
 import io.moldau.peer.PeerServer;
+import io.moldau.quorum.common.LeadershipNotifier;
+import io.moldau.quorum.common.PeerAddressRegistry;
+import io.moldau.quorum.common.PeerIds;
+import io.moldau.quorum.common.QuorumConfig;
+import io.moldau.quorum.common.QuorumLeaderListener;
 import io.moldau.quorum.divergence.DivergenceMonitor;
 import io.moldau.quorum.progress.ProgressMonitor;
 import io.moldau.quorum.progress.ProgressTracker.Sample;
 import io.moldau.quorum.progress.StalledLeaderReplacer;
+import io.moldau.quorum.ratis.QuorumDirectory;
+import io.moldau.quorum.replication.RaftLink;
+import io.moldau.quorum.submit.AppliedIndex;
+import io.moldau.quorum.submit.CommandSubmitter;
+import io.moldau.quorum.submit.CommitTimes;
+import io.moldau.quorum.submit.EntryAppender;
+import io.moldau.quorum.submit.Submission;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
@@ -45,7 +57,7 @@ import org.jspecify.annotations.Nullable;
 /// **Replication.** Every node applies every command, so every node serves metadata from its own
 /// memory. The voters commit the log, and one of them is the leader. A command may be submitted on
 /// any node. An observer applies the offset commits of other nodes up to a quarter of a second
-/// late, see [PacedEntries].
+/// late, see `PacedEntries`.
 public final class MetadataQuorum implements MetadataStore, AutoCloseable {
     private final QuorumConfig config;
     private final QuorumDirectory directory;
@@ -243,7 +255,7 @@ public final class MetadataQuorum implements MetadataStore, AutoCloseable {
     ///
     /// The future completes on the apply thread, so dependent actions must be short or run on
     /// another executor. On completion the command is durable and its effect is visible in this
-    /// node's [#image()] and [#offsets()]. The future fails with [QuorumUnavailableException] if
+    /// node's [#image()] and [#offsets()]. The future fails with `QuorumUnavailableException` if
     /// the command is not applied within 10 s.
     @Override
     public CompletableFuture<Outcome> submit(Role role, MetadataCommand command) {

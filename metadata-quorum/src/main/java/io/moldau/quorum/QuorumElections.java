@@ -1,6 +1,7 @@
 package io.moldau.quorum;
 
 import io.moldau.env.FailureCauses;
+import io.moldau.quorum.common.PeerIds;
 import io.moldau.quorum.progress.VoterProgress;
 import java.io.IOException;
 import java.util.Comparator;

@@ -1,6 +1,10 @@
 package io.moldau.quorum;
 
 import io.moldau.env.FailureCauses;
+import io.moldau.quorum.common.PeerAddressRegistry;
+import io.moldau.quorum.common.PeerIds;
+import io.moldau.quorum.common.QuorumMember;
+import io.moldau.quorum.common.QuorumUnavailableException;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;

@@ -1,5 +1,12 @@
 package io.moldau.quorum;
 
+import io.moldau.quorum.common.PeerAddressRegistry;
+import io.moldau.quorum.common.QuorumConfig;
+import io.moldau.quorum.common.QuorumMember;
+import io.moldau.quorum.common.QuorumUnavailableException;
+import io.moldau.quorum.ratis.QuorumDirectory;
+import io.moldau.quorum.replication.RaftLink;
+import io.moldau.quorum.submit.EntryAppender;
 import java.io.IOException;
 import java.util.List;
 import java.util.Objects;

@@ -5,12 +5,23 @@ import static io.moldau.env.Invariant.check;
 import io.moldau.metadata.Outcome;
 import io.moldau.metadata.decision.FeatureLevelException;
 import io.moldau.metadata.machine.MetadataState;
-import io.moldau.quorum.QuorumDirectory.Restored;
-import io.moldau.quorum.QuorumDirectory.SnapshotFile;
-import io.moldau.quorum.SnapshotFiles.CapturedState;
-import io.moldau.quorum.SubmissionBatch.Part;
+import io.moldau.quorum.common.LeadershipNotifier;
+import io.moldau.quorum.common.PeerIds;
 import io.moldau.quorum.durability.CommittedEntries;
 import io.moldau.quorum.durability.RaftStorageSync;
+import io.moldau.quorum.ratis.QuorumDirectory;
+import io.moldau.quorum.ratis.QuorumDirectory.Restored;
+import io.moldau.quorum.ratis.QuorumDirectory.SnapshotFile;
+import io.moldau.quorum.replication.UnwrittenEntries;
+import io.moldau.quorum.snapshot.SnapshotFiles;
+import io.moldau.quorum.snapshot.SnapshotFiles.CapturedState;
+import io.moldau.quorum.snapshot.SnapshotSchedule;
+import io.moldau.quorum.snapshot.SnapshotStorage;
+import io.moldau.quorum.snapshot.SnapshotWriter;
+import io.moldau.quorum.submit.AppliedBatches;
+import io.moldau.quorum.submit.Submission;
+import io.moldau.quorum.submit.SubmissionBatch;
+import io.moldau.quorum.submit.SubmissionBatch.Part;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
@@ -96,7 +107,7 @@ final class QuorumStateMachine extends BaseStateMachine implements CommittedEntr
     /// The writer of the last snapshot, until Ratis has been given its result.
     private volatile @Nullable SnapshotWriter snapshotWriter;
 
-    /// @param snapshotThreshold see [QuorumConfig]
+    /// @param snapshotThreshold see `QuorumConfig`
     QuorumStateMachine(
             Restored restored,
             StateMachineContext context,
@@ -178,7 +189,7 @@ final class QuorumStateMachine extends BaseStateMachine implements CommittedEntr
         return CompletableFuture.completedFuture(Message.EMPTY);
     }
 
-    /// Applies committed [PacedEntries] before they are written, on another thread and as soon as
+    /// Applies committed `PacedEntries` before they are written, on another thread and as soon as
     /// the entries before them are applied. A crash loses nothing that the node would miss: it
     /// catches up with the leader before it serves clients. Does not block.
     ///

@@ -1,6 +1,8 @@
 package io.moldau.quorum;
 
 import io.moldau.quorum.QuorumStatus.Replica;
+import io.moldau.quorum.common.PeerIds;
+import io.moldau.quorum.replication.ObserverFeed;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;

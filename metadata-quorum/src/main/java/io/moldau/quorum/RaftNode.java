@@ -1,6 +1,17 @@
 package io.moldau.quorum;
 
+import io.moldau.quorum.common.LeadershipNotifier;
+import io.moldau.quorum.common.PeerIds;
+import io.moldau.quorum.common.QuorumConfig;
 import io.moldau.quorum.progress.ProgressTracker.Sample;
+import io.moldau.quorum.ratis.QuorumDirectory;
+import io.moldau.quorum.ratis.RatisInternals;
+import io.moldau.quorum.ratis.RatisThreads;
+import io.moldau.quorum.replication.LocalAppender;
+import io.moldau.quorum.replication.RaftLink;
+import io.moldau.quorum.replication.RaftTransport;
+import io.moldau.quorum.submit.BatchingAppender;
+import io.moldau.quorum.submit.EntryAppender;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -14,7 +25,6 @@ import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.protocol.TransferLeadershipRequest;
 import org.apache.ratis.rpc.CallId;
 import org.apache.ratis.server.RaftServer;
-import org.apache.ratis.server.impl.Corrections;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.server.storage.RaftStorage;
 import org.jspecify.annotations.Nullable;
@@ -48,7 +58,7 @@ final class RaftNode {
             RaftLink link,
             StateMachineContext context)
             throws IOException {
-        Corrections.check();
+        RatisInternals.checkCorrections();
         var machine =
                 new QuorumStateMachine(
                         directory.restore(), context, directory, config.snapshotThreshold());
@@ -172,16 +182,8 @@ final class RaftNode {
     /// appender when the addition of another node fails. Ratis has no public method for this.
     void markCaughtUp(RaftPeerId member) {
         var follower = link.follower(member);
-        if (follower == null) {
-            return;
-        }
-        try {
-            var catchUp = follower.getClass().getDeclaredMethod("catchUp");
-            catchUp.setAccessible(true);
-            catchUp.invoke(follower);
-        } catch (ReflectiveOperationException e) {
-            throw new IllegalStateException(
-                    "this version of Ratis cannot mark a follower as caught up", e);
+        if (follower != null) {
+            RatisInternals.markCaughtUp(follower);
         }
     }
 

@@ -1,5 +1,8 @@
 package io.moldau.quorum;
 
+import io.moldau.quorum.common.QuorumConfig;
+import io.moldau.quorum.replication.RaftTransport;
+import io.moldau.quorum.submit.CommandSubmitter;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.apache.ratis.RaftConfigKeys;
@@ -13,14 +16,6 @@ import org.apache.ratis.util.TimeDuration;
 
 /// The Ratis configuration. Every relevant setting is set explicitly.
 final class RatisSettings {
-    /// The largest log entry that nodes of every version accept. Batches stay well below it, but a
-    /// single command may fill it.
-    static final int MAX_ENTRY_BYTES = 2 << 20;
-
-    /// The largest log entry from `FeatureLevel.LARGE_COMMANDS` on. Ratis allocates a write buffer
-    /// of this size.
-    static final int MAX_LARGE_ENTRY_BYTES = 8 << 20;
-
     /// The threads that write a follower's appends and complete them. Only one of them at a time
     /// can wait for the log.
     static final int SERVER_THREADS = 4;
@@ -47,8 +42,11 @@ final class RatisSettings {
         Log.setPreallocatedSize(properties, SizeInBytes.valueOf("1MB"));
         Log.setSegmentCacheNumMax(properties, 2);
         Log.setSegmentCacheSizeMax(properties, SizeInBytes.valueOf("8MB"));
-        Log.Appender.setBufferByteLimit(properties, SizeInBytes.valueOf(MAX_LARGE_ENTRY_BYTES));
-        Log.setWriteBufferSize(properties, SizeInBytes.valueOf(MAX_LARGE_ENTRY_BYTES + 64 * 1024));
+        Log.Appender.setBufferByteLimit(
+                properties, SizeInBytes.valueOf(CommandSubmitter.MAX_LARGE_ENTRY_BYTES));
+        Log.setWriteBufferSize(
+                properties,
+                SizeInBytes.valueOf(CommandSubmitter.MAX_LARGE_ENTRY_BYTES + 64 * 1024));
         // Otherwise Ratis follows every entry with a metadata entry for the commit index, which
         // every node writes and syncs. RaftLink sends the commit index instead.
         Log.setLogMetadataEnabled(properties, false);

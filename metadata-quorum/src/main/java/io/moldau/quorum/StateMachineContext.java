@@ -1,5 +1,9 @@
 package io.moldau.quorum;
 
+import io.moldau.quorum.common.LeadershipNotifier;
+import io.moldau.quorum.replication.ObserverFeed;
+import io.moldau.quorum.submit.AppliedIndex;
+import io.moldau.quorum.submit.CommandSubmitter;
 import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
 
 /// The components that the state machine notifies.

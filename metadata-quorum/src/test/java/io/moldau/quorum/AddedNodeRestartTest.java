@@ -4,7 +4,8 @@ import static io.moldau.metadata.Images.node;
 import static io.moldau.quorum.TestCluster.submitAndWait;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.moldau.quorum.QuorumConfig.Group;
+import io.moldau.quorum.common.QuorumConfig.Group;
+import io.moldau.quorum.common.QuorumMember;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

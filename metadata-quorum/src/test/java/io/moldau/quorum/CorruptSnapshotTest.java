@@ -5,8 +5,10 @@ import static io.moldau.metadata.Images.topic;
 import static io.moldau.quorum.TestCluster.submitAndWait;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.moldau.quorum.QuorumDirectory.SnapshotFile;
 import io.moldau.quorum.TestCluster.Node;
+import io.moldau.quorum.ratis.QuorumDirectory;
+import io.moldau.quorum.ratis.QuorumDirectory.SnapshotFile;
+import io.moldau.quorum.ratis.QuorumIdentity;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -5,11 +5,14 @@ import static org.awaitility.Awaitility.await;
 
 import io.moldau.peer.PeerChannels;
 import io.moldau.peer.PeerServer;
-import io.moldau.quorum.QuorumConfig.Group;
-import io.moldau.quorum.QuorumConfig.Timeouts;
 import io.moldau.quorum.ReplicaSampler.Sample;
 import io.moldau.quorum.RunReport.Event;
+import io.moldau.quorum.common.QuorumConfig;
+import io.moldau.quorum.common.QuorumConfig.Group;
+import io.moldau.quorum.common.QuorumConfig.Timeouts;
+import io.moldau.quorum.common.QuorumMember;
 import io.moldau.quorum.durability.Syncer;
+import io.moldau.quorum.ratis.QuorumIdentity;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;

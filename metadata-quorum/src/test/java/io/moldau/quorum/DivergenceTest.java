@@ -14,6 +14,7 @@ import io.moldau.metadata.MetadataCommand.SaveGroup;
 import io.moldau.metadata.OffsetAndMetadata;
 import io.moldau.metadata.OffsetTable;
 import io.moldau.quorum.TestCluster.Node;
+import io.moldau.quorum.common.QuorumStartException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

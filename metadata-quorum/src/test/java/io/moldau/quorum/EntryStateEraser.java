@@ -2,7 +2,7 @@ package io.moldau.quorum;
 
 /// Makes the bytes that a leader sends on one connection look as they do to or from a node of the
 /// previous release, which ignores the number of an open or entry message and sends 0. Connections
-/// other than a [QuorumStream] pass unchanged.
+/// other than a `QuorumStream` pass unchanged.
 final class EntryStateEraser {
     private static final long QUORUM_PREAMBLE = 0xF74D4C46_FFFFFFFEL;
     private static final int OPEN_TYPE = 0;

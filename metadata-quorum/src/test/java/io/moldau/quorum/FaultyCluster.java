@@ -4,7 +4,8 @@ import static io.moldau.quorum.TestCluster.CLUSTER;
 import static org.awaitility.Awaitility.await;
 
 import io.moldau.quorum.CrashableNode.Incarnation;
-import io.moldau.quorum.QuorumConfig.Group;
+import io.moldau.quorum.common.QuorumConfig.Group;
+import io.moldau.quorum.common.QuorumMember;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Comparator;

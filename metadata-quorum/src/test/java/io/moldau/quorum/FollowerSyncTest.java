@@ -5,7 +5,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.moldau.quorum.common.LeadershipNotifier;
+import io.moldau.quorum.common.PeerIds;
+import io.moldau.quorum.common.QuorumConfig;
 import io.moldau.quorum.durability.RaftStorageSync;
+import io.moldau.quorum.ratis.RatisThreads;
+import io.moldau.quorum.replication.QuorumStream;
+import io.moldau.quorum.replication.RaftLink;
+import io.moldau.quorum.replication.RaftTransport;
+import io.moldau.quorum.snapshot.SnapshotStorage;
 import io.moldau.testing.LiveFiles;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -7,6 +7,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.moldau.quorum.TestDisk.Image;
+import io.moldau.quorum.common.QuorumConfig;
+import io.moldau.quorum.common.QuorumStartException;
+import io.moldau.quorum.ratis.QuorumDirectory;
+import io.moldau.quorum.ratis.QuorumIdentity;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

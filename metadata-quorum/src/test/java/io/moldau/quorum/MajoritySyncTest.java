@@ -8,6 +8,7 @@ import io.moldau.metadata.Images;
 import io.moldau.metadata.MetadataCommand;
 import io.moldau.metadata.Outcome;
 import io.moldau.quorum.TestCluster.Node;
+import io.moldau.quorum.common.QuorumConfig;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Comparator;
@@ -22,7 +23,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /// The normal path of a command, on which the threads that sync the log or receive a response
-/// commit it: [QuorumStream].
+/// commit it: `QuorumStream`.
 @Timeout(120)
 class MajoritySyncTest {
     /// No leader is replaced because of its disk.

@@ -1,5 +1,6 @@
 package io.moldau.quorum;
 
+import io.moldau.quorum.common.PeerIds;
 import java.util.Collection;
 import java.util.List;
 import java.util.stream.Stream;

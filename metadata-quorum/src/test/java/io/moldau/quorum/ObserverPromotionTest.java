@@ -3,6 +3,11 @@ package io.moldau.quorum;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.moldau.quorum.common.LeadershipNotifier;
+import io.moldau.quorum.common.PeerIds;
+import io.moldau.quorum.common.QuorumConfig;
+import io.moldau.quorum.replication.RaftLink;
+import io.moldau.quorum.replication.RaftTransport;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;

@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.moldau.quorum.TestCluster.Node;
+import io.moldau.quorum.replication.ObserverFeed;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;

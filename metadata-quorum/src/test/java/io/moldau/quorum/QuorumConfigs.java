@@ -1,5 +1,6 @@
 package io.moldau.quorum;
 
+import io.moldau.quorum.common.QuorumConfig;
 import java.nio.file.Path;
 
 /// Variants of [QuorumConfig] for tests.

@@ -3,6 +3,12 @@ package io.moldau.quorum;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.moldau.quorum.common.LeadershipNotifier;
+import io.moldau.quorum.common.PeerIds;
+import io.moldau.quorum.common.QuorumConfig;
+import io.moldau.quorum.ratis.RatisThreads;
+import io.moldau.quorum.replication.RaftLink;
+import io.moldau.quorum.replication.RaftTransport;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.lang.reflect.Method;

@@ -1,5 +1,6 @@
 package io.moldau.quorum;
 
+import io.moldau.quorum.common.PeerIds;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

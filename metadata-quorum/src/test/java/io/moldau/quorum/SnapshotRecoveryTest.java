@@ -6,6 +6,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.moldau.quorum.common.QuorumConfig;
+import io.moldau.quorum.common.QuorumStartException;
+import io.moldau.quorum.ratis.QuorumDirectory;
 import io.moldau.testing.LiveFiles;
 import java.io.IOException;
 import java.nio.file.Files;

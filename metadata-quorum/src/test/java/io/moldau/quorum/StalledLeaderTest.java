@@ -7,6 +7,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.moldau.quorum.TestCluster.Node;
+import io.moldau.quorum.common.PeerIds;
+import io.moldau.quorum.common.QuorumConfig;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;

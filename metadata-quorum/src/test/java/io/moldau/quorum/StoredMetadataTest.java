@@ -4,6 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.moldau.metadata.Images;
+import io.moldau.quorum.common.QuorumConfig;
+import io.moldau.quorum.common.QuorumMember;
+import io.moldau.quorum.ratis.QuorumDirectory;
+import io.moldau.quorum.ratis.QuorumIdentity;
+import io.moldau.quorum.ratis.StoredMetadata;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

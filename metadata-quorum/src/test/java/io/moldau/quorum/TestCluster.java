@@ -14,7 +14,11 @@ import io.moldau.peer.PeerChannels;
 import io.moldau.peer.PeerServer;
 import io.moldau.peer.PeerTls;
 import io.moldau.peer.PeerUnavailableException;
-import io.moldau.quorum.QuorumConfig.Group;
+import io.moldau.quorum.common.QuorumConfig;
+import io.moldau.quorum.common.QuorumConfig.Group;
+import io.moldau.quorum.common.QuorumMember;
+import io.moldau.quorum.ratis.QuorumDirectory;
+import io.moldau.quorum.ratis.QuorumIdentity;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -35,7 +39,7 @@ import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /// Several quorum nodes in this process, connected by real sockets.
-final class TestCluster implements AutoCloseable {
+public final class TestCluster implements AutoCloseable {
     static final Duration TIMEOUT = Duration.ofSeconds(30);
     static final String CLUSTER = "cluster";
 
@@ -306,7 +310,7 @@ final class TestCluster implements AutoCloseable {
                 .join();
     }
 
-    static MetadataCommand commit(String group, int partition, long offset) {
+    public static MetadataCommand commit(String group, int partition, long offset) {
         var commit = new PartitionCommit(partition, offset, -1, "");
         return new CommitOffsets(
                 group, offset, -1, List.of(new TopicCommits(id(1), "t", List.of(commit))), -1);

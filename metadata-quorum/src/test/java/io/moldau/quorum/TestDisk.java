@@ -1,6 +1,7 @@
 package io.moldau.quorum;
 
 import io.moldau.quorum.durability.Syncer;
+import io.moldau.quorum.ratis.QuorumDirectory;
 import io.moldau.testing.LiveFiles;
 import java.io.IOException;
 import java.io.InterruptedIOException;

@@ -1,5 +1,6 @@
 package io.moldau.quorum;
 
+import io.moldau.quorum.common.QuorumConfig;
 import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.server.RaftServerConfigKeys.Rpc;
 import org.apache.ratis.util.TimeDuration;

@@ -138,7 +138,7 @@ public final class ImportRules {
 
     private static boolean selects(String pattern, ClassReferences type) {
         var name = type.name().substring(ROOT.length());
-        return name.equals(pattern) || matches(pattern, packageOf(name));
+        return name.equals(pattern) || matches(pattern, entryOf(packageOf(type.name())));
     }
 
     private static boolean matches(String pattern, String entry) {

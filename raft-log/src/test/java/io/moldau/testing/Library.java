@@ -16,6 +16,8 @@ enum Library {
             "server.(authorizer|policy|quota))"),
     /// The rest of Kafka, which any of its releases may change.
     KAFKA_INTERNAL("org.apache.kafka"),
+    /// Ratis's implementation, and Moldau's additions to it.
+    RATIS_INTERNAL("org.apache.ratis.server.impl"),
     RATIS("org.apache.ratis"),
     AWS("software.amazon.awssdk"),
     NETTY("io.netty"),

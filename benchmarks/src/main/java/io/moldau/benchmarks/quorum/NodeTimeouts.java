@@ -1,6 +1,6 @@
 package io.moldau.benchmarks.quorum;
 
-import io.moldau.quorum.QuorumConfig;
+import io.moldau.quorum.common.QuorumConfig;
 import io.moldau.quorum.controller.ControllerSettings;
 import io.moldau.quorum.controller.HealthSettings;
 import org.jspecify.annotations.NullMarked;

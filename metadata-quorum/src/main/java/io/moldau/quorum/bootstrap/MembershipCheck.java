@@ -3,7 +3,7 @@ package io.moldau.quorum.bootstrap;
 import io.moldau.env.FailureCauses;
 import io.moldau.env.HostPort;
 import io.moldau.peer.PeerChannels;
-import io.moldau.quorum.QuorumMember;
+import io.moldau.quorum.common.QuorumMember;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;

@@ -2,9 +2,9 @@ package io.moldau.quorum.bootstrap;
 
 import io.moldau.env.HostPort;
 import io.moldau.peer.PeerChannels;
-import io.moldau.quorum.QuorumIdentity;
-import io.moldau.quorum.QuorumMember;
 import io.moldau.quorum.bootstrap.DiscoveryResponse.MemberProgress;
+import io.moldau.quorum.common.QuorumMember;
+import io.moldau.quorum.ratis.QuorumIdentity;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;

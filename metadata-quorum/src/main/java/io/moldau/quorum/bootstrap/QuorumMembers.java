@@ -4,7 +4,7 @@ import io.moldau.env.HostPort;
 import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.NodeImage;
 import io.moldau.quorum.MetadataQuorum;
-import io.moldau.quorum.QuorumMember;
+import io.moldau.quorum.common.QuorumMember;
 import java.util.HashSet;
 import java.util.List;
 import java.util.NoSuchElementException;

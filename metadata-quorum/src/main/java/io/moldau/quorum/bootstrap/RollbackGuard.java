@@ -2,8 +2,8 @@ package io.moldau.quorum.bootstrap;
 
 import io.moldau.metadata.codec.ProtoValues;
 import io.moldau.proto.membership.DirectoryDescription;
-import io.moldau.quorum.PeerGuard;
 import io.moldau.quorum.bootstrap.DiscoveryResponse.MemberProgress;
+import io.moldau.quorum.common.PeerGuard;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.function.Consumer;

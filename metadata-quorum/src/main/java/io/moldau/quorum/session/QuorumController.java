@@ -11,7 +11,7 @@ import io.moldau.peer.PeerChannels;
 import io.moldau.peer.ProbeResult;
 import io.moldau.proto.replication.Hello;
 import io.moldau.quorum.MetadataQuorum;
-import io.moldau.quorum.QuorumConfig;
+import io.moldau.quorum.common.QuorumConfig;
 import io.moldau.quorum.controller.ControllerCore;
 import io.moldau.quorum.controller.ControllerEffect;
 import io.moldau.quorum.controller.ControllerEffect.CloseSession;
@@ -481,14 +481,14 @@ public final class QuorumController implements SessionHost, AutoCloseable {
     }
 
     /// Returns the quorum's record of the member, which includes its address.
-    private io.moldau.quorum.QuorumMember toQuorumMember(Member member) {
+    private io.moldau.quorum.common.QuorumMember toQuorumMember(Member member) {
         var all = new ArrayList<>(quorum.membership().voters());
         all.addAll(quorum.membership().observers());
         return all.stream()
                 .filter(known -> toControllerMember(known).equals(member))
                 .findFirst()
                 .orElseGet(() ->
-                        new io.moldau.quorum.QuorumMember(
+                        new io.moldau.quorum.common.QuorumMember(
                                 member.nodeId(), member.directoryId(), null));
     }
 
@@ -499,7 +499,7 @@ public final class QuorumController implements SessionHost, AutoCloseable {
                 all.observers().stream().map(QuorumController::toControllerMember).toList());
     }
 
-    private static Member toControllerMember(io.moldau.quorum.QuorumMember member) {
+    private static Member toControllerMember(io.moldau.quorum.common.QuorumMember member) {
         return new Member(member.nodeId(), member.directoryId());
     }
 

@@ -3,8 +3,8 @@ package io.moldau.quorum.bootstrap;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.env.HostPort;
-import io.moldau.quorum.QuorumIdentity;
-import io.moldau.quorum.QuorumMember;
+import io.moldau.quorum.common.QuorumMember;
+import io.moldau.quorum.ratis.QuorumIdentity;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.stream.IntStream;

@@ -1,6 +1,6 @@
 package io.moldau.quorum.bootstrap;
 
-import static io.moldau.quorum.PeerGuard.UNKNOWN_INDEX;
+import static io.moldau.quorum.common.PeerGuard.UNKNOWN_INDEX;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.quorum.bootstrap.DiscoveryResponse.MemberProgress;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.moldau.env.DurableFiles;
 import io.moldau.quorum.MetadataQuorum;
-import io.moldau.quorum.QuorumConfig;
+import io.moldau.quorum.common.QuorumConfig;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,7 +1,7 @@
 package io.moldau.broker.api;
 
 import io.moldau.quorum.NotLeaderException;
-import io.moldau.quorum.QuorumUnavailableException;
+import io.moldau.quorum.common.QuorumUnavailableException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.concurrent.CompletionException;

@@ -1,9 +1,9 @@
 package io.moldau.broker.internode;
 
 import io.moldau.env.DurableFiles;
-import io.moldau.quorum.QuorumIdentity;
-import io.moldau.quorum.QuorumStartException;
 import io.moldau.quorum.bootstrap.StoredMembership;
+import io.moldau.quorum.common.QuorumStartException;
+import io.moldau.quorum.ratis.QuorumIdentity;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

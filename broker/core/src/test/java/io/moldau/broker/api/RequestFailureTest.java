@@ -2,7 +2,7 @@ package io.moldau.broker.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.moldau.quorum.QuorumUnavailableException;
+import io.moldau.quorum.common.QuorumUnavailableException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.concurrent.CompletionException;

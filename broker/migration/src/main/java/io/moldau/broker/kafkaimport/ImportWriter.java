@@ -8,7 +8,7 @@ import io.moldau.env.UnitFormat;
 import io.moldau.log.directory.LogDirectoryWriter;
 import io.moldau.log.layout.PartitionDirectoryName;
 import io.moldau.metadata.codec.ImportFileCodec;
-import io.moldau.quorum.QuorumIdentity;
+import io.moldau.quorum.ratis.QuorumIdentity;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.FileAlreadyExistsException;

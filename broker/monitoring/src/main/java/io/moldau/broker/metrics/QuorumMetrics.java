@@ -1,8 +1,8 @@
 package io.moldau.broker.metrics;
 
 import io.moldau.metadata.ClusterImage;
-import io.moldau.quorum.CommitTimes;
 import io.moldau.quorum.QuorumStatus;
+import io.moldau.quorum.submit.CommitTimes;
 import java.util.List;
 import java.util.function.Supplier;
 import java.util.stream.Stream;

@@ -41,7 +41,7 @@ import io.moldau.metadata.MetadataCommand.RaiseFeatureLevel;
 import io.moldau.metadata.UserImage;
 import io.moldau.peer.DnsCache;
 import io.moldau.quorum.MetadataQuorum;
-import io.moldau.quorum.QuorumStartException;
+import io.moldau.quorum.common.QuorumStartException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

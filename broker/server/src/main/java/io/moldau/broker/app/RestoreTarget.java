@@ -7,9 +7,9 @@ import io.moldau.broker.app.exit.StartupException;
 import io.moldau.broker.config.BrokerConfig;
 import io.moldau.metadata.decision.FeatureLevelException;
 import io.moldau.peer.PeerChannels;
-import io.moldau.quorum.QuorumIdentity;
-import io.moldau.quorum.StoredMetadata;
 import io.moldau.quorum.bootstrap.FormedClusterQuery;
+import io.moldau.quorum.ratis.QuorumIdentity;
+import io.moldau.quorum.ratis.StoredMetadata;
 import java.io.IOException;
 import java.util.Optional;
 

@@ -2,9 +2,9 @@ package io.moldau.broker.app;
 
 import io.moldau.broker.app.exit.StartupException;
 import io.moldau.broker.config.BrokerConfig;
-import io.moldau.quorum.QuorumIdentity;
-import io.moldau.quorum.QuorumStartException;
 import io.moldau.quorum.bootstrap.StoredMembership;
+import io.moldau.quorum.common.QuorumStartException;
+import io.moldau.quorum.ratis.QuorumIdentity;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Optional;

@@ -9,7 +9,7 @@ import io.moldau.metadata.MetadataCommand.RaiseFeatureLevel;
 import io.moldau.metadata.MetadataCommand.RegisterNode;
 import io.moldau.metadata.UserImage;
 import io.moldau.quorum.MetadataQuorum;
-import io.moldau.quorum.QuorumConfig;
+import io.moldau.quorum.common.QuorumConfig;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
