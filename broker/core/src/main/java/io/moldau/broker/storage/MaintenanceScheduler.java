@@ -8,6 +8,9 @@ import java.util.ArrayDeque;
 import java.util.Collection;
 import java.util.List;
 import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -24,9 +27,17 @@ public final class MaintenanceScheduler implements AutoCloseable {
     private static final int LOGS_PER_STEP = 16;
     private static final long PAUSE_MS_MAX = 50;
 
+    /// A round opens one log at a time, so that requests get the disk in between. After this time
+    /// it continues without that log.
+    private static final long OPEN_WAIT_MS_MAX = 5_000;
+
     private final Collection<? extends ManagedLog> logs;
     private final long checkIntervalMs;
     private final List<DirectoryMaintenance> directories;
+
+    /// The logs that are maintained as soon as they are open.
+    private final Set<ManagedLog> opening = ConcurrentHashMap.newKeySet();
+
     private volatile boolean stopped;
 
     private MaintenanceScheduler(
@@ -64,7 +75,9 @@ public final class MaintenanceScheduler implements AutoCloseable {
 
     private void round(Shard shard) {
         var due = new ArrayDeque<ManagedLog>();
-        logs.stream().filter(log -> log.shard().equals(shard)).forEach(due::add);
+        logs.stream()
+                .filter(log -> log.shard().equals(shard) && !opening.contains(log))
+                .forEach(due::add);
         // The pauses together delay a round by at most half an interval.
         long pauseMs = Math.min(PAUSE_MS_MAX, checkIntervalMs / 2 / Math.max(1, due.size()));
         step(shard, due, pauseMs);
@@ -77,7 +90,7 @@ public final class MaintenanceScheduler implements AutoCloseable {
                 shard.schedule(checkIntervalMs, () -> round(shard));
                 return;
             }
-            if (log.openAsync(() -> shard.offer(() -> onOpened(shard, log, due, pauseMs)))) {
+            if (maintainWhenOpen(shard, log, due, pauseMs)) {
                 return;
             }
             if (maintain(log) && pauseMs > 0) {
@@ -90,10 +103,25 @@ public final class MaintenanceScheduler implements AutoCloseable {
         }
     }
 
-    private void onOpened(Shard shard, ManagedLog log, Queue<ManagedLog> due, long pauseMs) {
-        if (!stopped) {
-            shard.schedule(maintain(log) ? pauseMs : 0, () -> step(shard, due, pauseMs));
+    /// Returns false if the log need not be opened. Otherwise the round continues when the log has
+    /// been maintained, or when the wait for it ends.
+    private boolean maintainWhenOpen(
+            Shard shard, ManagedLog log, Queue<ManagedLog> due, long pauseMs) {
+        var opened = new CompletableFuture<Void>();
+        if (!log.openAsync(() -> shard.offer(() -> opened.complete(null)))) {
+            return false;
         }
+        opening.add(log);
+        var delayMs = new CompletableFuture<Long>();
+        var timer = shard.schedule(OPEN_WAIT_MS_MAX, () -> delayMs.complete(0L));
+        var _ =
+                opened.thenRun(() -> {
+                    timer.cancel();
+                    opening.remove(log);
+                    delayMs.complete(!stopped && maintain(log) ? pauseMs : 0);
+                });
+        var _ = delayMs.thenAccept(ms -> shard.schedule(ms, () -> step(shard, due, pauseMs)));
+        return true;
     }
 
     /// Returns true if segments were deleted.

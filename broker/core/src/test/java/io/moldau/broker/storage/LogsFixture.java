@@ -70,6 +70,9 @@ final class LogsFixture implements AutoCloseable {
         private final TopicPartition name;
         private final PartitionLog open;
 
+        /// If set, the log counts as closed until this completes.
+        volatile @Nullable CompletableFuture<Void> opening;
+
         Log(TopicPartition name, LogConfig config) {
             this.name = name;
             this.open = query(_ -> logManager.open(name, TOPIC, config));
@@ -122,6 +125,16 @@ final class LogsFixture implements AutoCloseable {
         @Override
         public @Nullable PartitionLog openLog() {
             return open;
+        }
+
+        @Override
+        public boolean openAsync(Runnable onOpened) {
+            var pending = opening;
+            if (pending == null || pending.isDone()) {
+                return false;
+            }
+            var _ = pending.thenRunAsync(onOpened, shard());
+            return true;
         }
 
         @Override

@@ -17,6 +17,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Queue;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.stream.Gatherers;
 import org.junit.jupiter.api.AfterEach;
@@ -126,6 +127,32 @@ class MaintenanceSchedulerTest {
 
     private boolean isCheckpoint(Path path) {
         return path.startsWith(root) && path.getFileName().toString().contains("-checkpoint.tmp");
+    }
+
+    @Test
+    void aLogThatDoesNotOpenDelaysTheOthersOnlyBriefly() {
+        // given
+        open();
+        var logs = fixture.create("orders", 6, LogConfig.defaults().with("retention.bytes", "0"));
+        logs.forEach(log -> log.append(LogsFixture.batch("key", "value")));
+        var opening = new CompletableFuture<Void>();
+        logs.getFirst().opening = opening;
+        long longIntervalMs = Duration.ofMinutes(5).toMillis();
+
+        // when
+        try (var _ =
+                MaintenanceScheduler.start(
+                        logs,
+                        fixture.logManager,
+                        fixture.shards,
+                        fixture.clock,
+                        longIntervalMs,
+                        longIntervalMs)) {
+            // then
+            until(() -> fixture.deletions.size() == logs.size() - 1);
+            opening.complete(null);
+            until(() -> fixture.deletions.size() == logs.size());
+        }
     }
 
     @Test
