@@ -201,8 +201,10 @@
             <phase>package</phase>
             <goals><goal>exec</goal></goals>
             <configuration>
-              <executable>${moldau.executable}</executable>
+              <executable>${project.basedir}/../.ci/timed</executable>
               <arguments>
+                <argument>cache-training</argument>
+                <argument>${moldau.executable}</argument>
                 <argument>--train</argument>
                 <argument>${moldau.executable}.aot</argument>
               </arguments>
