@@ -79,31 +79,6 @@
         </plugins>
       </build>
     </profile>
-    <!-- ./mvnw verify -pl benchmarks -am -DskipTests -Dload="GroupLoad bootstrap=127.0.0.1:9092"
-         Runs a class of io.moldau.benchmarks.groups against a running broker. -->
-    <profile>
-      <id>load</id>
-      <activation><property><name>load</name></property></activation>
-      <build>
-        <plugins>
-          <plugin>
-            <groupId>org.codehaus.mojo</groupId>
-            <artifactId>exec-maven-plugin</artifactId>
-            <executions>
-              <execution>
-                <id>load</id>
-                <phase>verify</phase>
-                <goals><goal>exec</goal></goals>
-                <configuration>
-                  <executable>${java.command}</executable>
-                  <commandlineArgs>-cp %classpath io.moldau.benchmarks.groups.${load}</commandlineArgs>
-                </configuration>
-              </execution>
-            </executions>
-          </plugin>
-        </plugins>
-      </build>
-    </profile>
     <!-- ./mvnw verify -pl benchmarks -am -DskipTests -Dbench=Append      runs the matching benchmarks; . matches all
          Further options of JMH in -Dbench.options, as in -Dbench.options="-p recordBytes=100 -f 3". -->
     <profile>

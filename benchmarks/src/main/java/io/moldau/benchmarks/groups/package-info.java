@@ -1,9 +1,6 @@
-/// Load tests for the coordinators and the metadata quorum. They use only Kafka's client and
-/// message classes and connect over the network.
-///
-/// [GroupLoad] measures the cost of consumer groups (KIP-848) to any running broker, and
-/// [GroupPauses] how long rebalances interrupt consumption. [LargeStateLoad] and [QuorumLoad] start
-/// their own Moldau nodes. CONTRIBUTING.md has the commands that run them.
+/// [LargeStateLoad] measures nodes with many groups, offsets and transactions. It starts its own
+/// Moldau nodes, and uses only Kafka's client and message classes. `benchmarks/large-state` runs
+/// it.
 @NullMarked
 package io.moldau.benchmarks.groups;
 
