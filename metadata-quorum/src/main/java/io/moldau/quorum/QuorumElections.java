@@ -33,7 +33,7 @@ final class QuorumElections {
     private static final Logger LOGGER = LoggerFactory.getLogger(QuorumElections.class);
 
     private static final long TRANSFER_TIMEOUT_MS = 400;
-    private static final long ALIVE_MS = 1_000;
+    private static final long ALIVE_MS_MIN = 1_000;
 
     private QuorumElections() {}
 
@@ -81,11 +81,13 @@ final class QuorumElections {
     /// Returns the live voter that has synced the most entries. A voter whose disk hangs still
     /// responds to heartbeats.
     private static @Nullable RaftPeerId successor(RaftNode node) {
+        // An operator who raises the election timeout expects responses to take that long.
+        long aliveMs = Math.max(ALIVE_MS_MIN, node.link().timeouts().electionMs());
         return node.division().getRaftConf().getCurrentPeers().stream()
                 .filter(voter -> !voter.getId().equals(node.id()))
                 .map(voter -> node.link().follower(voter.getId()))
                 .filter(Objects::nonNull)
-                .filter(follower -> follower.getLastRpcResponseTime().elapsedTimeMs() < ALIVE_MS)
+                .filter(follower -> follower.getLastRpcResponseTime().elapsedTimeMs() < aliveMs)
                 .max(
                         Comparator.comparingLong(FollowerInfo::getMatchIndex)
                                 .thenComparing(FollowerInfo::getLastRpcResponseTime))

@@ -40,7 +40,11 @@ class StalledLeaderTest {
 
     @BeforeEach
     void start() {
-        cluster = new TestCluster(temp).bootstrap(3);
+        start(new TestCluster(temp));
+    }
+
+    private void start(TestCluster configured) {
+        cluster = configured.bootstrap(3);
         leader = cluster.leader();
         followers = cluster.running().stream().filter(node -> node != leader).toList();
     }
@@ -125,6 +129,11 @@ class StalledLeaderTest {
 
     @Test
     void followerWhoseDiskHangsIsNotMadeTheLeader() {
+        // With this election timeout, the successor counts as alive on a slow machine.
+        cluster.close();
+        start(
+                new TestCluster(temp.resolve("slow"))
+                        .withTimeouts(new QuorumConfig.Timeouts(600_000, STALL_TIMEOUT_MS)));
         var hung = followers.getFirst();
         hung.disk.hang();
         submitAndWait(leader, commit("g", 0, 1));
@@ -134,12 +143,9 @@ class StalledLeaderTest {
         hung.quorum().forceElection(leader.id).join();
         assertThat(hung.quorum().term()).isEqualTo(term);
 
-        // An attempt gives up if the successor is slow.
-        await().atMost(TIMEOUT)
-                .until(() -> {
-                    leader.quorum().transferLeadership().join();
-                    return followers.getLast().quorum().isLeader();
-                });
+        leader.quorum().transferLeadership().join();
+
+        await().atMost(TIMEOUT).until(() -> followers.getLast().quorum().isLeader());
         assertThat(followers.getLast().quorum().term()).isEqualTo(term + 1);
     }
 

@@ -25,7 +25,6 @@ import io.moldau.quorum.replication.RaftService;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -40,9 +39,9 @@ import org.junit.jupiter.api.io.TempDir;
 
 @Timeout(90)
 class ThreeNodeQuorumTest {
-    /// No election starts by itself while a test is delayed.
+    /// No election starts by itself before a test times out.
     private static final QuorumConfig.Timeouts LONG_TIMEOUTS =
-            new QuorumConfig.Timeouts(10_000, 600_000);
+            new QuorumConfig.Timeouts(600_000, 600_000);
 
     @TempDir Path temp;
 
@@ -164,12 +163,9 @@ class ThreeNodeQuorumTest {
             var leader = cluster.leader();
             leader.kill();
 
-            long killed = System.nanoTime();
             follower.quorum().forceElection(leader.id).join();
             submitAndWait(follower, node(2, 1, null));
 
-            assertThat(Duration.ofNanos(System.nanoTime() - killed))
-                    .isLessThan(Duration.ofMillis(LONG_TIMEOUTS.electionMs()));
             assertThat(follower.quorum().isLeader()).isTrue();
         }
     }
@@ -379,17 +375,15 @@ class ThreeNodeQuorumTest {
 
     @Test
     void transfersLeadershipBeforeItStops() {
-        try (var cluster = new TestCluster(temp).bootstrap(3)) {
+        try (var cluster = new TestCluster(temp).withTimeouts(LONG_TIMEOUTS).bootstrap(3)) {
             var leader = cluster.leader();
             long term = leader.quorum().term();
+            // A successor that has the whole log is asked at once.
+            submitAndWait(leader, node(2, 1, null));
 
-            // An attempt gives up if the successor is slow.
-            await().atMost(TIMEOUT)
-                    .until(() -> {
-                        leader.quorum().transferLeadership().join();
-                        return cluster.leader() != leader;
-                    });
+            leader.quorum().transferLeadership().join();
 
+            await().atMost(TIMEOUT).until(() -> cluster.leader() != leader);
             assertThat(cluster.leader().quorum().term()).isEqualTo(term + 1);
             submitAndWait(leader, node(1, 1, null));
         }
