@@ -195,7 +195,7 @@ class ProxyLinkTest {
 
             // then
             assertThat(System.nanoTime() - sentNanos)
-                    .isBetween(TimeUnit.MILLISECONDS.toNanos(200), TimeUnit.SECONDS.toNanos(30));
+                    .isGreaterThanOrEqualTo(TimeUnit.MILLISECONDS.toNanos(200));
         }
     }
 
@@ -210,7 +210,7 @@ class ProxyLinkTest {
 
             // then
             assertThat(System.nanoTime() - sentNanos)
-                    .isBetween(TimeUnit.MILLISECONDS.toNanos(450), TimeUnit.SECONDS.toNanos(30));
+                    .isGreaterThanOrEqualTo(TimeUnit.MILLISECONDS.toNanos(450));
         }
     }
 

@@ -29,7 +29,7 @@ import io.moldau.metadata.Outcome.ControlledShutdownStarted;
 import io.moldau.metadata.PartitionId;
 import io.moldau.metadata.PartitionImage;
 import io.moldau.metadata.machine.MetadataMachine;
-import java.lang.management.ManagementFactory;
+import io.moldau.testing.Allocations;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -354,22 +354,18 @@ class NodeDecisionsTest {
 
     /// Clients wait while a node with 10,000 partitions is being fenced.
     @Test
-    void fencesANodeOfTenThousandPartitionsInMilliseconds() {
+    void fencesANodeWithLittleWorkPerPartition() {
         var image = cluster(3);
         for (int i = 0; i < 100; i++) {
             image = after(Images.topic("many" + i, 100 + i, 100, 3), image);
         }
         image = after(Images.topic("small", 1, 3, 3), image);
-        var threads = ManagementFactory.getThreadMXBean();
-        long best = Long.MAX_VALUE;
-        ClusterImage after = image;
-        for (int i = 0; i < 10; i++) {
-            long startNanos = threads.getCurrentThreadCpuTime();
-            after = fenced(image, 1);
-            best = Math.min(best, threads.getCurrentThreadCpuTime() - startNanos);
-        }
+        long before = Allocations.ofThisThread();
 
+        var after = fenced(image, 1);
+
+        long bytesPerPartition = (Allocations.ofThisThread() - before) / 10_000;
         assertThat(after.partition("many7", 7).isr()).hasSize(2).doesNotContain(1);
-        assertThat(best).isLessThan(100_000_000);
+        assertThat(bytesPerPartition).isLessThan(2_500);
     }
 }

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.broker.group.consumer.Assignor.Subscriber;
 import io.moldau.metadata.PartitionId;
-import java.lang.management.ManagementFactory;
+import io.moldau.testing.Allocations;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
@@ -263,26 +263,25 @@ class AssignorPropertyTest {
     }
 
     @Test
-    void assignsTenThousandPartitionsToAThousandMembersQuickly() {
+    void assignsTenThousandPartitionsToAThousandMembersWithLittleWorkPerPartition() {
         var counts = new HashMap<Uuid, Integer>();
         for (int i = 0; i < 100; i++) {
             counts.put(new Uuid(7, i), 100);
         }
-        var threads = ManagementFactory.getThreadMXBean(); // CPU time is independent of other load.
         for (var assignor : List.of(uniform, range)) {
-            long bestNanos = Long.MAX_VALUE;
+
             Map<String, Set<PartitionId>> assignments = Map.of();
-            for (int round = 0; round < 12; round++) {
+            for (int round = 0; round < 3; round++) {
                 var members = new ArrayList<Subscriber>();
                 for (int i = 0; i < 1_000 - round % 2; i++) {
                     var current = assignments.getOrDefault("m" + i, Set.of());
                     members.add(new Subscriber("m" + i, counts.keySet(), current));
                 }
-                long startNanos = threads.getCurrentThreadCpuTime();
+                long before = Allocations.ofThisThread();
                 assignments = assignor.assign(members, counts, RackTopology.NONE);
-                bestNanos = Math.min(bestNanos, threads.getCurrentThreadCpuTime() - startNanos);
+                long bytesPerPartition = (Allocations.ofThisThread() - before) / 10_000;
+                assertThat(bytesPerPartition).isLessThan(1_500);
             }
-            assertThat(bestNanos / 1_000_000).as("ms").isLessThan(50);
         }
     }
 }

@@ -8,6 +8,7 @@ import io.moldau.broker.records.value.CodecException;
 import io.moldau.testing.StandInRegistry;
 import io.moldau.testing.StandInRegistry.Response;
 import java.io.IOException;
+import java.lang.management.ManagementFactory;
 import java.util.List;
 import java.util.Random;
 import java.util.UUID;
@@ -69,6 +70,32 @@ class SchemaRegistryTest {
 
     private TopicSchemas schemas(String topic) {
         return new TestTopic(topic, registry).schemas();
+    }
+
+    @Test
+    void theWaitsForSeveralIdsDoNotAddUp() {
+        for (int id = 10; id < 20; id++) {
+            var _ = server.hold("/schemas/ids/" + id);
+        }
+        expectNoResponse(10);
+        long waitsBefore = waitsOfThisThread();
+
+        for (int id = 11; id < 20; id++) {
+            expectNoResponse(id);
+        }
+
+        assertThat(waitsOfThisThread()).isEqualTo(waitsBefore);
+    }
+
+    private void expectNoResponse(int id) {
+        assertThatThrownBy(() -> registry.schema(id, "a-value", () -> false))
+                .hasMessageContaining("has not responded yet");
+    }
+
+    private static long waitsOfThisThread() {
+        return ManagementFactory.getThreadMXBean()
+                .getThreadInfo(Thread.currentThread().threadId())
+                .getWaitedCount();
     }
 
     @Test

@@ -1,0 +1,15 @@
+package io.moldau.testing;
+
+import com.sun.management.ThreadMXBean;
+import java.lang.management.ManagementFactory;
+
+/// Counts allocated bytes, as a measure of work that does not depend on the machine's speed.
+public final class Allocations {
+    private Allocations() {}
+
+    /// Returns the bytes that the current thread has allocated since it started.
+    public static long ofThisThread() {
+        return ((ThreadMXBean) ManagementFactory.getThreadMXBean())
+                .getCurrentThreadAllocatedBytes();
+    }
+}
