@@ -44,7 +44,7 @@ record PlantedBug(
             List.of(
                     new PlantedBug(
                             "acknowledges before replication",
-                            PARTITION + "LeaderAppender.java",
+                            PARTITION + "append/LeaderAppender.java",
                             "if (endOffset <= (acksAll ? replica.highWatermark() :"
                                     + " logHandle.ackableEndOffset())) {",
                             "if (endOffset <= logHandle.ackableEndOffset()) {",
@@ -75,7 +75,7 @@ record PlantedBug(
                             List.of()),
                     new PlantedBug(
                             "lets consumers read beyond the high watermark",
-                            PARTITION + "PartitionReader.java",
+                            PARTITION + "fetch/PartitionReader.java",
                             "partition.highWatermark(),",
                             "log.logEndOffset(),",
                             List.of("isolate", "pause"),

@@ -3,7 +3,6 @@ package io.moldau.broker.share;
 import io.moldau.broker.partition.Partition;
 import io.moldau.broker.partition.PartitionPrefetcher;
 import io.moldau.broker.partition.RemoteChunk;
-import io.moldau.broker.partition.fetch.PartitionReader;
 import io.moldau.broker.share.core.AcquiredRange;
 import io.moldau.broker.share.core.OffsetRange;
 import io.moldau.log.PartitionLog;
@@ -94,7 +93,7 @@ record ShareLogReader(Partition partition) {
         return query(log -> partition.tier().pollEndOfEpoch(log, leaderEpoch));
     }
 
-    /// See [PartitionReader#prefetch].
+    /// See [PartitionPrefetcher#prefetch].
     boolean prefetch(long offset, Runnable onLoaded) {
         return PartitionPrefetcher.prefetch(
                 partition, offset, PREFETCH_BYTES, PREFETCHED_READS, onLoaded);
