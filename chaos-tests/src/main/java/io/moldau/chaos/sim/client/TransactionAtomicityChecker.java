@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
 
@@ -147,17 +148,24 @@ public final class TransactionAtomicityChecker {
         var decision = decisions.get(batch.transaction());
         boolean isLost =
                 decision != null
-                        && cluster.replicationChecker()
-                                .lastSequencesAtUncleanElections(
+                        && openAtUncleanElections(
                                         batch.logIndex(), batch.producer(), decision.index())
-                                .mapToObj(last ->
-                                        batches.get(
-                                                new BatchId(
-                                                        batch.logIndex(), batch.producer(), last)))
                                 .anyMatch(last ->
                                         last != null && last.transaction() == batch.transaction());
         cluster.context().mark(Mark.KEPT_EPOCH_LOSES_MARKER, isLost);
         return isLost;
+    }
+
+    /// A log that has just been opened has not loaded its producers, and one whose records were
+    /// deleted has only their state, so this reads both.
+    private Stream<@Nullable Origin> openAtUncleanElections(
+            int logIndex, ProducerEpoch producer, int fromIndex) {
+        var model = cluster.replicationChecker();
+        return Stream.concat(
+                model.lastSequencesAtUncleanElections(logIndex, producer, fromIndex)
+                        .mapToObj(last -> batches.get(new BatchId(logIndex, producer, last))),
+                model.unmarkedRecordsAtUncleanElections(logIndex, producer, fromIndex)
+                        .map(record -> sent.get(new SentRecord(logIndex, record))));
     }
 
     /// Returns whether the batch is from a producer that keeps its epoch.

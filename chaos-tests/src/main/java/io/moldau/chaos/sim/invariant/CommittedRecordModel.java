@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
 
 /// Models one partition: all records that were ever committed, and the acknowledgements that
@@ -505,6 +506,12 @@ final class CommittedRecordModel {
         return uncleanElections.stream()
                 .filter(election -> election.image().appliedIndex() >= fromIndex)
                 .flatMapToInt(election -> election.lastSequenceOf(producer));
+    }
+
+    Stream<Long> unmarkedRecordsAtUncleanElections(ProducerEpoch producer, int fromIndex) {
+        return uncleanElections.stream()
+                .filter(election -> election.image().appliedIndex() >= fromIndex)
+                .flatMap(election -> election.recordsAfterLastMarkerOf(producer));
     }
 
     void onRead(Uuid responseTopicId, long offset, long record) {

@@ -26,6 +26,7 @@ import java.util.Locale;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
 
@@ -449,6 +450,12 @@ public final class ReplicationChecker implements ReplicaView.Listener {
     public IntStream lastSequencesAtUncleanElections(
             int logIndex, ProducerEpoch producer, int fromIndex) {
         return models.get(logIndex).lastSequencesAtUncleanElections(producer, fromIndex);
+    }
+
+    /// Returns the records that followed the producer's last marker at the same elections.
+    public Stream<Long> unmarkedRecordsAtUncleanElections(
+            int logIndex, ProducerEpoch producer, int fromIndex) {
+        return models.get(logIndex).unmarkedRecordsAtUncleanElections(producer, fromIndex);
     }
 
     public boolean hadUncleanElection(int logIndex) {

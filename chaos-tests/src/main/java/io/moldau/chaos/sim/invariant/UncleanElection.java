@@ -4,28 +4,39 @@ import io.moldau.chaos.sim.disk.SimRecords;
 import io.moldau.log.producer.ProducerView;
 import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.ProducerEpoch;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Set;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
 /// The transactions of the cluster, and the markers of one partition, when an uncleanly elected
 /// replica began to lead it.
 ///
-/// @param open the producers with an open transaction in the leader's log
+/// @param records the records and markers of the leader's log, the newest first
+/// @param open the producers with an open transaction in that log; empty if the log had not loaded
+///   its producers yet
 @NullMarked
-record UncleanElection(ClusterImage image, Set<Long> markers, List<ProducerView> open) {
+record UncleanElection(ClusterImage image, List<Long> records, List<ProducerView> open) {
     static UncleanElection of(ReplicaView leader, ClusterImage image) {
-        var markers = new HashSet<Long>();
-        for (long offset = leader.logStartOffset(); offset < leader.logEndOffset(); offset++) {
-            if (SimRecords.isMarker(leader.record(offset))) {
-                markers.add(leader.record(offset));
-            }
+        var records = new ArrayList<Long>();
+        for (long offset = leader.logEndOffset() - 1; offset >= leader.logStartOffset(); offset--) {
+            records.add(leader.record(offset));
         }
         var log = leader.log();
         return new UncleanElection(
-                image, markers, log == null ? List.of() : List.copyOf(log.transactions().open()));
+                image, records, log == null ? List.of() : List.copyOf(log.transactions().open()));
+    }
+
+    /// Returns the records, of any producer, that no marker of this producer follows.
+    Stream<Long> recordsAfterLastMarkerOf(ProducerEpoch producer) {
+        var markers = new HashSet<Long>();
+        for (var epoch : List.of(producer, producer.next())) {
+            markers.add(SimRecords.marker(epoch.producerId(), epoch.epoch(), true));
+            markers.add(SimRecords.marker(epoch.producerId(), epoch.epoch(), false));
+        }
+        return records.stream().takeWhile(record -> !markers.contains(record));
     }
 
     /// Returns the sequence of the producer's last record, if its transaction was open in the log.
@@ -42,7 +53,7 @@ record UncleanElection(ClusterImage image, Set<Long> markers, List<ProducerView>
         var current = image.transactions().byProducerId(producer.producerId());
         return current != null
                 && current.producer().epoch() > producer.epoch()
-                && !markers.contains(
+                && !records.contains(
                         SimRecords.marker(producer.producerId(), producer.next().epoch(), true));
     }
 }
