@@ -204,13 +204,31 @@ final class ShareDeliveryChecker {
             return;
         }
         var isCommitted = new HashMap<Long, Boolean>();
+        long followingOffset = Long.MAX_VALUE;
+        boolean mayLackMarkers = false;
         // In reverse order, each transaction's marker precedes its records.
         for (var batch : batches.get().reversed()) {
+            // Retention can overtake the replay, which then misses the markers that follow.
+            if (batch.nextOffset() < followingOffset
+                    && cluster.replicationChecker()
+                            .isDeletedBelow(
+                                    partition.partition(),
+                                    partition.topicId(),
+                                    batch.nextOffset() + 1)) {
+                isCommitted.clear();
+                mayLackMarkers = true;
+            }
+            followingOffset = batch.baseOffset();
             if (batch.isControlBatch()) {
                 isCommitted.put(
                         batch.producerId(),
                         ControlRecordType.parse(batch.iterator().next().key())
                                 == ControlRecordType.COMMIT);
+            }
+            if (mayLackMarkers
+                    && batch.isTransactional()
+                    && !isCommitted.containsKey(batch.producerId())) {
+                continue;
             }
             boolean isDeliverable =
                     !batch.isControlBatch()

@@ -14,9 +14,9 @@ class UncleanElectionTest {
         var producer = new ProducerEpoch(1000, (short) 2);
         long ownMarker = SimRecords.marker(1000, producer.epoch(), true);
         long otherMarker = SimRecords.marker(1001, producer.epoch(), true);
-        var newestFirst = List.of(4L, otherMarker, 3L, ownMarker, 2L);
+        var newestFirst = List.of(ownMarker, 4L, otherMarker, 3L, ownMarker, 2L);
 
-        var election = new UncleanElection(ClusterImage.empty(), newestFirst, List.of());
+        var election = new UncleanElection(ClusterImage.empty(), newestFirst, 1, List.of());
 
         assertThat(election.recordsAfterLastMarkerOf(producer))
                 .containsExactly(4L, otherMarker, 3L);
