@@ -46,6 +46,11 @@ record FeatureLevels(SortedMap<Integer, OptionalInt> supported, int finalized) {
         return common() > finalized ? common() : Math.max(highest(), finalized);
     }
 
+    /// Returns false if the nodes that have not responded may hide an unfinished upgrade.
+    boolean isConclusive() {
+        return common() > 0 || finalized >= FeatureLevel.NEWEST;
+    }
+
     String advice() {
         if (common() == 0) {
             return "Not all nodes responded; remove any node that is permanently gone.";

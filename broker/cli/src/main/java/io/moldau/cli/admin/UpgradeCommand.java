@@ -56,6 +56,10 @@ final class UpgradeCommand extends CommandGroup {
             var levels = FeatureLevels.read(admin);
             int level = levels.toFinalize();
             if (level == levels.finalized()) {
+                if (!levels.isConclusive()) {
+                    throw CliException.failure(
+                            "The feature level is still %s. %s".formatted(level, levels.advice()));
+                }
                 printStatus("Feature level %s is already finalized.".formatted(level));
                 return;
             }

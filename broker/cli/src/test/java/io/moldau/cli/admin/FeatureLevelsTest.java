@@ -2,8 +2,11 @@ package io.moldau.cli.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.moldau.metadata.FeatureLevel;
+import java.util.Map;
 import java.util.OptionalInt;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -29,5 +32,18 @@ class FeatureLevelsTest {
 
         assertThat(levels.toFinalize()).isEqualTo(expected);
         assertThat(levels.advice()).startsWith(advice);
+    }
+
+    @Test
+    void aMissingNodeLeavesOnlyAnOlderLevelInDoubt() {
+        int newest = FeatureLevel.NEWEST;
+
+        assertThat(withMissingNode(newest - 1).isConclusive()).isFalse();
+        assertThat(withMissingNode(newest).isConclusive()).isTrue();
+    }
+
+    private static FeatureLevels withMissingNode(int level) {
+        return new FeatureLevels(
+                new TreeMap<>(Map.of(1, OptionalInt.empty(), 2, OptionalInt.of(level))), level);
     }
 }
