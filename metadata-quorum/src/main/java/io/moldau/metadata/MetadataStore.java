@@ -33,6 +33,12 @@ public interface MetadataStore {
         return true;
     }
 
+    /// Returns a time within which the quorum replaces a failed leader. A request that has waited
+    /// longer should not expect a commit.
+    default long failoverMs() {
+        return 7_000;
+    }
+
     /// Counts commands against the limits that [#submit] enforces, without submitting them.
     interface LimitCheck {
         /// Returns null if the command fits beside those that were added before. Not thread-safe.

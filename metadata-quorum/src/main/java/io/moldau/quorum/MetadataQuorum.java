@@ -66,10 +66,8 @@ public final class MetadataQuorum implements MetadataStore, AutoCloseable {
     private final AppliedIndex applied = new AppliedIndex();
     private final LeadershipNotifier leadership = new LeadershipNotifier();
     private final RaftLink link;
-    private final CommandSubmitter submitter =
-            new CommandSubmitter(this::leaderAppender, () -> image().featureLevel());
-    private final RoleSubmitter roles =
-            new RoleSubmitter(this::image, this::term, this::barrierBefore, submitter::submit);
+    private final CommandSubmitter submitter;
+    private final RoleSubmitter roles;
     private final PeerAddressRegistry addresses =
             new PeerAddressRegistry(this::registeredAddress, this::nodeEpoch);
     private final QuorumRuntime runtime;
@@ -81,6 +79,13 @@ public final class MetadataQuorum implements MetadataStore, AutoCloseable {
     MetadataQuorum(QuorumConfig config, QuorumDirectory directory) {
         this.config = config;
         this.directory = directory;
+        this.submitter =
+                new CommandSubmitter(
+                        this::leaderAppender,
+                        () -> image().featureLevel(),
+                        config.timeouts().submitMs());
+        this.roles =
+                new RoleSubmitter(this::image, this::term, this::barrierBefore, submitter::submit);
         this.link = new RaftLink(config.timeouts(), this::stalledMs, leadership);
         this.runtime = new QuorumRuntime(config, directory, link, failure, addresses);
         this.membership =
@@ -291,6 +296,11 @@ public final class MetadataQuorum implements MetadataStore, AutoCloseable {
     @Override
     public boolean hasLeader() {
         return leaderId().isPresent();
+    }
+
+    @Override
+    public long failoverMs() {
+        return config.timeouts().failoverMs();
     }
 
     /// Returns the latest image. It is never `null` and always has a cluster id.

@@ -31,7 +31,8 @@ class SubmitterEvictionTest {
                                 sent.add(batch.getContent());
                                 return new CompletableFuture<>();
                             },
-                    () -> 1);
+                    () -> 1,
+                    10_000);
     private final List<Long> applied = new ArrayList<>();
     private final AppliedBatches batches = new AppliedBatches();
 

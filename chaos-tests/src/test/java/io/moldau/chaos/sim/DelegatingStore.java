@@ -35,4 +35,9 @@ class DelegatingStore implements MetadataStore {
     public CompletableFuture<Outcome> submit(Role role, MetadataCommand command) {
         return store.submit(role, command);
     }
+
+    @Override
+    public long failoverMs() {
+        return store.failoverMs();
+    }
 }

@@ -48,6 +48,17 @@ public record QuorumConfig(
         public long electionMsMax() {
             return 2 * electionMs;
         }
+
+        /// Returns a time within which a majority replaces its leader, even after two split votes.
+        /// It does not fall with the election timeout, because a commit then takes no less time.
+        public long failoverMs() {
+            return 7 * Math.max(electionMs, DEFAULTS.electionMs);
+        }
+
+        /// Returns the time after which a command that has not been committed fails.
+        public long submitMs() {
+            return failoverMs() + 3_000;
+        }
     }
 
     /// The quorum that a node creates or joins at its first start.

@@ -62,7 +62,6 @@ public final class CommandSubmitter {
 
     static final int MAX_LARGE_COMMAND_BYTES = MAX_LARGE_ENTRY_BYTES - 64 * 1024;
 
-    private static final long SUBMIT_TIMEOUT_MS = 10_000;
     private static final long APPEND_TIMEOUT_MS = 5_000;
     private static final long RETRY_MS = 20;
     private static final long TICK_MS = 250;
@@ -73,6 +72,7 @@ public final class CommandSubmitter {
 
     private final Supplier<@Nullable EntryAppender> leaderAppender;
     private final IntSupplier featureLevel;
+    private final long timeoutMs;
     private final Queue<Submission> waiting = new ConcurrentLinkedQueue<>();
     private final Queue<Submission> urgent = new ConcurrentLinkedQueue<>();
     private final AtomicInteger pumping = new AtomicInteger();
@@ -91,8 +91,12 @@ public final class CommandSubmitter {
     /// @param leaderAppender returns the appender for the leader's log, or `null` while there is no
     ///   leader
     /// @param featureLevel returns the finalized feature level
+    /// @param timeoutMs the time after which a command fails; it may still be committed later
     public CommandSubmitter(
-            Supplier<@Nullable EntryAppender> leaderAppender, IntSupplier featureLevel) {
+            Supplier<@Nullable EntryAppender> leaderAppender,
+            IntSupplier featureLevel,
+            long timeoutMs) {
+        this.timeoutMs = timeoutMs;
         this.leaderAppender = leaderAppender;
         this.featureLevel = featureLevel;
     }
@@ -140,8 +144,8 @@ public final class CommandSubmitter {
         return ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE);
     }
 
-    private static long deadline() {
-        return System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(SUBMIT_TIMEOUT_MS);
+    private long deadline() {
+        return System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(timeoutMs);
     }
 
     private CompletableFuture<Outcome> enqueue(Submission submission) {
@@ -458,7 +462,7 @@ public final class CommandSubmitter {
                 submission.fail(
                         new QuorumUnavailableException(
                                 "the metadata quorum did not commit the change within %s s"
-                                        .formatted(SUBMIT_TIMEOUT_MS / 1000))));
+                                        .formatted(timeoutMs / 1000))));
     }
 
     private static void schedule(long ms, Runnable task) {

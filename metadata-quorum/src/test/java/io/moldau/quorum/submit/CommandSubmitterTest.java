@@ -7,6 +7,7 @@ import io.moldau.metadata.MetadataCommand.CommitOffsets;
 import io.moldau.metadata.Outcome;
 import io.moldau.metadata.SubmittedCommand;
 import io.moldau.quorum.common.QuorumUnavailableException;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -57,7 +58,8 @@ class CommandSubmitterTest {
                             stopping.get().stop("the quorum has failed");
                             return _ -> new CompletableFuture<>();
                         },
-                        () -> 1));
+                        () -> 1,
+                        10_000));
 
         assertThat(stopping.get().barrier()).isCompletedExceptionally();
     }
@@ -74,7 +76,7 @@ class CommandSubmitterTest {
                         () -> {},
                         System::nanoTime,
                         BatchingAppender::scheduleOnVirtualThread);
-        submitter[0] = new CommandSubmitter(() -> faulty, () -> 1);
+        submitter[0] = new CommandSubmitter(() -> faulty, () -> 1, 10_000);
 
         var outcomes = new ArrayList<CompletableFuture<Outcome>>();
         for (int number = 1; number <= COMMANDS; number++) {
@@ -144,5 +146,15 @@ class CommandSubmitterTest {
             own.submissions()
                     .forEach(submission -> submission.future().complete(new Outcome.Done()));
         }
+    }
+
+    @Test
+    void aCommandWithoutALeaderFailsAfterTheConfiguredTime() {
+        var submitter = new CommandSubmitter(() -> null, () -> 1, 1_000);
+
+        assertThat(submitter.barrier())
+                .failsWithin(Duration.ofMinutes(1))
+                .withThrowableThat()
+                .withMessageContaining("within 1 s");
     }
 }

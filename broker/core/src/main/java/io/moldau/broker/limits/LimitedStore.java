@@ -264,4 +264,9 @@ public final class LimitedStore implements MetadataStore {
     public boolean hasLeader() {
         return store.hasLeader();
     }
+
+    @Override
+    public long failoverMs() {
+        return store.failoverMs();
+    }
 }

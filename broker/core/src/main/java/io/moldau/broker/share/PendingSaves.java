@@ -10,10 +10,6 @@ import org.jspecify.annotations.Nullable;
 /// Tracks whether a share partition's state is durable, and the callbacks that wait for that. One
 /// save is in flight at a time. Confined to the partition's shard thread.
 final class PendingSaves {
-    /// Longer than a change of the controller takes. Without a quorum, a request would otherwise
-    /// wait until both the save in flight and its own have timed out.
-    static final long WAIT_MS_MAX = 7_000;
-
     private List<Consumer<@Nullable ShareError>> awaitingCurrent = new ArrayList<>();
     private List<Consumer<@Nullable ShareError>> awaitingNext = new ArrayList<>();
 
@@ -70,11 +66,14 @@ final class PendingSaves {
     }
 
     /// Returns when the oldest callback has waited for too long, or `Long.MAX_VALUE` if none waits.
-    long deadlineMs() {
+    ///
+    /// @param waitMs without this limit and without a quorum, a request would wait until both the
+    ///   save in flight and its own have timed out
+    long deadlineMs(long waitMs) {
         if (!awaitingCurrent.isEmpty()) {
-            return currentSinceMs + WAIT_MS_MAX;
+            return currentSinceMs + waitMs;
         }
-        return awaitingNext.isEmpty() ? Long.MAX_VALUE : nextSinceMs + WAIT_MS_MAX;
+        return awaitingNext.isEmpty() ? Long.MAX_VALUE : nextSinceMs + waitMs;
     }
 
     /// Fails all callbacks. The saves continue.

@@ -92,12 +92,12 @@ public final class ShareJob {
         return result;
     }
 
-    /// Starts when `barrier` completes. If it fails or takes longer than a save may, the job fails
+    /// Starts when `barrier` completes. If it fails or takes longer than `waitMs`, the job fails
     /// instead of also waiting for saves that the quorum cannot commit.
-    void startAfter(CompletableFuture<?> barrier, Function<Partition, ShareShard> shardOf) {
+    void startAfter(
+            CompletableFuture<?> barrier, long waitMs, Function<Partition, ShareShard> shardOf) {
         var outcome = new CompletableFuture<Boolean>();
-        var cancelTimer =
-                scheduler.schedule(PendingSaves.WAIT_MS_MAX, () -> outcome.complete(false));
+        var cancelTimer = scheduler.schedule(waitMs, () -> outcome.complete(false));
         var _ = barrier.whenComplete((_, failure) -> outcome.complete(failure == null));
         var _ =
                 outcome.thenAccept(isReached -> {

@@ -334,7 +334,7 @@ final class SharePartitionDriver {
         timerAtMs = Long.MAX_VALUE;
         if (refresh()) {
             context.stats().onLockTimeouts(state.onTimer(context.nowMs()));
-            if (saves.deadlineMs() <= context.nowMs()) {
+            if (saves.deadlineMs(context.store().failoverMs()) <= context.nowMs()) {
                 saves.failAll(NOT_SAVED);
             }
             afterChange();
@@ -362,7 +362,7 @@ final class SharePartitionDriver {
         if (state.takeChanged()) {
             markUnsaved();
         }
-        scheduleTimer(Math.min(state.wakeAtMs(), saves.deadlineMs()));
+        scheduleTimer(Math.min(state.wakeAtMs(), saves.deadlineMs(context.store().failoverMs())));
     }
 
     private void scheduleTimer(long wakeAtMs) {
@@ -393,7 +393,7 @@ final class SharePartitionDriver {
     void whenSaved(Consumer<@Nullable ShareError> callback) {
         if (closeReason == null) {
             saves.whenSaved(callback, context.nowMs());
-            scheduleTimer(saves.deadlineMs());
+            scheduleTimer(saves.deadlineMs(context.store().failoverMs()));
         } else {
             callback.accept(closeReason);
         }

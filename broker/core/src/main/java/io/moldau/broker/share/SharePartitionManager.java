@@ -100,7 +100,7 @@ public final class SharePartitionManager implements AutoCloseable {
         var job = new ShareJob(session, items, limits, scheduler, workTime);
         if (lacksState(session.groupId(), items)) {
             // The coordinator may have applied the command that creates the state before this node.
-            job.startAfter(context.store().barrier(), this::shardOf);
+            job.startAfter(context.store().barrier(), context.store().failoverMs(), this::shardOf);
         } else {
             job.start(this::shardOf);
         }

@@ -1,6 +1,5 @@
 package io.moldau.broker.share;
 
-import static io.moldau.broker.share.PendingSaves.WAIT_MS_MAX;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.broker.share.core.ShareError;
@@ -10,6 +9,7 @@ import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.Test;
 
 class PendingSavesTest {
+    private static final long WAIT_MS_MAX = 7_000;
     private static final ShareError ERROR = ShareError.of(Errors.NOT_LEADER_OR_FOLLOWER);
 
     private final PendingSaves saves = new PendingSaves();
@@ -26,19 +26,19 @@ class PendingSavesTest {
         saves.onSaveStarted();
         changeAndWait("b", 200);
         changeAndWait("c", 300);
-        assertThat(saves.deadlineMs()).isEqualTo(100 + WAIT_MS_MAX);
+        assertThat(saves.deadlineMs(WAIT_MS_MAX)).isEqualTo(100 + WAIT_MS_MAX);
 
         saves.onSaveCompleted(null);
-        assertThat(saves.deadlineMs()).isEqualTo(200 + WAIT_MS_MAX);
+        assertThat(saves.deadlineMs(WAIT_MS_MAX)).isEqualTo(200 + WAIT_MS_MAX);
 
         saves.onSaveStarted();
         changeAndWait("d", 400);
         saves.onSaveDeferred();
-        assertThat(saves.deadlineMs()).isEqualTo(200 + WAIT_MS_MAX);
+        assertThat(saves.deadlineMs(WAIT_MS_MAX)).isEqualTo(200 + WAIT_MS_MAX);
 
         saves.onSaveStarted();
         saves.onSaveCompleted(null);
-        assertThat(saves.deadlineMs()).isEqualTo(Long.MAX_VALUE);
+        assertThat(saves.deadlineMs(WAIT_MS_MAX)).isEqualTo(Long.MAX_VALUE);
         assertThat(results).containsExactly("a saved", "b saved", "c saved", "d saved");
     }
 
@@ -51,7 +51,7 @@ class PendingSavesTest {
         saves.whenSaved(error -> results.add("b " + error), 8_000);
 
         assertThat(results).containsExactly("a failed");
-        assertThat(saves.deadlineMs()).isEqualTo(8_000 + WAIT_MS_MAX);
+        assertThat(saves.deadlineMs(WAIT_MS_MAX)).isEqualTo(8_000 + WAIT_MS_MAX);
         saves.onSaveCompleted(null);
         assertThat(results).containsExactly("a failed", "b null");
     }
