@@ -11,6 +11,7 @@ import io.moldau.cli.common.ExitStatus;
 import io.moldau.cli.common.FormattedCommand;
 import io.moldau.cli.common.Lookups;
 import io.moldau.cli.common.PasswordSource;
+import io.moldau.cli.common.Poller;
 import io.moldau.cli.text.Table;
 import io.moldau.cli.text.Words;
 import java.nio.file.Path;
@@ -24,7 +25,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.NewPartitions;
@@ -111,11 +111,9 @@ public final class ApplyCommand extends FormattedCommand {
     }
 
     private int applyWithRetries() throws Exception {
-        long deadlineNanos =
-                System.nanoTime() + TimeUnit.MILLISECONDS.toNanos((long) (waitSeconds * 1000));
         var reported = "";
-        while (true) {
-            boolean mayRetry = deadlineNanos - System.nanoTime() > 0;
+        for (var poller = new Poller(RETRY_BACKOFF, waitSeconds); ; poller.awaitNext()) {
+            boolean mayRetry = !poller.isLastAttempt();
             try (var admin = client.admin()) {
                 return apply(admin, mayRetry);
             } catch (CliException | ExecutionException failure) {
@@ -127,7 +125,6 @@ public final class ApplyCommand extends FormattedCommand {
                     printNotice("Waiting. " + reason);
                     reported = reason;
                 }
-                Thread.sleep(RETRY_BACKOFF);
             }
         }
     }

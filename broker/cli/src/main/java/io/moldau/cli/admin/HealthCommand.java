@@ -8,6 +8,7 @@ import io.moldau.cli.backup.client.BackupClient;
 import io.moldau.cli.common.AdminCommand;
 import io.moldau.cli.common.DurationConverter;
 import io.moldau.cli.common.ExitStatus;
+import io.moldau.cli.common.Poller;
 import io.moldau.cli.text.Table;
 import io.moldau.env.UnitFormat;
 import io.moldau.proto.backup.BackupListing;
@@ -19,7 +20,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
 import picocli.CommandLine.Command;
@@ -51,11 +51,9 @@ final class HealthCommand extends AdminCommand {
 
     @Override
     protected void run(Admin admin) throws Exception {
-        long deadline =
-                System.nanoTime() + TimeUnit.MILLISECONDS.toNanos((long) (waitSeconds * 1000));
         var reader = new ProblemReader(admin, client().properties(Map.of()));
         var reported = "";
-        while (true) {
+        for (var poller = new Poller(POLL_INTERVAL, waitSeconds); ; poller.awaitNext()) {
             var result = reader.read();
             var worst = result.problems().stream().max(Comparator.comparing(this::healthOf));
             health = worst.map(this::healthOf).orElse(Health.HEALTHY);
@@ -64,7 +62,7 @@ final class HealthCommand extends AdminCommand {
                 health = Health.DEGRADED;
                 cause = result.omission();
             }
-            if (health == Health.HEALTHY || deadline - System.nanoTime() <= 0) {
+            if (health == Health.HEALTHY || poller.isLastAttempt()) {
                 print(result);
                 return;
             }
@@ -72,7 +70,6 @@ final class HealthCommand extends AdminCommand {
                 reported = cause;
                 printNotice("Waiting. " + reported);
             }
-            Thread.sleep(POLL_INTERVAL);
         }
     }
 

@@ -9,6 +9,7 @@ import io.moldau.cli.common.AdminCommand;
 import io.moldau.cli.common.CliException;
 import io.moldau.cli.common.CommandGroup;
 import io.moldau.cli.common.Lookups;
+import io.moldau.cli.common.Poller;
 import io.moldau.cli.endpoint.AwaitSafeToStopCommand;
 import io.moldau.cli.text.Table;
 import io.moldau.metadata.BalancerCommand;
@@ -349,13 +350,12 @@ public final class NodesCommand extends CommandGroup {
     /// `sinceNanos` counts as alive until the controller, which may first have to be elected, has
     /// noticed that.
     private static boolean isStopped(Admin admin, int nodeId, long sinceNanos) throws Exception {
-        while (true) {
-            boolean isLast = System.nanoTime() - sinceNanos > FENCING_TIMEOUT.toNanos();
+        var timeout = FENCING_TIMEOUT.minusNanos(System.nanoTime() - sinceNanos);
+        for (var poller = new Poller(FENCING_POLL_INTERVAL, timeout); ; poller.awaitNext()) {
             boolean isFenced = ClusterState.describeNodes(admin).node(nodeId).isFenced();
-            if (isFenced || isLast) {
+            if (isFenced || poller.isLastAttempt()) {
                 return isFenced;
             }
-            Thread.sleep(FENCING_POLL_INTERVAL);
         }
     }
 

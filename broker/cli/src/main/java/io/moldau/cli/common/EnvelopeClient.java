@@ -44,8 +44,7 @@ public final class EnvelopeClient implements AutoCloseable {
 
     /// Returns false for Kafka, which closes the connection on an Envelope and logs an error.
     public boolean isMoldau(HostPort broker) throws IOException {
-        return cluster.versionsOf(broker).supportedFeatures().find(FeatureLevel.FEATURE_NAME)
-                != null;
+        return supports(broker, FeatureLevel.INITIAL);
     }
 
     /// Returns true if the broker is a Moldau node whose version has this level.
@@ -100,20 +99,17 @@ public final class EnvelopeClient implements AutoCloseable {
     /// @throws CliException if the last attempt has no response
     public static <T> T retry(Attempt<T> attempt, Predicate<T> isRetriable)
             throws InterruptedException {
-        long deadlineNanos = System.nanoTime() + RETRY_TIMEOUT.toNanos();
-        while (true) {
-            boolean isLast = System.nanoTime() - deadlineNanos > 0;
+        for (var poller = new Poller(RETRY_BACKOFF, RETRY_TIMEOUT); ; poller.awaitNext()) {
             try {
                 var response = attempt.send();
-                if (isLast || !isRetriable.test(response)) {
+                if (poller.isLastAttempt() || !isRetriable.test(response)) {
                     return response;
                 }
             } catch (IOException e) {
-                if (isLast) {
+                if (poller.isLastAttempt()) {
                     throw failed(e);
                 }
             }
-            Thread.sleep(RETRY_BACKOFF);
         }
     }
 

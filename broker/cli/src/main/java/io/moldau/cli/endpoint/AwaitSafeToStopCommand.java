@@ -4,6 +4,7 @@ import io.moldau.cli.common.CliException;
 import io.moldau.cli.common.ClientOptions;
 import io.moldau.cli.common.ExitStatus;
 import io.moldau.cli.common.MoldauCommand;
+import io.moldau.cli.common.Poller;
 import java.time.Duration;
 import java.util.Map;
 import picocli.CommandLine.Command;
@@ -39,13 +40,13 @@ public final class AwaitSafeToStopCommand extends MoldauCommand {
     protected int run() throws InterruptedException {
         var http = new EndpointHttp(client.properties(Map.of()));
         var url = EndpointLocator.url(http.clientUsesTls(), endpoint);
-        long deadlineNanos = System.nanoTime() + Duration.ofSeconds(timeoutSeconds).toNanos();
+        var poller = new Poller(POLL_INTERVAL, timeoutSeconds);
         var response = read(http, url);
         if (mustWait(response)) {
             printNotice("Waiting for other nodes to return or to catch up: " + response);
         }
-        while (mustWait(response) && System.nanoTime() - deadlineNanos < 0) {
-            Thread.sleep(POLL_INTERVAL);
+        while (mustWait(response) && !poller.isLastAttempt()) {
+            poller.awaitNext();
             response = read(http, url);
         }
         session().out().println(response);

@@ -2,6 +2,7 @@ package io.moldau.cli.backup;
 
 import io.moldau.cli.backup.client.BackupClient;
 import io.moldau.cli.common.CliException;
+import io.moldau.cli.common.Poller;
 import io.moldau.cli.common.ProgressLine;
 import io.moldau.env.UnitFormat;
 import io.moldau.proto.backup.BackupCall;
@@ -58,16 +59,14 @@ final class DeleteBackupCommand extends ClusterBackupCommand {
     private BackupReply awaitDeleted(
             BackupClient client, boolean awaitsObjects, ProgressLine progress)
             throws InterruptedException {
-        long deadlineNanos = System.nanoTime() + TIMEOUT.toNanos();
-        while (true) {
+        for (var poller = new Poller(POLL_INTERVAL, TIMEOUT); ; poller.awaitNext()) {
             var remains = find(client);
             if (!(remains.getHasManifest() || (awaitsObjects && remains.getHasObjects()))
-                    || System.nanoTime() - deadlineNanos > 0) {
+                    || poller.isLastAttempt()) {
                 return remains;
             }
             progress.show(
                     remains.getHasManifest() ? "Deleting the manifest" : "Deleting the records");
-            Thread.sleep(POLL_INTERVAL);
         }
     }
 
