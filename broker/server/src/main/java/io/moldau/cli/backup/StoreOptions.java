@@ -15,12 +15,11 @@ import io.moldau.broker.objectstore.StoreConfig;
 import io.moldau.broker.objectstore.StoreStats;
 import io.moldau.broker.setting.InvalidSettingException;
 import io.moldau.cli.common.CliException;
-import io.moldau.cli.node.SettingsOptions;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /// The options with which a command reads backups without a cluster.
@@ -31,17 +30,7 @@ final class StoreOptions {
             description = "read this store, without a cluster (remote.storage.url)")
     private @Nullable String url;
 
-    @Option(
-            names = {"-c", "--config"},
-            paramLabel = "FILE",
-            description = "a node's settings file, for remote.storage.* and backup.key.file")
-    private @Nullable Path configFile;
-
-    @Option(
-            names = "--override",
-            paramLabel = "KEY=VALUE",
-            description = "setting of the store, such as remote.storage.s3.endpoint")
-    private final Map<String, String> overrides = new LinkedHashMap<>();
+    @Mixin private StoreSettings settings;
 
     @Option(
             names = "--key-file",
@@ -61,11 +50,7 @@ final class StoreOptions {
 
     /// Returns true if the command must not ask a cluster.
     boolean isGiven() {
-        return url != null
-                || configFile != null
-                || !overrides.isEmpty()
-                || keyFile != null
-                || clusterId != null;
+        return url != null || settings.isGiven() || keyFile != null || clusterId != null;
     }
 
     @Nullable String clusterId() {
@@ -125,10 +110,9 @@ final class StoreOptions {
     }
 
     private BrokerConfig config() {
-        var flags = new LinkedHashMap<>(overrides);
-        if (keyFile != null) {
-            flags.put(BackupSettings.KEY_FILE.name(), keyFile.toString());
-        }
-        return SettingsOptions.load(configFile, flags);
+        return settings.load(
+                keyFile == null
+                        ? Map.of()
+                        : Map.of(BackupSettings.KEY_FILE.name(), keyFile.toString()));
     }
 }

@@ -7,15 +7,14 @@ import io.moldau.broker.objectstore.StoreConfig;
 import io.moldau.broker.objectstore.StoreStats;
 import io.moldau.broker.tiering.offline.StoreCatalog;
 import io.moldau.broker.tiering.offline.StoredLog;
+import io.moldau.cli.backup.StoreSettings;
 import io.moldau.cli.common.CliException;
 import io.moldau.cli.common.FormattedCommand;
-import io.moldau.cli.node.SettingsOptions;
 import java.io.IOException;
-import java.nio.file.Path;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /// A command that reads the partitions in an object store.
@@ -26,17 +25,7 @@ abstract class StoreCommand extends FormattedCommand {
             description = "the store, such as s3://BUCKET/PREFIX (remote.storage.url)")
     private @Nullable String url;
 
-    @Option(
-            names = {"-c", "--config"},
-            paramLabel = "FILE",
-            description = "a node's settings file, for remote.storage.*")
-    private @Nullable Path configFile;
-
-    @Option(
-            names = "--override",
-            paramLabel = "KEY=VALUE",
-            description = "setting of the store, such as remote.storage.s3.endpoint")
-    private final Map<String, String> overrides = new LinkedHashMap<>();
+    @Mixin private StoreSettings settings;
 
     @Option(
             names = "--cluster",
@@ -57,11 +46,8 @@ abstract class StoreCommand extends FormattedCommand {
     }
 
     private StoreConfig storeConfig() {
-        var flags = new LinkedHashMap<>(overrides);
-        if (url != null) {
-            flags.put(StoreConfig.URL, url);
-        }
-        return ObjectStoreSetup.storeConfig(SettingsOptions.load(configFile, flags))
+        return ObjectStoreSetup.storeConfig(
+                        settings.load(url == null ? Map.of() : Map.of(StoreConfig.URL, url)))
                 .orElseThrow(() ->
                         CliException.usage(
                                 "Name the store with --url, or with --config and a file that sets remote.storage.url."));
