@@ -255,7 +255,7 @@ public final class LogDirectory implements AutoCloseable {
     public void preloadLog(
             TopicPartition partition, Uuid topicId, LogConfig config, BooleanSupplier isWanted) {
         synchronized (lockFor(partition)) {
-            if (!logs.containsKey(partition)
+            if (!isLoaded(partition)
                     && !partitionDirectories.hasDisappeared(partition)
                     && isWanted.getAsBoolean()) {
                 openLog(partition, topicId, config);
@@ -277,7 +277,7 @@ public final class LogDirectory implements AutoCloseable {
         var end = checkpoints.recoveryPoint(partition);
         return !cleanShutdown
                         || end.isEmpty()
-                        || logs.containsKey(partition)
+                        || isLoaded(partition)
                         || abandoned.contains(partition)
                 ? null
                 : new OffsetRange(checkpoints.logStart(partition).orElse(0), end.getAsLong());
@@ -286,7 +286,7 @@ public final class LogDirectory implements AutoCloseable {
     /// Estimates the bytes that [#openLog] must recover; 0 if the log is open or the last shutdown
     /// was clean.
     public long bytesToRecover(TopicPartition partition) {
-        return cleanShutdown || logs.containsKey(partition)
+        return cleanShutdown || isLoaded(partition)
                 ? 0
                 : partitionDirectories.unflushedBytes(partition);
     }
@@ -382,7 +382,7 @@ public final class LogDirectory implements AutoCloseable {
     }
 
     private void checkClosed(TopicPartition partition) {
-        if (logs.containsKey(partition)) {
+        if (isLoaded(partition)) {
             throw new IllegalStateException("log of %s is open".formatted(partition));
         }
     }

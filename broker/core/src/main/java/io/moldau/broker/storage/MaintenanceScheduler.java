@@ -9,9 +9,9 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Queue;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.LongConsumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -107,20 +107,23 @@ public final class MaintenanceScheduler implements AutoCloseable {
     /// been maintained, or when the wait for it ends.
     private boolean maintainWhenOpen(
             Shard shard, ManagedLog log, Queue<ManagedLog> due, long pauseMs) {
-        var opened = new CompletableFuture<Void>();
-        if (!log.openAsync(() -> shard.offer(() -> opened.complete(null)))) {
+        var hasContinued = new AtomicBoolean();
+        LongConsumer continueOnce =
+                delayMs -> {
+                    if (!hasContinued.getAndSet(true)) {
+                        shard.schedule(delayMs, () -> step(shard, due, pauseMs));
+                    }
+                };
+        Runnable onOpened =
+                () -> {
+                    opening.remove(log);
+                    continueOnce.accept(!stopped && maintain(log) ? pauseMs : 0);
+                };
+        if (!log.openAsync(() -> shard.offer(onOpened))) {
             return false;
         }
         opening.add(log);
-        var delayMs = new CompletableFuture<Long>();
-        var timer = shard.schedule(OPEN_WAIT_MS_MAX, () -> delayMs.complete(0L));
-        var _ =
-                opened.thenRun(() -> {
-                    timer.cancel();
-                    opening.remove(log);
-                    delayMs.complete(!stopped && maintain(log) ? pauseMs : 0);
-                });
-        var _ = delayMs.thenAccept(ms -> shard.schedule(ms, () -> step(shard, due, pauseMs)));
+        shard.schedule(OPEN_WAIT_MS_MAX, () -> continueOnce.accept(0));
         return true;
     }
 

@@ -9,7 +9,7 @@ import org.slf4j.LoggerFactory;
 
 /// Reads a partition's records for consumers. All methods must run on the partition's shard thread.
 @NullMarked
-public final class PartitionReader {
+final class PartitionReader {
     private static final Logger LOGGER = LoggerFactory.getLogger(PartitionReader.class);
 
     private PartitionReader() {}
