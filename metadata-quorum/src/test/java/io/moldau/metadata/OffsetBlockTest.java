@@ -5,14 +5,13 @@ import static io.moldau.metadata.Images.node;
 import static io.moldau.metadata.Images.topic;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.sun.management.ThreadMXBean;
 import io.moldau.metadata.MetadataCommand.CommitBlock;
 import io.moldau.metadata.MetadataCommand.CommitOffsets;
 import io.moldau.metadata.codec.CommandCodec;
 import io.moldau.metadata.machine.MetadataState;
 import io.moldau.proto.metadata.Command;
+import io.moldau.testing.Allocations;
 import java.io.IOException;
-import java.lang.management.ManagementFactory;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -114,14 +113,12 @@ class OffsetBlockTest {
         var sent = CommandCodec.encode(CommandCodec.forFeatureLevel(commit, 2)).toByteString();
         assertThat(sent.size()).isLessThan(350);
         var state = state();
-        var threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
 
         long minAllocatedBytes = Long.MAX_VALUE;
         for (int i = 0; i < 100; i++) {
-            long before = threads.getCurrentThreadAllocatedBytes();
+            long before = Allocations.ofThisThread();
             state.apply(CommandCodec.decode(Command.parseFrom(sent)));
-            minAllocatedBytes =
-                    Math.min(minAllocatedBytes, threads.getCurrentThreadAllocatedBytes() - before);
+            minAllocatedBytes = Math.min(minAllocatedBytes, Allocations.ofThisThread() - before);
         }
 
         assertThat(minAllocatedBytes).isLessThan(2_500);

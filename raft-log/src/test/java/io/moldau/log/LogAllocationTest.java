@@ -2,8 +2,7 @@ package io.moldau.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.sun.management.ThreadMXBean;
-import java.lang.management.ManagementFactory;
+import io.moldau.testing.Allocations;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import org.apache.kafka.common.compress.Compression;
@@ -15,7 +14,6 @@ import org.junit.jupiter.api.io.TempDir;
 /// Verifies that the memory allocated by an append or a read does not grow with the number of
 /// records.
 class LogAllocationTest {
-    private static final ThreadMXBean THREADS = (ThreadMXBean) ManagementFactory.getThreadMXBean();
     private static final int ROUNDS = 400;
     private static final int FEW = 10;
     private static final int MANY = 1_000;
@@ -58,9 +56,9 @@ class LogAllocationTest {
     private double measureAppend(String name, ByteBuffer batch, AppendMode mode) {
         try (var fixture = LogFixture.on(root.resolve(name))) {
             appendAll(fixture, batch, mode);
-            long before = THREADS.getCurrentThreadAllocatedBytes();
+            long before = Allocations.ofThisThread();
             appendAll(fixture, batch, mode);
-            return (THREADS.getCurrentThreadAllocatedBytes() - before) / (double) ROUNDS;
+            return (Allocations.ofThisThread() - before) / (double) ROUNDS;
         }
     }
 
@@ -76,9 +74,9 @@ class LogAllocationTest {
         try (var fixture = LogFixture.on(root.resolve(name))) {
             appendAll(fixture, batch, AppendMode.CLIENT);
             readAll(fixture);
-            long before = THREADS.getCurrentThreadAllocatedBytes();
+            long before = Allocations.ofThisThread();
             readAll(fixture);
-            return (THREADS.getCurrentThreadAllocatedBytes() - before) / (double) ROUNDS;
+            return (Allocations.ofThisThread() - before) / (double) ROUNDS;
         }
     }
 

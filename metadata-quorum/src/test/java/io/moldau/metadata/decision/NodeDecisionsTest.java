@@ -352,7 +352,8 @@ class NodeDecisionsTest {
         assertThat(t(image).lastKnownElr()).isEmpty();
     }
 
-    /// Clients wait while a node with 10,000 partitions is being fenced.
+    /// Clients wait while a node with 10,000 partitions is being fenced. `FencingBenchmark`
+    /// measures the time.
     @Test
     void fencesANodeWithLittleWorkPerPartition() {
         var image = cluster(3);

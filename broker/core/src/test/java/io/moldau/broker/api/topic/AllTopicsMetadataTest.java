@@ -19,7 +19,7 @@ import io.moldau.metadata.MetadataCommand.DeleteTopic;
 import io.moldau.metadata.MetadataCommand.RaiseFeatureLevel;
 import io.moldau.metadata.MetadataCommand.UnfenceNode;
 import io.moldau.metadata.TopicImage;
-import java.lang.management.ManagementFactory;
+import io.moldau.testing.Allocations;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.EnumMap;
@@ -221,12 +221,10 @@ class AllTopicsMetadataTest {
         }
         assertThat(bytesOf(cluster.list(LATEST), LATEST))
                 .isEqualTo(bytesOf(cluster.list(LATEST).duplicate(), LATEST));
-        var threads = (com.sun.management.ThreadMXBean) ManagementFactory.getThreadMXBean();
-        long before = threads.getCurrentThreadAllocatedBytes();
+        long before = Allocations.ofThisThread();
 
         var written = MessageUtil.toByteBufferAccessor(cluster.list(LATEST), LATEST).buffer();
 
-        assertThat(threads.getCurrentThreadAllocatedBytes() - before - written.capacity())
-                .isLessThan(16_000);
+        assertThat(Allocations.ofThisThread() - before - written.capacity()).isLessThan(16_000);
     }
 }

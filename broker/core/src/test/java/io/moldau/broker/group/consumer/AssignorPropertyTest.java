@@ -5,18 +5,21 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.moldau.broker.group.consumer.Assignor.Subscriber;
 import io.moldau.metadata.PartitionId;
 import io.moldau.testing.Allocations;
+import java.util.AbstractSet;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicLong;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.constraints.IntRange;
@@ -268,6 +271,7 @@ class AssignorPropertyTest {
         for (int i = 0; i < 100; i++) {
             counts.put(new Uuid(7, i), 100);
         }
+        var reads = new AtomicLong();
         for (var assignor : List.of(uniform, range)) {
 
             Map<String, Set<PartitionId>> assignments = Map.of();
@@ -275,13 +279,52 @@ class AssignorPropertyTest {
                 var members = new ArrayList<Subscriber>();
                 for (int i = 0; i < 1_000 - round % 2; i++) {
                     var current = assignments.getOrDefault("m" + i, Set.of());
-                    members.add(new Subscriber("m" + i, counts.keySet(), current));
+                    members.add(
+                            new Subscriber(
+                                    "m" + i,
+                                    counted(counts.keySet(), reads),
+                                    counted(current, reads)));
                 }
+                reads.set(0);
                 long before = Allocations.ofThisThread();
                 assignments = assignor.assign(members, counts, RackTopology.NONE);
                 long bytesPerPartition = (Allocations.ofThisThread() - before) / 10_000;
                 assertThat(bytesPerPartition).isLessThan(1_500);
+                assertThat(reads.get() / 10_000).isLessThan(50);
             }
         }
+    }
+
+    /// Counts the lookups in a set, and the elements that its iterators return.
+    private static <T> Set<T> counted(Set<T> set, AtomicLong reads) {
+        return new AbstractSet<>() {
+            @Override
+            public Iterator<T> iterator() {
+                var elements = set.iterator();
+                return new Iterator<>() {
+                    @Override
+                    public boolean hasNext() {
+                        return elements.hasNext();
+                    }
+
+                    @Override
+                    public T next() {
+                        reads.incrementAndGet();
+                        return elements.next();
+                    }
+                };
+            }
+
+            @Override
+            public boolean contains(Object element) {
+                reads.incrementAndGet();
+                return set.contains(element);
+            }
+
+            @Override
+            public int size() {
+                return set.size();
+            }
+        };
     }
 }

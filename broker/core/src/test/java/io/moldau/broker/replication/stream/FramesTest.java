@@ -4,15 +4,14 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.sun.management.ThreadMXBean;
 import io.moldau.proto.replication.Accepted;
 import io.moldau.proto.replication.LeaderFrame;
 import io.moldau.proto.replication.LeaderHeader;
 import io.moldau.proto.replication.Update;
+import io.moldau.testing.Allocations;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.io.IOException;
-import java.lang.management.ManagementFactory;
 import java.nio.ByteBuffer;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -82,13 +81,12 @@ class FramesTest {
         int recordsBytes = 1 << 20;
         var header = LeaderHeader.newBuilder().addUpdates(update(1, recordsBytes)).build();
         var received = Unpooled.directBuffer().writeBytes(encode(header, "a".repeat(recordsBytes)));
-        var threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
         IncomingFrame.decode(received.retainedDuplicate()).close(); // Loads the classes.
-        long before = threads.getCurrentThreadAllocatedBytes();
+        long before = Allocations.ofThisThread();
 
         IncomingFrame.decode(received).close();
 
-        assertThat(threads.getCurrentThreadAllocatedBytes() - before).isLessThan(recordsBytes / 10);
+        assertThat(Allocations.ofThisThread() - before).isLessThan(recordsBytes / 10);
     }
 
     @Test
