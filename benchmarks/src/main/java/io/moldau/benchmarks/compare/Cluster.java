@@ -5,6 +5,10 @@ import io.moldau.chaos.run.ClusterProcess;
 import io.moldau.chaos.run.ProcessStats;
 import io.moldau.env.FreePorts;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -12,6 +16,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.kafka.common.utils.Utils;
 
 /// The broker processes of one system. Closing the cluster, or terminating this JVM, kills them and
@@ -49,7 +54,9 @@ final class Cluster implements Measurement.CpuTimes, AutoCloseable {
                         options.moldau,
                         home,
                         size + Math.max(Options.SCALE_OUT_NODES, options.growth.addedNodes()),
-                        FreePorts::next);
+                        options.firstPort == 0
+                                ? FreePorts::next
+                                : new AtomicInteger(options.firstPort)::getAndIncrement);
         this.commands = new NodeCommands(type, options, home, processes, isBesideLoad);
         Runtime.getRuntime().addShutdownHook(shutdownHook);
     }
@@ -68,6 +75,26 @@ final class Cluster implements Measurement.CpuTimes, AutoCloseable {
 
     String address(int id) {
         return processes.node(id).bootstrap();
+    }
+
+    int size() {
+        return size;
+    }
+
+    LoadConnection connect(int id) throws IOException {
+        var socket = new Socket(InetAddress.ofLiteral("127.0.0.1"), processes.node(id).port());
+        socket.setTcpNoDelay(true);
+        socket.setSoTimeout(60_000);
+        return new LoadConnection(socket, () -> {});
+    }
+
+    URI adminUri(int id) {
+        return processes.adminUri(id);
+    }
+
+    /// Returns a file in the working directory of a node.
+    Path fileOf(int id, String name) {
+        return processes.node(id).log().resolveSibling(name);
     }
 
     /// Needs `--tls`, or a cluster for the workloads beside a load.
@@ -260,6 +287,24 @@ final class Cluster implements Measurement.CpuTimes, AutoCloseable {
         return bytes / (double) (1 << 20);
     }
 
+    /// Triggers a full garbage collection and returns the size of a node's live objects.
+    double liveHeapMib(int id) throws IOException, InterruptedException {
+        var jcmd = Path.of(System.getProperty("java.home"), "bin", "jcmd").toString();
+        var process =
+                new ProcessBuilder(jcmd, Long.toString(pid(id)), "GC.class_histogram")
+                        .redirectErrorStream(true)
+                        .start();
+        var lines =
+                new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8)
+                        .strip()
+                        .split("\n", -1);
+        process.waitFor(1, TimeUnit.MINUTES);
+        var total = lines[lines.length - 1].strip().split("\\s+", -1);
+        return total[0].equals("Total")
+                ? Long.parseLong(total[2]) / (double) (1 << 20)
+                : Double.NaN;
+    }
+
     /// Returns the number of threads of all running nodes.
     synchronized int threads() {
         return running.values().stream().mapToInt(node -> node.stats().threads()).sum();
@@ -297,7 +342,9 @@ final class Cluster implements Measurement.CpuTimes, AutoCloseable {
         closed = true;
         killAll();
         try {
-            processes.deleteData();
+            if (!options.keepsData) {
+                processes.deleteData();
+            }
         } catch (IOException e) {
             System.err.println("cannot delete the data in " + home + ": " + e);
         }

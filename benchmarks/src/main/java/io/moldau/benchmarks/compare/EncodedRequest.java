@@ -15,7 +15,6 @@ import org.apache.kafka.common.message.ProduceRequestData.PartitionProduceData;
 import org.apache.kafka.common.message.ProduceRequestData.TopicProduceData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
-import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.CompressionType;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
@@ -92,10 +91,7 @@ final class EncodedRequest {
         out.write(frame, offset, length);
     }
 
-    /// Throws the exception of any error in the response.
     AbstractResponse parseResponse(byte[] bytes) {
-        var response = AbstractResponse.parseResponse(ByteBuffer.wrap(bytes), header);
-        response.errorCounts().keySet().forEach(Errors::maybeThrow);
-        return response;
+        return AbstractResponse.parseResponse(ByteBuffer.wrap(bytes), header);
     }
 }

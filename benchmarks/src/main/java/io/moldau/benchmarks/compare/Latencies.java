@@ -1,6 +1,7 @@
 package io.moldau.benchmarks.compare;
 
 import java.util.Arrays;
+import java.util.Locale;
 
 /// Collects latencies with microsecond resolution and computes exact percentiles. Thread-safe.
 final class Latencies {
@@ -45,5 +46,18 @@ final class Latencies {
             previousNs = eventNs;
         }
         return longestNs / 1e6;
+    }
+
+    @Override
+    public synchronized String toString() {
+        return count == 0
+                ? "none"
+                : String.format(
+                        Locale.ROOT,
+                        "%s, p50 %.1f ms, p99 %.1f ms, max %.1f ms",
+                        count,
+                        percentileMs(500),
+                        percentileMs(990),
+                        percentileMs(1000));
     }
 }

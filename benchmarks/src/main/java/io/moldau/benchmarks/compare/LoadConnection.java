@@ -5,10 +5,10 @@ import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.Socket;
+import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.AbstractResponse;
 
-/// A connection of a [Crowd]. Calls block, and may send further requests before they read a
-/// response.
+/// A connection of a load. Calls block, and may send further requests before they read a response.
 final class LoadConnection implements AutoCloseable {
     private static final int DISCARD_BUFFER_BYTES = 64 * 1024;
 
@@ -37,7 +37,19 @@ final class LoadConnection implements AutoCloseable {
         }
     }
 
+    /// Throws the exception of any error in the response.
     AbstractResponse receive(EncodedRequest request) throws IOException {
+        var response = read(request);
+        response.errorCounts().keySet().forEach(Errors::maybeThrow);
+        return response;
+    }
+
+    AbstractResponse callAllowingErrors(EncodedRequest request) throws IOException {
+        send(request);
+        return read(request);
+    }
+
+    private AbstractResponse read(EncodedRequest request) throws IOException {
         var bytes = new byte[in.readInt()];
         in.readFully(bytes);
         return request.parseResponse(bytes);

@@ -99,6 +99,10 @@ final class Options {
     /// Created before the first cluster starts, if one has a TLS listener.
     Optional<TlsCertificate> certificate = Optional.empty();
 
+    // Only LargeStateLoad sets these. Nodes that keep their data also need the same ports again.
+    boolean keepsData;
+    int firstPort;
+
     @Option(
             names = "--rates",
             split = ",",

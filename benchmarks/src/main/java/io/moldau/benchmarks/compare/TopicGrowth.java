@@ -1,6 +1,5 @@
 package io.moldau.benchmarks.compare;
 
-import io.moldau.benchmarks.groups.BrokerResourceUsage;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -81,7 +80,7 @@ final class TopicGrowth implements GrowthRunner.Growth {
     }
 
     private double liveHeapMib(int id) throws Exception {
-        return new BrokerResourceUsage(cluster.pid(id)).liveHeapMib();
+        return cluster.liveHeapMib(id);
     }
 
     private NewTopic nextTopic() {

@@ -2,8 +2,8 @@ package io.moldau.benchmarks.page;
 
 import io.moldau.benchmarks.compare.BackupBenchmark;
 import io.moldau.benchmarks.compare.Compare;
+import io.moldau.benchmarks.compare.LargeStateLoad;
 import io.moldau.benchmarks.compare.TieredBenchmark;
-import io.moldau.benchmarks.groups.LargeStateLoad;
 import io.moldau.benchmarks.quorum.LargeQuorumBenchmark;
 import java.util.List;
 import java.util.Locale;

@@ -1,4 +1,4 @@
-package io.moldau.benchmarks.groups;
+package io.moldau.benchmarks.compare;
 
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -6,28 +6,20 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
-import org.apache.kafka.common.serialization.ByteArraySerializer;
 
 /// Sends records of 1,000 bytes without keys to one topic at a fixed rate, with the client's
 /// default settings. Latency counts from the time a record was due.
 final class SteadyProducer {
     private final KafkaProducer<byte[], byte[]> producer;
-    private final RequestLatencies latencies = new RequestLatencies();
+    private volatile Latencies latencies = new Latencies();
     private final AtomicReference<Exception> firstError = new AtomicReference<>();
     private final Thread thread;
     private volatile boolean stopping;
 
-    SteadyProducer(String bootstrap, String topic, int rate) {
-        producer = create(bootstrap);
+    SteadyProducer(Clients clients, String topic, int rate) {
+        producer = clients.producer(Map.of());
         producer.partitionsFor(topic);
         thread = Thread.ofPlatform().name("producer").daemon().start(() -> run(topic, rate));
-    }
-
-    static KafkaProducer<byte[], byte[]> create(String bootstrap) {
-        return new KafkaProducer<>(
-                Map.of("bootstrap.servers", bootstrap),
-                new ByteArraySerializer(),
-                new ByteArraySerializer());
     }
 
     private void run(String topic, int rate) {
@@ -49,19 +41,19 @@ final class SteadyProducer {
     }
 
     void beginMeasurement() {
-        var _ = latencies.summary();
+        latencies = new Latencies();
     }
 
-    /// Returns a summary of the latencies.
+    /// Returns the latencies.
     ///
     /// @throws IllegalStateException if a record was not acknowledged
-    RequestLatencies.Summary stop() throws InterruptedException {
+    Latencies stop() throws InterruptedException {
         stopping = true;
         thread.join();
         producer.close();
         if (firstError.get() != null) {
             throw new IllegalStateException("a record was not acknowledged", firstError.get());
         }
-        return latencies.summary();
+        return latencies;
     }
 }

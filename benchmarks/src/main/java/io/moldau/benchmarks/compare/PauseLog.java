@@ -1,4 +1,4 @@
-package io.moldau.benchmarks.groups;
+package io.moldau.benchmarks.compare;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -9,6 +9,8 @@ import java.util.regex.Pattern;
 /// Reads the pauses of the nodes from their JVM logs. A pause is a safepoint, including the time to
 /// reach it, so the result is comparable between collectors.
 final class PauseLog {
+    private static final String FILE = "gc.log";
+    static final String JVM_OPTION = "-Xlog:gc,safepoint:file=" + FILE + ":timemillis:filecount=0";
     private static final Pattern SAFEPOINT =
             Pattern.compile("^\\[(\\d+)ms] *Safepoint \"(\\w+)\".* Total: (\\d+) ns");
     private static final Pattern COLLECTION =
@@ -34,11 +36,11 @@ final class PauseLog {
     private PauseLog() {}
 
     /// Summarizes the collection pauses of all nodes since a wall-clock time.
-    static Summary summary(LocalCluster cluster, long sinceMs) throws IOException {
+    static Summary summary(Cluster cluster, long sinceMs) throws IOException {
         var pausesMs = new DoubleSummaryStatistics();
         int longPauses = 0;
         for (int id = 1; id <= cluster.size(); id++) {
-            for (var line : Files.readAllLines(cluster.gcLog(id))) {
+            for (var line : Files.readAllLines(cluster.fileOf(id, FILE))) {
                 var safepoint = SAFEPOINT.matcher(line);
                 if (safepoint.find()
                         && Long.parseLong(safepoint.group(1)) >= sinceMs

@@ -1,4 +1,4 @@
-package io.moldau.benchmarks.groups;
+package io.moldau.benchmarks.compare;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
@@ -35,11 +35,12 @@ import org.apache.kafka.common.message.MetadataResponseData.MetadataResponsePart
 /// | `warmup`, `seconds` | 30, 60 |
 /// | `scrape.interval` | 0; otherwise the seconds between scrapes of one node after the other |
 /// | `format` | `table`; with `json`, the progress goes to standard error |
-///
-/// See [LocalCluster] for further options. With `keep=true`, a second run reuses the state.
+/// | `moldau`, `dir` | The executable and the directory of this checkout |
+/// | `port` | 17000, the first of the nodes' ports |
+/// | `jvm` | None; an option to add to `MOLDAU_JVM_OPTS` |
+/// | `keep` | `false`; with `true`, the next run reuses the state |
 public final class LargeStateLoad {
     private static final int PARTITIONS = 500;
-    private static final int IN_SYNC_TIMEOUT_S = 300;
 
     private static final short METADATA_VERSION = 12;
 
@@ -47,13 +48,15 @@ public final class LargeStateLoad {
     private static final String COMPLETE_TOPIC = "large-complete";
 
     private final LoadOptions options;
-    private final LocalCluster cluster;
+    private final Cluster cluster;
+    private final Clients clients;
     private final boolean printsJson;
     private final int topics;
     private final int groups;
     private final int transactionalIds;
 
-    private LargeStateLoad(LoadOptions options, LocalCluster cluster) {
+    private LargeStateLoad(LoadOptions options, Cluster cluster, Clients clients) {
+        this.clients = clients;
         this.options = options;
         this.cluster = cluster;
         this.printsJson = options.text("format", "table").equals("json");
@@ -64,14 +67,18 @@ public final class LargeStateLoad {
 
     public static void main(String[] args) throws Exception {
         var options = LoadOptions.of(args);
+        var clusterOptions = options.ofCluster();
         // By default the expiry check runs only every ten minutes.
-        var settings = "offsets.retention.check.interval.ms=45000";
+        clusterOptions.brokerSettings.put("offsets.retention.check.interval.ms", "45000");
+        var home = clusterOptions.directory.resolve("large-state");
         long startMs = System.currentTimeMillis();
-        try (var cluster =
-                LocalCluster.start(options, "large-state", options.number("nodes", 3), settings)) {
-            var load = new LargeStateLoad(options, cluster);
+        try (var cluster = new Cluster(BrokerType.MOLDAU, clusterOptions, home);
+                var clients = new Clients(cluster.bootstrapServers(), clusterOptions)) {
+            cluster.start();
+            clients.awaitAllNodes();
+            var load = new LargeStateLoad(options, cluster, clients);
             load.print("start", (System.currentTimeMillis() - startMs) / 1e3, "s");
-            if (!cluster.admin().listTopics().names().get().contains(COMPLETE_TOPIC)) {
+            if (!clients.admin().listTopics().names().get().contains(COMPLETE_TOPIC)) {
                 load.createState();
             }
             load.awaitInSync();
@@ -118,12 +125,12 @@ public final class LargeStateLoad {
     private void createTopic(String name, int partitions)
             throws ExecutionException, InterruptedException {
         var topic = new NewTopic(name, partitions, (short) Math.min(3, cluster.size()));
-        cluster.admin().createTopics(List.of(topic)).all().get();
+        clients.admin().createTopics(List.of(topic)).all().get();
     }
 
     private void writeToAllPartitions(String topic)
             throws ExecutionException, InterruptedException {
-        try (var producer = SteadyProducer.create(cluster.bootstrap())) {
+        try (var producer = clients.producer(Map.of())) {
             var sends = new ArrayList<Future<?>>();
             for (int partition = 0; partition < PARTITIONS; partition++) {
                 sends.add(
@@ -145,13 +152,11 @@ public final class LargeStateLoad {
     }
 
     /// After a restart, the replicas first recover and rejoin the ISR.
-    private void awaitInSync() throws IOException, InterruptedException {
-        for (int second = 0; partitions().anyMatch(LargeStateLoad::isUnderReplicated); second++) {
-            if (second == IN_SYNC_TIMEOUT_S) {
-                throw new IOException("some replicas are still not in sync; see the nodes' logs");
-            }
-            Thread.sleep(Duration.ofSeconds(1));
-        }
+    private void awaitInSync() throws Exception {
+        Clients.await(
+                "all replicas to be in sync",
+                Duration.ofSeconds(1),
+                () -> partitions().noneMatch(LargeStateLoad::isUnderReplicated));
     }
 
     private static boolean isUnderReplicated(MetadataResponsePartition partition) {
@@ -159,9 +164,7 @@ public final class LargeStateLoad {
     }
 
     private Map<String, Number> measure() throws Exception {
-        var producer =
-                new SteadyProducer(
-                        cluster.bootstrap(), topic(0), options.number("record.rate", 2_000));
+        var producer = new SteadyProducer(clients, topic(0), options.number("record.rate", 2_000));
         var commits =
                 new RequestLoop(
                         cluster,
@@ -183,12 +186,14 @@ public final class LargeStateLoad {
         inits.beginMeasurement();
         long leaderEpochs = leaderEpochSum();
         long startMs = System.currentTimeMillis();
-        long startCpuMs = cpuMs();
+        double startCpuSeconds = cluster.cpuSeconds();
         runFor(options.number("seconds", 60));
 
         print(
                 "CPU of all nodes",
-                (cpuMs() - startCpuMs) / (double) (System.currentTimeMillis() - startMs),
+                (cluster.cpuSeconds() - startCpuSeconds)
+                        * 1000
+                        / (System.currentTimeMillis() - startMs),
                 "cores");
         var metrics = new LinkedHashMap<String, Number>();
         report("commits", "commit", commits.stop(), startMs, metrics);
@@ -199,7 +204,7 @@ public final class LargeStateLoad {
         long leaderChanges = leaderEpochSum() - leaderEpochs;
         print("leader changes", leaderChanges);
         print("RSS, MiB", residentMib());
-        double liveHeapMib = new BrokerResourceUsage(cluster.pid(1)).liveHeapMib();
+        double liveHeapMib = cluster.liveHeapMib(1);
         print("live heap of node 1", liveHeapMib, "MiB");
         metrics.put("pause_mean_ms", pauses.meanMs());
         metrics.put("pause_max_ms", pauses.maxMs());
@@ -214,16 +219,16 @@ public final class LargeStateLoad {
     private void report(
             String name,
             String prefix,
-            RequestLatencies.Summary latencies,
+            Latencies latencies,
             long startMs,
             Map<String, Number> metrics) {
         print(name, latencies);
         metrics.put(
                 prefix + "s_per_s",
                 latencies.count() * 1e3 / (System.currentTimeMillis() - startMs));
-        metrics.put(prefix + "_p50_ms", latencies.p50Ms());
-        metrics.put(prefix + "_p99_ms", latencies.p99Ms());
-        metrics.put(prefix + "_max_ms", latencies.maxMs());
+        metrics.put(prefix + "_p50_ms", latencies.percentileMs(500));
+        metrics.put(prefix + "_p99_ms", latencies.percentileMs(990));
+        metrics.put(prefix + "_max_ms", latencies.percentileMs(1000));
     }
 
     private void runFor(int seconds) throws IOException, InterruptedException {
@@ -250,30 +255,16 @@ public final class LargeStateLoad {
     }
 
     private Stream<MetadataResponsePartition> partitions() throws IOException {
-        try (var connection = new BlockingConnection(cluster.address(1), "load")) {
-            var request = new MetadataRequestData().setTopics(null);
-            return connection
-                    .send(request, METADATA_VERSION, MetadataResponseData.class)
-                    .topics()
-                    .stream()
-                    .flatMap(topic -> topic.partitions().stream());
+        try (var connection = cluster.connect(1)) {
+            var request =
+                    new EncodedRequest(new MetadataRequestData().setTopics(null), METADATA_VERSION);
+            return ((MetadataResponseData) connection.callAllowingErrors(request).data())
+                    .topics().stream().flatMap(topic -> topic.partitions().stream());
         }
     }
 
-    private long cpuMs() {
-        long cpuMs = 0;
-        for (int id = 1; id <= cluster.size(); id++) {
-            cpuMs += new BrokerResourceUsage(cluster.pid(id)).cpuMs();
-        }
-        return cpuMs;
-    }
-
-    private List<Long> residentMib() throws IOException {
-        var sizes = new ArrayList<Long>();
-        for (int id = 1; id <= cluster.size(); id++) {
-            sizes.add(new BrokerResourceUsage(cluster.pid(id)).residentMib());
-        }
-        return sizes;
+    private List<Long> residentMib() {
+        return cluster.stats().stream().map(node -> node.residentBytes() >> 20).toList();
     }
 
     private void print(String name, double value, String unit) {

@@ -1,4 +1,4 @@
-package io.moldau.benchmarks.groups;
+package io.moldau.benchmarks.compare;
 
 import java.io.IOException;
 import java.util.ArrayList;
@@ -21,9 +21,9 @@ final class RequestLoop {
     }
 
     private final List<FutureTask<?>> tasks = new ArrayList<>();
-    private final RequestLatencies latencies = new RequestLatencies();
+    private volatile Latencies latencies = new Latencies();
     private final AtomicLong started = new AtomicLong();
-    private final AtomicLong completed = new AtomicLong();
+
     private final long startNanos = System.nanoTime();
     private final int rate;
     private volatile long count;
@@ -33,7 +33,7 @@ final class RequestLoop {
     /// Starts the loop, which ends after `count` requests.
     ///
     /// @param rate requests per second of all threads, or [#UNLIMITED]
-    RequestLoop(LocalCluster cluster, int threads, int rate, long count, Request request) {
+    RequestLoop(Cluster cluster, int threads, int rate, long count, Request request) {
         this.rate = rate;
         this.count = count;
         for (int i = 0; i < threads; i++) {
@@ -43,7 +43,7 @@ final class RequestLoop {
         }
     }
 
-    private boolean run(LocalCluster cluster, Request request) throws IOException {
+    private boolean run(Cluster cluster, Request request) throws IOException {
         try (var client = new CoordinatorClient(cluster)) {
             for (long number = started.getAndIncrement();
                     number < count;
@@ -64,7 +64,7 @@ final class RequestLoop {
 
     private void onCompleted(long latencyNanos) {
         latencies.add(latencyNanos);
-        completed.incrementAndGet();
+
         long latencyMs = TimeUnit.NANOSECONDS.toMillis(latencyNanos);
         long nowMs = System.currentTimeMillis();
         if (reportsSlowRequests && latencyMs > SLOW_MS && nowMs - lastReportMs > SLOW_MS) {
@@ -77,24 +77,20 @@ final class RequestLoop {
     /// Discards the latencies so far, and prints the time of each slow request from now on, in the
     /// format of the nodes' garbage collection logs.
     void beginMeasurement() {
-        var _ = latencies.summary();
+        latencies = new Latencies();
         reportsSlowRequests = true;
     }
 
-    long completed() {
-        return completed.get();
-    }
-
-    /// Waits for the remaining requests and returns a summary of the latencies.
-    RequestLatencies.Summary await() throws ExecutionException, InterruptedException {
+    /// Waits for the remaining requests and returns the latencies.
+    Latencies await() throws ExecutionException, InterruptedException {
         for (var task : tasks) {
             task.get();
         }
-        return latencies.summary();
+        return latencies;
     }
 
     /// Like [#await()], but sends no further request.
-    RequestLatencies.Summary stop() throws ExecutionException, InterruptedException {
+    Latencies stop() throws ExecutionException, InterruptedException {
         count = 0;
         return await();
     }

@@ -1,4 +1,4 @@
-package io.moldau.benchmarks.groups;
+package io.moldau.benchmarks.compare;
 
 import java.io.IOException;
 import java.util.ArrayList;
@@ -11,12 +11,9 @@ import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.message.FindCoordinatorRequestData;
 import org.apache.kafka.common.message.FindCoordinatorResponseData;
 import org.apache.kafka.common.message.InitProducerIdRequestData;
-import org.apache.kafka.common.message.InitProducerIdResponseData;
 import org.apache.kafka.common.message.OffsetCommitRequestData;
 import org.apache.kafka.common.message.OffsetCommitRequestData.OffsetCommitRequestPartition;
 import org.apache.kafka.common.message.OffsetCommitRequestData.OffsetCommitRequestTopic;
-import org.apache.kafka.common.message.OffsetCommitResponseData;
-import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.FindCoordinatorRequest.CoordinatorType;
 
 /// Sends requests for any number of groups and transactional IDs, one at a time, on one connection
@@ -28,15 +25,11 @@ final class CoordinatorClient implements AutoCloseable {
     private static final long RETRY_BACKOFF_MS = 20;
     private static final int ATTEMPTS_MAX = 3_000;
 
-    private final LocalCluster cluster;
-    private final Map<Integer, BlockingConnection> connections = new HashMap<>();
+    private final Cluster cluster;
+    private final Map<Integer, LoadConnection> connections = new HashMap<>();
     private final Map<String, Integer> coordinators = new HashMap<>();
 
-    private interface Request {
-        Errors send(BlockingConnection coordinator) throws IOException;
-    }
-
-    CoordinatorClient(LocalCluster cluster) {
+    CoordinatorClient(Cluster cluster) {
         this.cluster = cluster;
     }
 
@@ -52,20 +45,7 @@ final class CoordinatorClient implements AutoCloseable {
         }
         var offsets = new OffsetCommitRequestTopic().setName(topic).setPartitions(partitions);
         var request = new OffsetCommitRequestData().setGroupId(group).setTopics(List.of(offsets));
-        send(
-                CoordinatorType.GROUP,
-                group,
-                coordinator -> {
-                    var response =
-                            coordinator.send(
-                                    request, OFFSET_COMMIT_VERSION, OffsetCommitResponseData.class);
-                    for (var partition : response.topics().getFirst().partitions()) {
-                        if (partition.errorCode() != Errors.NONE.code()) {
-                            return Errors.forCode(partition.errorCode());
-                        }
-                    }
-                    return Errors.NONE;
-                });
+        send(CoordinatorType.GROUP, group, new EncodedRequest(request, OFFSET_COMMIT_VERSION));
     }
 
     void initProducerId(String transactionalId) throws IOException {
@@ -76,48 +56,39 @@ final class CoordinatorClient implements AutoCloseable {
         send(
                 CoordinatorType.TRANSACTION,
                 transactionalId,
-                coordinator ->
-                        Errors.forCode(
-                                coordinator
-                                        .send(
-                                                request,
-                                                INIT_PRODUCER_ID_VERSION,
-                                                InitProducerIdResponseData.class)
-                                        .errorCode()));
+                new EncodedRequest(request, INIT_PRODUCER_ID_VERSION));
     }
 
-    private void send(CoordinatorType type, String key, Request request) throws IOException {
+    private void send(CoordinatorType type, String key, EncodedRequest request) throws IOException {
         for (int attempt = 1; ; attempt++) {
-            var error = coordinators.containsKey(key) ? Errors.NONE : findCoordinator(type, key);
-            if (error == Errors.NONE) {
-                error = request.send(connection(coordinators.get(key)));
-            }
-            if (error == Errors.NONE) {
+            try {
+                if (!coordinators.containsKey(key)) {
+                    coordinators.put(key, findCoordinator(type, key));
+                }
+                connection(coordinators.get(key)).call(request);
                 return;
-            }
-            if (!(error.exception() instanceof RetriableException) || attempt == ATTEMPTS_MAX) {
-                throw new IOException("the request for " + key + " failed with " + error);
+            } catch (RetriableException e) {
+                if (attempt == ATTEMPTS_MAX) {
+                    throw new IOException("the request for " + key + " failed", e);
+                }
             }
             coordinators.remove(key);
             LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(RETRY_BACKOFF_MS));
         }
     }
 
-    private Errors findCoordinator(CoordinatorType type, String key) throws IOException {
+    private int findCoordinator(CoordinatorType type, String key) throws IOException {
         var request = new FindCoordinatorRequestData().setKeyType(type.id()).setKey(key);
         var response =
                 connection(1 + Math.floorMod(key.hashCode(), cluster.size()))
-                        .send(request, FIND_COORDINATOR_VERSION, FindCoordinatorResponseData.class);
-        if (response.errorCode() == Errors.NONE.code()) {
-            coordinators.put(key, response.nodeId());
-        }
-        return Errors.forCode(response.errorCode());
+                        .call(new EncodedRequest(request, FIND_COORDINATOR_VERSION));
+        return ((FindCoordinatorResponseData) response.data()).nodeId();
     }
 
-    private BlockingConnection connection(int nodeId) throws IOException {
+    private LoadConnection connection(int nodeId) throws IOException {
         var connection = connections.get(nodeId);
         if (connection == null) {
-            connection = new BlockingConnection(cluster.address(nodeId), "load");
+            connection = cluster.connect(nodeId);
             connections.put(nodeId, connection);
         }
         return connection;

@@ -1,7 +1,8 @@
-package io.moldau.benchmarks.groups;
+package io.moldau.benchmarks.compare;
 
-import java.net.InetSocketAddress;
+import java.nio.file.Path;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 
 /// Command-line arguments of the form `name=value`.
@@ -27,14 +28,15 @@ record LoadOptions(Map<String, String> values) {
         return value == null ? defaultValue : Integer.parseInt(value);
     }
 
-    String bootstrap() {
-        return text("bootstrap", "127.0.0.1:9092");
-    }
-
-    InetSocketAddress broker() {
-        var address = bootstrap();
-        int colon = address.lastIndexOf(':');
-        return new InetSocketAddress(
-                address.substring(0, colon), Integer.parseInt(address.substring(colon + 1)));
+    /// Returns the options of the cluster.
+    Options ofCluster() {
+        var options = new Options();
+        options.nodes = number("nodes", 3);
+        options.moldau = Path.of(text("moldau", options.moldau.toString())).toAbsolutePath();
+        options.directory = Path.of(text("dir", options.directory.toString())).toAbsolutePath();
+        options.firstPort = number("port", 17_000);
+        options.keepsData = Boolean.parseBoolean(text("keep", "false"));
+        options.jvmOptions = List.of(PauseLog.JVM_OPTION, text("jvm", ""));
+        return options;
     }
 }
