@@ -27,7 +27,7 @@ class ScriptChecksIT {
 
         assertThat(
                         checkout.run(
-                                "shellcheck $(grep -rlx '#!/bin/sh' mvnw test .ci deploy/container deploy/src benchmarks --exclude-dir=target --exclude-dir=results)"))
+                                "shellcheck $(grep -rlx '#!/bin/sh' mvnw test .ci chaos-tests/scripts deploy/container deploy/src benchmarks --exclude-dir=target --exclude-dir=results)"))
                 .isEmpty();
     }
 }

@@ -1,10 +1,16 @@
 package io.moldau.chaos.released;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.nio.file.StandardOpenOption.CREATE;
+import static java.nio.file.StandardOpenOption.WRITE;
+
 import io.moldau.chaos.run.AcceptanceSupport;
 import io.moldau.chaos.run.ClusterProcess;
 import java.io.IOException;
+import java.lang.ProcessBuilder.Redirect;
 import java.net.URI;
 import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -21,8 +27,9 @@ import org.apache.kafka.common.utils.internals.BufferSupplier;
 /// A wrapper executable that runs either a released version or the current one, so that a node can
 /// switch versions on the same data.
 ///
-/// Only the classes of a release's own modules are stored. They run with the libraries of the
-/// current executable, except that they get Ratis's server without the build's changes.
+/// Up to 0.3.0, the classes of a release's own modules are stored. They run with the libraries of
+/// the current executable, except that they get Ratis's server without the build's changes. Later
+/// releases are built from their commits.
 public final class ReleasedVersion {
     private static final String CLASSES = "released.jar";
 
@@ -31,9 +38,10 @@ public final class ReleasedVersion {
     private static final String REAL_EXECUTABLE = "moldau.released.executable";
 
     private final Path directory;
+    private final List<Path> releasedClassPath;
 
-    /// The releases whose classes are stored, each named after the highest feature level that it
-    /// supports. `chaos-tests/scripts/rebuild-released-jar` rebuilds a jar from its commit.
+    /// The releases, each named after the highest feature level that it supports.
+    /// `chaos-tests/scripts/rebuild-released-jar` rebuilds a jar from its commit.
     public enum Release {
         /// The first release. It has no transactions.
         LEVEL_1(
@@ -54,16 +62,43 @@ public final class ReleasedVersion {
         /// Version 0.3.0. It keeps no record of deleted topics.
         LEVEL_10(
                 "3d0c984245f9d19c768f51227bb6f6eb4e1e8b44",
-                "1f4b19ff4018feacf084881d88720cd4d573725f2b950efc00a27879cb2e9241");
+                "1f4b19ff4018feacf084881d88720cd4d573725f2b950efc00a27879cb2e9241"),
+        /// Version 0.4.0. Its commands have no role epochs.
+        LEVEL_14("35f31bdf49bfe0802b62ef9091d7f346228c3c79", null);
 
         private final String commit;
 
-        /// The SHA-256 of the uncompressed jar.
+        /// The SHA-256 of the uncompressed jar; null if the release is built from its commit.
         private final String sha256;
 
         Release(String commit, String sha256) {
             this.commit = commit;
             this.sha256 = sha256;
+        }
+
+        public boolean isStored() {
+            return sha256 != null;
+        }
+
+        /// Returns the real executable. The lock keeps two test JVMs from building it at once.
+        private synchronized Path build() throws IOException {
+            var script = AcceptanceSupport.checkout().resolve("chaos-tests/scripts/build-release");
+            var log =
+                    Files.createDirectories(AcceptanceSupport.workDirectory())
+                            .resolve("build-" + this + ".log");
+            try (var channel = FileChannel.open(Path.of(log + ".lock"), CREATE, WRITE);
+                    var _ = channel.lock()) {
+                var process =
+                        new ProcessBuilder(script.toString(), commit)
+                                .redirectError(Redirect.appendTo(log.toFile()))
+                                .start();
+                var executable = new String(process.getInputStream().readAllBytes(), UTF_8).strip();
+                if (process.onExit().join().exitValue() != 0) {
+                    throw new IOException(
+                            "cannot build the release %s; see %s".formatted(commit, log));
+                }
+                return Path.of(executable);
+            }
         }
 
         private String resource() {
@@ -111,7 +146,8 @@ public final class ReleasedVersion {
         CURRENT
     }
 
-    private ReleasedVersion(Path directory) {
+    private ReleasedVersion(Path directory, List<Path> releasedClassPath) {
+        this.releasedClassPath = releasedClassPath;
         this.directory = directory;
     }
 
@@ -120,8 +156,22 @@ public final class ReleasedVersion {
         var directory =
                 Files.createDirectories(
                         AcceptanceSupport.workDirectory().resolve(name + "-versions"));
-        Files.write(directory.resolve(CLASSES), release.readJar());
-        var version = new ReleasedVersion(directory);
+        var real =
+                release.isStored()
+                        ? System.getProperty(REAL_EXECUTABLE, "")
+                        : release.build().toString();
+        if (real.isEmpty()) {
+            Files.write(directory.resolve(CLASSES), release.readJar());
+        }
+        var version =
+                new ReleasedVersion(
+                        directory,
+                        real.isEmpty()
+                                ? List.of(
+                                        directory.resolve(CLASSES),
+                                        unchangedRatis(),
+                                        AcceptanceSupport.executable())
+                                : List.of(Path.of(real)));
         var classPath =
                 version.classPath(Version.RELEASED).stream()
                         .map(Path::toString)
@@ -140,11 +190,7 @@ public final class ReleasedVersion {
                 fi
                 exec "%3$s" "$@"
                 """
-                        .formatted(
-                                directory,
-                                classPath,
-                                AcceptanceSupport.executable(),
-                                System.getProperty(REAL_EXECUTABLE, "")));
+                        .formatted(directory, classPath, AcceptanceSupport.executable(), real));
         Files.setPosixFilePermissions(script, PosixFilePermissions.fromString("rwxr-xr-x"));
         return version;
     }
@@ -169,10 +215,9 @@ public final class ReleasedVersion {
 
     /// Returns the class path on which a version runs.
     List<Path> classPath(Version version) {
-        var current = AcceptanceSupport.executable();
         return version == Version.RELEASED
-                ? List.of(directory.resolve(CLASSES), unchangedRatis(), current)
-                : List.of(current);
+                ? releasedClassPath
+                : List.of(AcceptanceSupport.executable());
     }
 
     public void select(Version version) throws IOException {
