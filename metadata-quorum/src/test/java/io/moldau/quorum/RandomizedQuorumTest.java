@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicLong;
@@ -25,8 +26,13 @@ import org.junit.jupiter.api.io.TempDirFactory;
 class RandomizedQuorumTest {
     private static final String PREFIX = "moldau.quorum.random.";
     private static final long FIRST_SEED = Long.getLong(PREFIX + "seed", 1);
-    private static final Duration DURATION =
-            Duration.ofSeconds(Long.getLong(PREFIX + "seconds", 50));
+
+    /// A search runs for a time instead of a number of seeds.
+    private static final Optional<Duration> DURATION =
+            Optional.ofNullable(Long.getLong(PREFIX + "seconds")).map(Duration::ofSeconds);
+
+    private static final long SEEDS =
+            Long.getLong(PREFIX + "seeds", DURATION.isPresent() ? Long.MAX_VALUE : 8);
 
     /// A cluster mostly waits for election timeouts, so several run at once.
     private static final int CLUSTERS = Integer.getInteger(PREFIX + "clusters", 2);
@@ -53,7 +59,7 @@ class RandomizedQuorumTest {
     private final AtomicLong nextSeed = new AtomicLong(FIRST_SEED);
     private final Counts counts = new Counts();
     private final Queue<AssertionError> failures = new ConcurrentLinkedQueue<>();
-    private final long deadlineNanos = System.nanoTime() + DURATION.toNanos();
+    private final long startNanos = System.nanoTime();
 
     @Test
     void staysOneQuorumWhileNodesFailAndMembersChange() throws InterruptedException {
@@ -74,31 +80,35 @@ class RandomizedQuorumTest {
     }
 
     private boolean hasTime() {
-        return System.nanoTime() - deadlineNanos < 0 && (KEEPS_GOING || failures.isEmpty());
+        return DURATION.map(limit -> System.nanoTime() - startNanos < limit.toNanos()).orElse(true)
+                && (KEEPS_GOING || failures.isEmpty());
     }
 
     private void runSeeds() {
-        do {
-            long seed = nextSeed.getAndIncrement();
-            var report = new RunReport(seed, counts);
-            report.count(Event.SEEDS);
-            try {
-                var run =
-                        Thread.ofPlatform()
-                                .daemon()
-                                .name("seed-" + seed)
-                                .start(() -> run(seed, report));
-                if (!run.join(SEED_TIMEOUT)) {
-                    report.fail("the seed does not end", new AssertionError(threadDump()));
-                }
-                report.throwIfFailed();
-            } catch (AssertionError | InterruptedException failure) {
-                failures.add(
-                        failure instanceof AssertionError error
-                                ? error
-                                : new AssertionError(failure));
+        for (long seed = nextSeed.getAndIncrement();
+                seed - FIRST_SEED < SEEDS && hasTime();
+                seed = nextSeed.getAndIncrement()) {
+            runSeed(seed);
+        }
+    }
+
+    private void runSeed(long seed) {
+        var report = new RunReport(seed, counts);
+        report.count(Event.SEEDS);
+        try {
+            var run =
+                    Thread.ofPlatform()
+                            .daemon()
+                            .name("seed-" + seed)
+                            .start(() -> run(seed, report));
+            if (!run.join(SEED_TIMEOUT)) {
+                report.fail("the seed does not end", new AssertionError(threadDump()));
             }
-        } while (hasTime());
+            report.throwIfFailed();
+        } catch (AssertionError | InterruptedException failure) {
+            failures.add(
+                    failure instanceof AssertionError error ? error : new AssertionError(failure));
+        }
     }
 
     private void run(long seed, RunReport report) {

@@ -24,14 +24,22 @@ import org.apache.kafka.common.serialization.StringSerializer;
 /// Idempotent producers that run until closed and record the outcome of every send. Each sends the
 /// values 1, 2, 3 and so on round-robin to the partitions, skipping a value if its partition has
 /// too many records in flight.
+///
+/// They send a fixed number of records quickly, at the start and after each [#burst()]. In between,
+/// they only probe each partition, so that a slow machine does not get more work.
 public final class IdempotentProducers implements AutoCloseable {
     /// The limit is per partition, so that one stalled partition does not stop sends to the others.
     /// A client with nothing to send does not check its timeouts, so it would detect a hung node
     /// later.
     private static final int IN_FLIGHT_MAX = 100;
 
-    private static final int BURST = 10;
+    private static final int BURST_RECORDS = 2_000;
+
+    /// A pause after so many records of a burst keeps the requests small.
+    private static final int RECORDS_PER_PAUSE = 10;
+
     private static final long PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(5);
+    private static final long PROBE_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(100);
 
     private final String bootstrap;
     private final String topic;
@@ -44,6 +52,7 @@ public final class IdempotentProducers implements AutoCloseable {
     private final AtomicLongArray longestGapNanos;
     private final AtomicLongArray newestAckedSendNanos;
     private final List<Thread> threads = new ArrayList<>();
+    private final AtomicLong bursts = new AtomicLong(1);
     private volatile boolean stopping;
 
     public IdempotentProducers(String bootstrap, String topic, int partitions) {
@@ -71,6 +80,13 @@ public final class IdempotentProducers implements AutoCloseable {
         }
     }
 
+    /// Lets each producer begin a burst, which replaces the rest of its last one. A fault should
+    /// follow while the burst is being sent.
+    public void burst() {
+        bursts.incrementAndGet();
+        threads.forEach(LockSupport::unpark);
+    }
+
     private void run(String name) {
         var settings = new HashMap<String, Object>();
         settings.put("bootstrap.servers", bootstrap);
@@ -83,15 +99,20 @@ public final class IdempotentProducers implements AutoCloseable {
                 IntStream.range(0, partitions).mapToObj(_ -> new Semaphore(IN_FLIGHT_MAX)).toList();
         try (var producer =
                 new KafkaProducer<>(settings, new StringSerializer(), new LongSerializer())) {
+            long burst = 0;
+            int remaining = 0;
             for (long value = 1; !stopping; value++) {
-                var permits = permitsByPartition.get((int) (value % partitions));
-                boolean acquired = permits.tryAcquire();
-                if (value % BURST == 0) {
-                    LockSupport.parkNanos(
-                            PAUSE_NS); // Keeps requests small and the history within memory.
+                if (burst != bursts.get()) {
+                    burst = bursts.get();
+                    remaining = BURST_RECORDS;
                 }
-                if (acquired) {
+                var permits = permitsByPartition.get((int) (value % partitions));
+                if (permits.tryAcquire()) {
                     send(producer, name, value, permits);
+                    remaining--;
+                }
+                if (value % (remaining > 0 ? RECORDS_PER_PAUSE : partitions) == 0) {
+                    LockSupport.parkNanos(remaining > 0 ? PAUSE_NS : PROBE_INTERVAL_NS);
                 }
             }
         } catch (RuntimeException e) {
