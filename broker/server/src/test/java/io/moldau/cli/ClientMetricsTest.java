@@ -3,6 +3,9 @@ package io.moldau.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.moldau.broker.app.InProcessNodes;
+import io.moldau.broker.app.TestNodes;
+import io.moldau.testing.TestClients;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -10,13 +13,9 @@ import java.util.Map;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.AlterConfigOp.OpType;
 import org.apache.kafka.clients.admin.ConfigEntry;
-import org.apache.kafka.clients.consumer.KafkaConsumer;
-import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
-import org.apache.kafka.common.serialization.StringDeserializer;
-import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -25,11 +24,11 @@ import org.junit.jupiter.api.io.TempDir;
 /// Kafka's own clients with `enable.metrics.push=true`, which is their default.
 class ClientMetricsTest {
     @TempDir Path directory;
-    private MonitoredNodeFixture node;
+    private InProcessNodes node;
 
     @BeforeEach
     void start() throws Exception {
-        node = new MonitoredNodeFixture(directory);
+        node = TestNodes.monitored(directory);
     }
 
     @AfterEach
@@ -43,26 +42,20 @@ class ClientMetricsTest {
                 List.of(
                         new AlterConfigOp(new ConfigEntry("metrics", metrics), OpType.SET),
                         new AlterConfigOp(new ConfigEntry("interval.ms", "200"), OpType.SET));
-        try (var admin = node.admin()) {
+        try (var admin = node.clients().admin()) {
             admin.incrementalAlterConfigs(Map.of(resource, changes)).all().get();
         }
     }
 
     private Map<String, Object> client(String id) {
-        return Map.of("bootstrap.servers", node.broker(), "client.id", id, "group.id", "g");
+        return Map.of("bootstrap.servers", node.bootstrap(), "client.id", id, "group.id", "g");
     }
 
     @Test
     void exportsPushedMetricsPerClient() throws Exception {
         subscribe("*");
-        try (var producer =
-                        new KafkaProducer<>(
-                                client("billing"), new StringSerializer(), new StringSerializer());
-                var consumer =
-                        new KafkaConsumer<>(
-                                client("mails"),
-                                new StringDeserializer(),
-                                new StringDeserializer())) {
+        try (var producer = TestClients.of(client("billing")).producer();
+                var consumer = TestClients.of(client("mails")).consumer()) {
             consumer.assign(List.of(new TopicPartition("orders", 0)));
             await().untilAsserted(() -> {
                 producer.send(new ProducerRecord<>("orders", "one")).get();
@@ -77,7 +70,7 @@ class ClientMetricsTest {
                                         "org_apache_kafka_consumer_poll_idle_ratio_avg{client_id=\"mails\""));
             });
 
-            assertThat(node.run("clients", "--seconds", "0.1"))
+            assertThat(node.commands().output("clients", "--seconds", "0.1"))
                     .containsPattern("billing .* request latency \\d")
                     .containsPattern("mails .* idle [01]\\.\\d\\d");
         }
@@ -87,9 +80,7 @@ class ClientMetricsTest {
     @Test
     void aClientWithAnEmptySubscriptionReceivesALaterOne() throws Exception {
         subscribe("");
-        try (var producer =
-                new KafkaProducer<>(
-                        client("billing"), new StringSerializer(), new StringSerializer())) {
+        try (var producer = TestClients.of(client("billing")).producer()) {
             producer.send(new ProducerRecord<>("orders", "one")).get();
             assertThat(node.metrics()).noneMatch(line -> line.contains("client_id=\"billing\""));
 

@@ -2,6 +2,8 @@ package io.moldau.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.moldau.broker.app.InProcessNodes;
+import io.moldau.broker.app.TestNodes;
 import io.moldau.cli.common.CliSession;
 import java.io.ByteArrayOutputStream;
 import java.io.InputStream;
@@ -21,13 +23,13 @@ class ControlCharactersInNamesTest {
     private static final String NAME = "a\u001b[2J\u001b[31m\u009b\r\n\tb\u202e";
     private static final String REPLACED = "a?[2J?[31m????b?".replace('?', '\ufffd');
 
-    private static MonitoredNodeFixture node;
+    private static InProcessNodes node;
 
     @BeforeAll
     static void start(@TempDir Path directory) throws Exception {
-        node = new MonitoredNodeFixture(directory);
-        node.run("topics", "create", "orders", "-p", "1");
-        node.commit(NAME, "orders", 0);
+        node = TestNodes.monitored(directory);
+        node.commands().output("topics", "create", "orders", "-p", "1");
+        node.clients().commit(NAME, "orders", 0);
     }
 
     @AfterAll
@@ -62,10 +64,10 @@ class ControlCharactersInNamesTest {
 
     private static String run(String line) {
         var bytes = new ByteArrayOutputStream();
-        var stream = CliFixture.printingTo(bytes);
+        var stream = TestCommands.printingTo(bytes);
         var arguments =
                 new ArrayList<>(
-                        List.of((line + " --bootstrap-server " + node.broker()).split(" ", -1)));
+                        List.of((line + " --bootstrap-server " + node.bootstrap()).split(" ", -1)));
         arguments.replaceAll(argument -> argument.replace("NAME", NAME));
         Main.run(
                 new CliSession(InputStream.nullInputStream(), stream, stream, true),

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.moldau.broker.api.streams.StreamsTestMember;
+import io.moldau.broker.app.TestNodes;
 import io.moldau.env.Clock;
 import io.moldau.testing.GeneratedSection;
 import java.nio.file.Files;
@@ -71,19 +72,36 @@ class MetricsDocumentTest {
                         "group.streams.session.timeout.ms",
                         "600000");
         var clock = new AdvancedClock(new AtomicLong());
-        try (var node = new MonitoredNodeFixture(directory, clock, settings);
-                var source = new CliFixture(directory.resolve("source"))) {
-            source.run("topics create linked");
-            node.run("link", "create", "old", "--from", source.address(), "--topics", "linked");
-            node.run("topics", "create", "orders", "-p", "1", "-c", "remote.storage.enable=true");
-            node.produce("orders", 0, false);
-            node.commit("billing", "orders", 5);
-            try (var admin = node.admin()) {
+        try (var node = TestNodes.monitored(directory, clock, settings);
+                var source = TestNodes.standalone(directory.resolve("source"))) {
+            source.commands().run("topics create linked");
+            node.commands()
+                    .output(
+                            "link",
+                            "create",
+                            "old",
+                            "--from",
+                            source.bootstrap(),
+                            "--topics",
+                            "linked");
+            node.commands()
+                    .output(
+                            "topics",
+                            "create",
+                            "orders",
+                            "-p",
+                            "1",
+                            "-c",
+                            "remote.storage.enable=true");
+            AgedRecords.produce(node, "orders", 0, false);
+            node.clients().commit("billing", "orders", 5);
+            try (var admin = node.clients().admin()) {
                 admin.alterShareGroupOffsets("workers", Map.of(new TopicPartition("orders", 0), 5L))
                         .all()
                         .get();
             }
-            try (var thread = new StreamsTestMember(node.broker(), "counter", "thread", "orders")) {
+            try (var thread =
+                    new StreamsTestMember(node.bootstrap(), "counter", "thread", "orders")) {
                 thread.join();
             }
             // Offsets are reported as expiring during the last day of their retention.
@@ -109,8 +127,7 @@ class MetricsDocumentTest {
     @Test
     void documentMatchesTheAlertingRules() throws Exception {
         // given
-        var rules =
-                MonitoredNodeFixture.outputOf("generate", "alerts").replaceAll("(?m)^ *#.*", "");
+        var rules = TestCommands.outputOf("generate", "alerts").replaceAll("(?m)^ *#.*", "");
 
         // when
         var rows =

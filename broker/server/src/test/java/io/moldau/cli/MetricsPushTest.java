@@ -5,6 +5,8 @@ import static org.awaitility.Awaitility.await;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
+import io.moldau.broker.app.InProcessNodes;
+import io.moldau.broker.app.TestNodes;
 import io.moldau.env.Clock;
 import io.moldau.env.FreePorts;
 import io.opentelemetry.proto.collector.metrics.v1.ExportMetricsPartialSuccess;
@@ -77,8 +79,8 @@ class MetricsPushTest {
         }
     }
 
-    private MonitoredNodeFixture node() throws Exception {
-        return new MonitoredNodeFixture(
+    private InProcessNodes node() throws Exception {
+        return TestNodes.monitored(
                 directory,
                 Clock.system(),
                 Map.of(
@@ -91,7 +93,7 @@ class MetricsPushTest {
     }
 
     /// Returns the names of the metrics that have a value in `/metrics`.
-    private static Set<String> scrapedNames(MonitoredNodeFixture node) throws IOException {
+    private static Set<String> scrapedNames(InProcessNodes node) throws IOException {
         var lines = node.metrics();
         var values =
                 lines.stream()
@@ -109,9 +111,9 @@ class MetricsPushTest {
     @Test
     void exportsEveryMetricOfTheScrapeEndpoint() throws Exception {
         try (var node = node()) {
-            node.run("topics", "create", "orders", "-p", "1");
-            node.produce("orders", 0, false);
-            node.commit("billing", "orders", 5);
+            node.commands().output("topics", "create", "orders", "-p", "1");
+            AgedRecords.produce(node, "orders", 0, false);
+            node.clients().commit("billing", "orders", 5);
             var scraped = scrapedNames(node);
 
             await().untilAsserted(() -> assertThat(received.keySet()).containsAll(scraped));
@@ -162,7 +164,10 @@ class MetricsPushTest {
         try (var node = node()) {
             await().until(() ->
                     log.toString(StandardCharsets.UTF_8).contains("OTLP export failed"));
-            node.run("topics", "create", "orders", "-p", "1"); // The node retries in the meantime.
+            node.commands()
+                    .output(
+                            "topics", "create", "orders", "-p",
+                            "1"); // The node retries in the meantime.
 
             collector = startCollector(port);
 

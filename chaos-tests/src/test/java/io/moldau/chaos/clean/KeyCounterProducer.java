@@ -3,16 +3,15 @@ package io.moldau.chaos.clean;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.chaos.workload.Threads;
+import io.moldau.testing.TestClients;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.Properties;
 import java.util.Random;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLongArray;
-import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerRecord;
-import org.apache.kafka.common.serialization.ByteArraySerializer;
 
 /// A producer that writes an increasing counter for each key and tracks the highest acknowledged
 /// value.
@@ -41,8 +40,7 @@ public final class KeyCounterProducer implements AutoCloseable {
         settings.put("compression.type", "lz4");
         settings.put("delivery.timeout.ms", "120000");
         settings.put("reconnect.backoff.max.ms", "100");
-        this.producer =
-                new KafkaProducer<>(settings, new ByteArraySerializer(), new ByteArraySerializer());
+        this.producer = TestClients.of(settings).bytesProducer();
         this.thread = Thread.ofPlatform().name("last-values").start(this::send);
     }
 

@@ -5,8 +5,8 @@ import static org.awaitility.Awaitility.await;
 
 import io.moldau.chaos.run.AcceptanceSupport;
 import io.moldau.chaos.run.BrokerProcess;
-import io.moldau.chaos.run.TopicFixtures;
 import io.moldau.log.segment.SegmentChecksums;
+import io.moldau.testing.TestClients;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -40,14 +40,14 @@ class KillDuringCompactionIT {
                         "log.cleaner.backoff.ms=20",
                         "log.cleaner.io.max.bytes.per.second=30000000",
                         "log.segment.delete.delay.ms=500")) {
-            TopicFixtures.create(
-                    broker.bootstrap(),
-                    new NewTopic(TOPIC, 1, (short) 1)
-                            .configs(
-                                    Map.of(
-                                            "cleanup.policy", "compact",
-                                            "segment.bytes", "1048576",
-                                            "min.cleanable.dirty.ratio", "0.01")));
+            TestClients.of(broker.bootstrap())
+                    .createTopic(
+                            new NewTopic(TOPIC, 1, (short) 1)
+                                    .configs(
+                                            Map.of(
+                                                    "cleanup.policy", "compact",
+                                                    "segment.bytes", "1048576",
+                                                    "min.cleanable.dirty.ratio", "0.01")));
             try (var producer = new KeyCounterProducer(broker.bootstrap(), TOPIC, KEYS);
                     var tailReader = new CompactedTopicReader(broker.bootstrap(), TOPIC)) {
                 for (int kill = 0; kill < KILLS; kill++) {

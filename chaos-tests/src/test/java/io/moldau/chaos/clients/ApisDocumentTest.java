@@ -4,8 +4,9 @@ import static io.moldau.testing.GeneratedSection.code;
 import static io.moldau.testing.GeneratedSection.table;
 import static org.awaitility.Awaitility.await;
 
-import io.moldau.cli.CliFixture;
+import io.moldau.broker.app.TestNodes;
 import io.moldau.testing.GeneratedSection;
+import io.moldau.testing.TestClients;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
@@ -21,7 +22,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
-import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.common.config.ConfigResource;
@@ -44,13 +44,13 @@ class ApisDocumentTest {
     @Test
     void documentMatchesTheApiVersionsResponse(@TempDir Path directory) throws Exception {
         // given
-        try (var node = new CliFixture(directory)) {
-            subscribeToClientMetrics(node.address());
+        try (var node = TestNodes.standalone(directory)) {
+            subscribeToClientMetrics(node.bootstrap());
 
             // when
             var advertised =
                     await().until(
-                                    () -> apiVersions(node.address()),
+                                    () -> apiVersions(node.bootstrap()),
                                     apis -> apis.find(ApiKeys.PUSH_TELEMETRY.id) != null);
 
             // then
@@ -131,7 +131,7 @@ class ApisDocumentTest {
     private static void subscribeToClientMetrics(String address) throws Exception {
         var resource = new ConfigResource(ConfigResource.Type.CLIENT_METRICS, "all");
         var change = new AlterConfigOp(new ConfigEntry("metrics", "*"), AlterConfigOp.OpType.SET);
-        try (var admin = Admin.create(Map.of("bootstrap.servers", address))) {
+        try (var admin = TestClients.of(address).admin()) {
             admin.incrementalAlterConfigs(Map.of(resource, List.of(change))).all().get();
         }
     }

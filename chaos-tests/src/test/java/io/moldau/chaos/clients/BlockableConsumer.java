@@ -1,12 +1,12 @@
 package io.moldau.chaos.clients;
 
 import io.moldau.chaos.workload.Threads;
+import io.moldau.testing.TestClients;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
-import org.apache.kafka.common.serialization.StringDeserializer;
 
 /// A group member that a test can block between two polls, to simulate slow processing.
 final class BlockableConsumer implements AutoCloseable {
@@ -20,11 +20,7 @@ final class BlockableConsumer implements AutoCloseable {
     private volatile boolean stopping;
 
     BlockableConsumer(String topic, Map<String, Object> settings) {
-        consumer =
-                new KafkaConsumer<>(
-                        new HashMap<>(settings),
-                        new StringDeserializer(),
-                        new StringDeserializer());
+        consumer = TestClients.of(new HashMap<>(settings)).consumer();
         consumer.subscribe(List.of(topic));
         thread = Thread.ofPlatform().name("worker").start(this::run);
     }

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.moldau.chaos.clients.ClientProcess.Outcome;
 import io.moldau.chaos.run.AcceptanceSupport;
 import io.moldau.chaos.run.BrokerProcess;
-import io.moldau.chaos.run.TopicFixtures;
 import io.moldau.testing.Prerequisites;
+import io.moldau.testing.TestClients;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -255,6 +255,6 @@ class ClientMatrixIT {
     }
 
     private void createTopic(String name) {
-        TopicFixtures.create(broker.bootstrap(), name, PARTITIONS);
+        TestClients.of(broker.bootstrap()).createTopic(name, PARTITIONS);
     }
 }

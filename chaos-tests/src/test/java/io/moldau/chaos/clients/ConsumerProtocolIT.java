@@ -7,8 +7,8 @@ import io.moldau.chaos.clients.ClientProcess.Outcome;
 import io.moldau.chaos.load.GroupChecker;
 import io.moldau.chaos.run.AcceptanceSupport;
 import io.moldau.chaos.run.BrokerProcess;
-import io.moldau.chaos.run.TopicFixtures;
 import io.moldau.testing.Prerequisites;
+import io.moldau.testing.TestClients;
 import io.moldau.testing.Tier;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -16,7 +16,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
-import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.GroupType;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -65,7 +64,7 @@ class ConsumerProtocolIT {
     void consumesInAGroupThatGrowsAndShrinks(ClientLibrary client) throws Exception {
         // given
         var topic = "own-" + client.name().replace(' ', '-').replace('=', '-');
-        TopicFixtures.create(broker.bootstrap(), topic, 4);
+        TestClients.of(broker.bootstrap()).createTopic(topic, 4);
         produce(topic, 0);
 
         // when
@@ -88,7 +87,7 @@ class ConsumerProtocolIT {
     void allClientVersionsConsumeInOneGroup() throws Exception {
         // given
         var topic = "mixed-releases";
-        TopicFixtures.create(broker.bootstrap(), topic, 6);
+        TestClients.of(broker.bootstrap()).createTopic(topic, 6);
         var members = new ArrayList<ClientProcess>();
 
         // when
@@ -137,7 +136,7 @@ class ConsumerProtocolIT {
                 .ifPresent(Prerequisites::missing);
         var topic = "c-and-java";
         var group = topic + ".group";
-        TopicFixtures.create(broker.bootstrap(), topic, 4);
+        TestClients.of(broker.bootstrap()).createTopic(topic, 4);
 
         try (var java =
                         new ClientLibrary.Java("4.4.0", settings)
@@ -180,7 +179,7 @@ class ConsumerProtocolIT {
     }
 
     private GroupType groupType(String group) throws Exception {
-        try (var admin = Admin.create(Map.of("bootstrap.servers", broker.bootstrap()))) {
+        try (var admin = TestClients.of(broker.bootstrap()).admin()) {
             return admin.describeConsumerGroups(List.of(group)).all().get().get(group).type();
         }
     }

@@ -5,7 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.moldau.chaos.run.AcceptanceSupport;
 import io.moldau.chaos.run.ClusterProcess;
-import io.moldau.chaos.run.TopicFixtures;
+import io.moldau.testing.TestClients;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -23,7 +23,6 @@ import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.GroupState;
-import org.apache.kafka.common.serialization.StringSerializer;
 
 /// The instances, the input and the output of one [StreamsProtocolApp].
 public final class CountingApplication implements AutoCloseable {
@@ -46,19 +45,15 @@ public final class CountingApplication implements AutoCloseable {
 
     public CountingApplication(ClusterProcess cluster, String version) {
         this.cluster = cluster;
-        this.admin = Admin.create(Map.of("bootstrap.servers", cluster.bootstrap()));
-        this.producer =
-                new KafkaProducer<>(
-                        Map.of("bootstrap.servers", cluster.bootstrap()),
-                        new StringSerializer(),
-                        new StringSerializer());
+        this.admin = TestClients.of(cluster.bootstrap()).admin();
+        this.producer = TestClients.of(cluster.bootstrap()).producer();
         this.version = version;
         this.name = "counter-" + version.replace('.', '-');
         for (var suffix : List.of("-in", "-out")) {
-            TopicFixtures.create(
-                    cluster.bootstrap(),
-                    new NewTopic(name + suffix, PARTITIONS, (short) 3)
-                            .configs(Map.of("min.insync.replicas", "2")));
+            TestClients.of(cluster.bootstrap())
+                    .createTopic(
+                            new NewTopic(name + suffix, PARTITIONS, (short) 3)
+                                    .configs(Map.of("min.insync.replicas", "2")));
         }
         consumer =
                 KeyedTopicVerifier.consumerOf(cluster.bootstrap(), name + "-out", "read_committed");

@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.moldau.chaos.load.GroupChecker;
 import io.moldau.chaos.load.MemberEvent;
+import io.moldau.testing.TestClients;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -35,7 +36,7 @@ final class DriverGroup implements AutoCloseable {
         this.bootstrap = bootstrap;
         this.group = group;
         this.topics = topics;
-        admin = Admin.create(Map.of("bootstrap.servers", bootstrap));
+        admin = TestClients.of(bootstrap).admin();
     }
 
     /// Adds a member and waits until each partition has exactly one owner and each member has a

@@ -6,8 +6,8 @@ import static org.awaitility.Awaitility.await;
 
 import io.moldau.chaos.run.AcceptanceSupport;
 import io.moldau.chaos.run.ClusterProcess;
-import io.moldau.chaos.run.TopicFixtures;
 import io.moldau.testing.Prerequisites;
+import io.moldau.testing.TestClients;
 import io.moldau.testing.Tier;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -20,9 +20,7 @@ import java.util.Random;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
-import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
-import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -178,9 +176,7 @@ class ExactlyOnceIT {
         commandLine.addAll(List.of(cluster.bootstrap(), input, output));
         commandLine.addAll(List.of(extraArguments));
         var process = start(commandLine, createDirectory(name));
-        var settings = Map.<String, Object>of("bootstrap.servers", cluster.bootstrap());
-        try (var producer =
-                new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer())) {
+        try (var producer = TestClients.of(cluster.bootstrap()).producer()) {
             Input producerInput =
                     (key, number) -> {
                         var _ = producer.send(new ProducerRecord<>(input, key, number));
@@ -193,9 +189,8 @@ class ExactlyOnceIT {
 
     private String createTopic(String name, int partitions) {
         var topicConfig = Map.of("min.insync.replicas", "2");
-        TopicFixtures.create(
-                cluster.bootstrap(),
-                new NewTopic(name, partitions, (short) NODES).configs(topicConfig));
+        TestClients.of(cluster.bootstrap())
+                .createTopic(new NewTopic(name, partitions, (short) NODES).configs(topicConfig));
         return name;
     }
 

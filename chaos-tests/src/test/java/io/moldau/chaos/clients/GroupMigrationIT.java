@@ -1,5 +1,6 @@
 package io.moldau.chaos.clients;
 
+import static io.moldau.testing.TestClients.get;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -9,7 +10,7 @@ import io.moldau.chaos.load.IdempotentProducers;
 import io.moldau.chaos.load.MigrationGroupMember;
 import io.moldau.chaos.load.MigrationGroupMember.OwnershipTracker;
 import io.moldau.chaos.run.AcceptanceSupport;
-import io.moldau.chaos.run.TopicFixtures;
+import io.moldau.testing.TestClients;
 import io.moldau.testing.Tier;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -17,11 +18,9 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.GroupListing;
 import org.apache.kafka.common.GroupType;
-import org.apache.kafka.common.KafkaFuture;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -49,8 +48,8 @@ class GroupMigrationIT {
                                 "group.initial.rebalance.delay.ms=0",
                                 "group.consumer.heartbeat.interval.ms=300",
                                 "group.consumer.assignment.interval.ms=0");
-                var admin = Admin.create(Map.of("bootstrap.servers", broker.bootstrap()))) {
-            TopicFixtures.create(broker.bootstrap(), TOPIC, PARTITIONS);
+                var admin = TestClients.of(broker.bootstrap()).admin()) {
+            TestClients.of(broker.bootstrap()).createTopic(TOPIC, PARTITIONS);
             var producers = new IdempotentProducers(broker.bootstrap(), TOPIC, PARTITIONS);
             try (producers) {
                 producers.start(1);
@@ -100,10 +99,6 @@ class GroupMigrationIT {
                 .findFirst()
                 .flatMap(GroupListing::type)
                 .orElseThrow();
-    }
-
-    private static <T> T get(KafkaFuture<T> future) {
-        return future.toCompletionStage().toCompletableFuture().join();
     }
 
     private void awaitAllRead(List<DeliveryEvent> produced) {

@@ -3,6 +3,7 @@ package io.moldau.chaos.clients;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.testing.LiveFiles;
+import io.moldau.testing.TestClients;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -18,7 +19,6 @@ import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.record.internal.FileRecords;
-import org.apache.kafka.common.serialization.StringDeserializer;
 
 /// Reads and verifies a topic that a driver filled with records 0 to n-1, using the latest Java
 /// client.
@@ -42,16 +42,10 @@ final class KeyedTopicVerifier {
     /// Returns a consumer that reads all partitions of the topic from the beginning.
     static KafkaConsumer<String, String> consumerOf(
             String bootstrap, String topic, String isolation) {
-        var settings =
-                Map.<String, Object>of(
-                        "bootstrap.servers",
-                        bootstrap,
-                        "auto.offset.reset",
-                        "earliest",
-                        "isolation.level",
-                        isolation);
         var consumer =
-                new KafkaConsumer<>(settings, new StringDeserializer(), new StringDeserializer());
+                TestClients.of(bootstrap)
+                        .with(Map.of("auto.offset.reset", "earliest", "isolation.level", isolation))
+                        .consumer();
         consumer.assign(
                 consumer.partitionsFor(topic).stream()
                         .map(info -> new TopicPartition(topic, info.partition()))

@@ -1,13 +1,11 @@
 package io.moldau.chaos.clients;
 
 import io.moldau.chaos.workload.Threads;
+import io.moldau.testing.TestClients;
 import java.time.Duration;
-import java.util.Map;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
-import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
-import org.apache.kafka.common.serialization.StringSerializer;
 
 /// Produces to every partition of a topic at a fixed interval, in the record format that the
 /// drivers read.
@@ -29,11 +27,7 @@ final class PacedProducer implements AutoCloseable {
     }
 
     private void run() {
-        try (var producer =
-                new KafkaProducer<>(
-                        Map.of("bootstrap.servers", bootstrap, "linger.ms", "0"),
-                        new StringSerializer(),
-                        new StringSerializer())) {
+        try (var producer = TestClients.of(bootstrap).with("linger.ms", "0").producer()) {
             for (long i = 0; !stopped.await(interval.toMillis(), TimeUnit.MILLISECONDS); i++) {
                 for (int partition = 0; partition < partitions; partition++) {
                     var _ =

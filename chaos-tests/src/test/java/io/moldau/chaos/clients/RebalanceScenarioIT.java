@@ -7,15 +7,14 @@ import io.moldau.chaos.clients.ClientProcess.Outcome;
 import io.moldau.chaos.load.GroupChecker;
 import io.moldau.chaos.run.AcceptanceSupport;
 import io.moldau.chaos.run.BrokerProcess;
-import io.moldau.chaos.run.TopicFixtures;
 import io.moldau.testing.Prerequisites;
+import io.moldau.testing.TestClients;
 import io.moldau.testing.Tier;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.GroupState;
@@ -51,7 +50,7 @@ class RebalanceScenarioIT {
                         "group.initial.rebalance.delay.ms=0",
                         "group.consumer.min.heartbeat.interval.ms=" + HEARTBEAT_MS,
                         "group.consumer.heartbeat.interval.ms=" + HEARTBEAT_MS);
-        admin = Admin.create(Map.of("bootstrap.servers", broker.bootstrap()));
+        admin = TestClients.of(broker.bootstrap()).admin();
     }
 
     @AfterAll
@@ -70,7 +69,7 @@ class RebalanceScenarioIT {
         python.unavailableReason().ifPresent(Prerequisites::missing);
         var topic = "edu-topic01";
         var group = "edu-topic01-cg";
-        TopicFixtures.create(broker.bootstrap(), topic, 3);
+        TestClients.of(broker.bootstrap()).createTopic(topic, 3);
 
         try (var spring =
                 startMember(new ClientLibrary.Spring(List.of()), "spring", group, topic)) {
@@ -132,7 +131,7 @@ class RebalanceScenarioIT {
         var topic = "edu-topic02";
         var group = "edu-topic02-cg";
         var settings = List.of("group.protocol=consumer");
-        TopicFixtures.create(broker.bootstrap(), topic, 3);
+        TestClients.of(broker.bootstrap()).createTopic(topic, 3);
 
         try (var spring =
                         startMember(
@@ -182,7 +181,7 @@ class RebalanceScenarioIT {
     void selectsTheAssignorThatAllMembersSupport() throws Exception {
         var topic = "mixed";
         var group = "mixed-cg";
-        TopicFixtures.create(broker.bootstrap(), topic, 5);
+        TestClients.of(broker.bootstrap()).createTopic(topic, 5);
         var clients =
                 List.of(
                         ClientLibrary.kafkaPython(),

@@ -5,8 +5,8 @@ import static org.awaitility.Awaitility.await;
 
 import io.moldau.chaos.run.AcceptanceSupport;
 import io.moldau.chaos.run.BrokerProcess;
-import io.moldau.chaos.run.TopicFixtures;
 import io.moldau.testing.Prerequisites;
+import io.moldau.testing.TestClients;
 import io.moldau.testing.Tier;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -23,11 +23,9 @@ import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.ListShareGroupOffsetsSpec;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.OffsetSpec;
-import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
-import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -58,7 +56,7 @@ class ShareClientsIT {
     @BeforeAll
     static void start() {
         node = AcceptanceSupport.startBroker("share-clients");
-        admin = Admin.create(Map.of("bootstrap.servers", node.bootstrap()));
+        admin = TestClients.of(node.bootstrap()).admin();
     }
 
     @AfterAll
@@ -134,11 +132,11 @@ class ShareClientsIT {
     }
 
     private static void create(String name) throws Exception {
-        TopicFixtures.create(node.bootstrap(), name, PARTITIONS);
-        TopicFixtures.create(
-                node.bootstrap(),
-                new NewTopic("dlq." + name, 1, (short) 1)
-                        .configs(Map.of("errors.deadletterqueue.group.enable", "true")));
+        TestClients.of(node.bootstrap()).createTopic(name, PARTITIONS);
+        TestClients.of(node.bootstrap())
+                .createTopic(
+                        new NewTopic("dlq." + name, 1, (short) 1)
+                                .configs(Map.of("errors.deadletterqueue.group.enable", "true")));
         var changes =
                 Stream.of(
                                 new ConfigEntry("share.auto.offset.reset", "earliest"),
@@ -157,11 +155,7 @@ class ShareClientsIT {
     /// Returns the lines that the driver must print.
     private static List<String> produce(String topic) {
         var lines = new ArrayList<String>();
-        try (var producer =
-                new KafkaProducer<>(
-                        Map.of("bootstrap.servers", node.bootstrap()),
-                        new StringSerializer(),
-                        new StringSerializer())) {
+        try (var producer = TestClients.of(node.bootstrap()).producer()) {
             for (int i = 0; i < RECORDS; i++) {
                 var key = Integer.toString(i);
                 var value = ACKNOWLEDGEMENTS.get(i % ACKNOWLEDGEMENTS.size());

@@ -5,12 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.moldau.chaos.clients.ClientProcess.Outcome;
 import io.moldau.chaos.run.AcceptanceSupport;
 import io.moldau.chaos.run.BrokerProcess;
-import io.moldau.chaos.run.TopicFixtures;
 import io.moldau.testing.Prerequisites;
+import io.moldau.testing.TestClients;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.AfterAll;
@@ -56,7 +54,7 @@ class TransactionMatrixIT {
         client.unavailableReason().ifPresent(Prerequisites::missing);
         var topic = "transactions." + client.name().replace(' ', '-');
         var group = "group." + topic;
-        TopicFixtures.create(broker.bootstrap(), topic, 3);
+        TestClients.of(broker.bootstrap()).createTopic(topic, 3);
 
         // when
         Outcome outcome;
@@ -75,7 +73,7 @@ class TransactionMatrixIT {
     }
 
     private long committedOffset(String group, String topic) throws Exception {
-        try (var admin = Admin.create(Map.of("bootstrap.servers", broker.bootstrap()))) {
+        try (var admin = TestClients.of(broker.bootstrap()).admin()) {
             return admin.listConsumerGroupOffsets(group)
                     .partitionsToOffsetAndMetadata()
                     .get()

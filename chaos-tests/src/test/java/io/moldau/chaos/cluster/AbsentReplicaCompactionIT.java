@@ -1,27 +1,24 @@
 package io.moldau.chaos.cluster;
 
-import static io.moldau.chaos.cluster.ClusterView.get;
+import static io.moldau.testing.TestClients.get;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.moldau.chaos.run.AcceptanceSupport;
 import io.moldau.chaos.run.ClusterProcess;
+import io.moldau.testing.TestClients;
 import io.moldau.testing.Tier;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
-import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.ElectionType;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.serialization.StringDeserializer;
-import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -49,16 +46,14 @@ class AbsentReplicaCompactionIT {
         cluster = AcceptanceSupport.startCluster("absent-replica", 3, "log.cleaner.backoff.ms=50");
         view = new ClusterView(cluster.bootstrap());
         producer =
-                new KafkaProducer<>(
-                        Map.of(
-                                "bootstrap.servers",
-                                cluster.bootstrap(),
-                                "transactional.id",
-                                "writer",
-                                "transaction.timeout.ms",
-                                300_000),
-                        new StringSerializer(),
-                        new StringSerializer());
+                TestClients.of(cluster.bootstrap())
+                        .with(
+                                Map.of(
+                                        "transactional.id",
+                                        "writer",
+                                        "transaction.timeout.ms",
+                                        300_000))
+                        .producer();
     }
 
     @AfterEach
@@ -161,28 +156,8 @@ class AbsentReplicaCompactionIT {
     }
 
     private List<ConsumerRecord<String, String>> readCommitted() {
-        var records = new ArrayList<ConsumerRecord<String, String>>();
-        try (var consumer =
-                new KafkaConsumer<>(
-                        Map.of(
-                                "bootstrap.servers",
-                                cluster.node(ABSENT_NODE).bootstrap(),
-                                "isolation.level",
-                                "read_committed",
-                                "auto.offset.reset",
-                                "earliest"),
-                        new StringDeserializer(),
-                        new StringDeserializer())) {
-            consumer.assign(List.of(PARTITION));
-            long end = consumer.endOffsets(List.of(PARTITION)).get(PARTITION);
-            await("the end of the log")
-                    .atMost(TIMEOUT)
-                    .pollInSameThread()
-                    .until(() -> {
-                        consumer.poll(Duration.ofMillis(100)).forEach(records::add);
-                        return consumer.position(PARTITION) >= end;
-                    });
-        }
-        return records;
+        return TestClients.of(cluster.node(ABSENT_NODE).bootstrap())
+                .readCommitted()
+                .read(PARTITION);
     }
 }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.chaos.run.AcceptanceSupport;
 import io.moldau.chaos.run.BrokerProcess;
+import io.moldau.testing.TestClients;
 import io.moldau.testing.Tier;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -16,13 +17,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ExecutionException;
 import org.apache.kafka.clients.admin.NewTopic;
-import org.apache.kafka.clients.consumer.KafkaConsumer;
-import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.protocol.Errors;
-import org.apache.kafka.common.serialization.StringDeserializer;
-import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -98,22 +95,21 @@ class AcksTableIT {
 
     /// Sends one record without retries and returns `ok` or the name of the error.
     private static String produceResult(String bootstrap, String topic, String acks) {
-        var settings =
-                Map.<String, Object>of(
-                        "bootstrap.servers",
-                        bootstrap,
-                        "acks",
-                        acks,
-                        "retries",
-                        "0",
-                        "enable.idempotence",
-                        "false",
-                        "request.timeout.ms",
-                        "10000",
-                        "delivery.timeout.ms",
-                        "15000");
         try (var producer =
-                new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer())) {
+                TestClients.of(bootstrap)
+                        .with(
+                                Map.of(
+                                        "acks",
+                                        acks,
+                                        "retries",
+                                        "0",
+                                        "enable.idempotence",
+                                        "false",
+                                        "request.timeout.ms",
+                                        "10000",
+                                        "delivery.timeout.ms",
+                                        "15000"))
+                        .producer()) {
             producer.send(new ProducerRecord<>(topic, acks)).get();
             return "ok";
         } catch (ExecutionException e) {
@@ -127,10 +123,8 @@ class AcksTableIT {
     /// Returns the number of records that a consumer can read from each topic within
     /// [#READ_DURATION].
     private static Map<String, Long> readableCounts(String bootstrap) {
-        var settings = Map.<String, Object>of("bootstrap.servers", bootstrap);
         var counts = new HashMap<String, Long>();
-        try (var consumer =
-                new KafkaConsumer<>(settings, new StringDeserializer(), new StringDeserializer())) {
+        try (var consumer = TestClients.of(bootstrap).consumer()) {
             var partitions = new ArrayList<TopicPartition>();
             for (int minIsr = 1; minIsr <= REPLICAS; minIsr++) {
                 partitions.add(new TopicPartition(topic(minIsr), 0));

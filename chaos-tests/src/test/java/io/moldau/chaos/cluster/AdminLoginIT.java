@@ -8,6 +8,7 @@ import static org.awaitility.Awaitility.await;
 import io.moldau.chaos.run.AcceptanceSupport;
 import io.moldau.chaos.run.BrokerProcess;
 import io.moldau.chaos.run.BrokerProcess.Launch;
+import io.moldau.testing.TestClients;
 import io.moldau.testing.Tier;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -62,7 +63,7 @@ class AdminLoginIT {
     }
 
     private void alter(UserScramCredentialAlteration alteration) throws Exception {
-        try (var admin = Admin.create(Map.of("bootstrap.servers", node.bootstrap()))) {
+        try (var admin = TestClients.of(node.bootstrap()).admin()) {
             admin.alterUserScramCredentials(List.of(alteration)).all().get();
         }
     }

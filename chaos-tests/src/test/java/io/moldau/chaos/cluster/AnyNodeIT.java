@@ -1,12 +1,13 @@
 package io.moldau.chaos.cluster;
 
-import static io.moldau.chaos.cluster.ClusterView.get;
+import static io.moldau.testing.TestClients.get;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.moldau.chaos.run.AcceptanceSupport;
 import io.moldau.chaos.run.BrokerProcess;
 import io.moldau.chaos.run.ClusterProcess;
+import io.moldau.testing.TestClients;
 import io.moldau.testing.Tier;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -28,7 +29,6 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.ElectionType;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
-import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -64,7 +64,7 @@ class AnyNodeIT {
     }
 
     private static Admin admin(BrokerProcess node) {
-        return Admin.create(Map.of("bootstrap.servers", node.bootstrap()));
+        return TestClients.of(node.bootstrap()).admin();
     }
 
     /// The producer has `retries=0`, so that no retry hides an UNKNOWN_TOPIC_OR_PARTITION error.
@@ -85,11 +85,10 @@ class AnyNodeIT {
             }
         }
         var other = cluster.node(1 + TOPICS % NODES);
-        var settings =
-                Map.<String, Object>of(
-                        "bootstrap.servers", other.bootstrap(), "acks", "all", "retries", 0);
         try (var producer =
-                new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer())) {
+                TestClients.of(other.bootstrap())
+                        .with(Map.of("acks", "all", "retries", 0))
+                        .producer()) {
             for (int partition = 0; partition < 3; partition++) {
                 assertSendSucceeds(
                         producer,

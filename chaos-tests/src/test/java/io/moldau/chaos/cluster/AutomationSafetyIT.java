@@ -1,6 +1,6 @@
 package io.moldau.chaos.cluster;
 
-import static io.moldau.chaos.cluster.ClusterView.get;
+import static io.moldau.testing.TestClients.get;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -11,6 +11,7 @@ import io.moldau.chaos.run.SmallDisk;
 import io.moldau.cli.Main;
 import io.moldau.cli.common.CliSession;
 import io.moldau.testing.Prerequisites;
+import io.moldau.testing.TestClients;
 import io.moldau.testing.Tier;
 import java.io.ByteArrayOutputStream;
 import java.io.InputStream;
@@ -26,12 +27,10 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
-import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.internals.Topic;
-import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -112,8 +111,7 @@ class AutomationSafetyIT {
         var config =
                 Map.<String, Object>of(
                         "bootstrap.servers", bootstrap(), "delivery.timeout.ms", 45_000);
-        var producer =
-                new KafkaProducer<>(config, new ByteArraySerializer(), new ByteArraySerializer());
+        var producer = TestClients.of(config).bytesProducer();
         try {
             var sends = new ArrayList<Future<?>>();
             var value = new byte[RECORD_BYTES];

@@ -12,6 +12,7 @@ import io.moldau.chaos.run.SmallDisk;
 import io.moldau.cli.CommandResult;
 import io.moldau.env.FreePorts;
 import io.moldau.testing.Prerequisites;
+import io.moldau.testing.TestClients;
 import io.moldau.testing.Tier;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -60,7 +61,7 @@ class BalancerIT {
         await().atMost(TIMEOUT)
                 .ignoreExceptions()
                 .until(() ->
-                        ClusterView.get(view.admin().describeMetadataQuorum().quorumInfo())
+                        TestClients.get(view.admin().describeMetadataQuorum().quorumInfo())
                                         .voters()
                                         .size()
                                 >= 3);
@@ -107,7 +108,7 @@ class BalancerIT {
 
     private long replicasOn(int nodeId) {
         var topics =
-                ClusterView.get(
+                TestClients.get(
                         view.admin()
                                 .listTopics(new ListTopicsOptions().listInternal(true))
                                 .names());
@@ -202,7 +203,7 @@ class BalancerIT {
         var describe =
                 new AccessControlEntry(
                         "User:ANONYMOUS", "*", AclOperation.DESCRIBE, AclPermissionType.ALLOW);
-        ClusterView.get(view.admin().createAcls(List.of(new AclBinding(cluster, describe))).all());
+        TestClients.get(view.admin().createAcls(List.of(new AclBinding(cluster, describe))).all());
 
         assertThat(succeed("balance status --wait")).contains("The cluster has one broker.");
         assertThat(run("balance pause").text()).contains("needs the operation Alter");
@@ -244,7 +245,7 @@ class BalancerIT {
     }
 
     private long replicasIn(Path logDir) {
-        var described = ClusterView.get(view.admin().describeLogDirs(List.of(1)).allDescriptions());
+        var described = TestClients.get(view.admin().describeLogDirs(List.of(1)).allDescriptions());
         return described.get(1).get(logDir.toString()).replicaInfos().size();
     }
 

@@ -10,7 +10,7 @@ import io.moldau.chaos.load.ProducedRecordReader;
 import io.moldau.chaos.run.AcceptanceSupport;
 import io.moldau.chaos.run.BrokerProcess;
 import io.moldau.chaos.run.BrokerProcess.Launch;
-import io.moldau.chaos.run.TopicFixtures;
+import io.moldau.testing.TestClients;
 import io.moldau.testing.Tier;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -132,14 +132,14 @@ class BootstrapIT {
     }
 
     private static QuorumInfo quorum(ClusterView view) {
-        return ClusterView.get(view.admin().describeMetadataQuorum().quorumInfo());
+        return TestClients.get(view.admin().describeMetadataQuorum().quorumInfo());
     }
 
     /// Asserts that records produced through one node reach three replicas and are readable through
     /// another node.
     private static void assertReplicates(ClusterView view, List<BrokerProcess> nodes) {
-        TopicFixtures.create(
-                nodes.get(1).bootstrap(), new NewTopic("orders", PARTITIONS, (short) 3));
+        TestClients.of(nodes.get(1).bootstrap())
+                .createTopic(new NewTopic("orders", PARTITIONS, (short) 3));
         try (var producers =
                 new IdempotentProducers(nodes.get(2).bootstrap(), "orders", PARTITIONS)) {
             producers.start(1);
@@ -159,7 +159,7 @@ class BootstrapIT {
         var layout = new NodeLayout("growth", 5);
         var first = add(layout.node(1));
         first.start();
-        TopicFixtures.create(first.bootstrap(), "ledger", PARTITIONS);
+        TestClients.of(first.bootstrap()).createTopic("ledger", PARTITIONS);
 
         // when
         var producers = new IdempotentProducers(first.bootstrap(), "ledger", PARTITIONS);
@@ -257,7 +257,7 @@ class BootstrapIT {
 
     private static String clusterId(BrokerProcess broker) {
         try (var view = new ClusterView(broker.bootstrap())) {
-            return ClusterView.get(view.admin().describeCluster().clusterId());
+            return TestClients.get(view.admin().describeCluster().clusterId());
         }
     }
 

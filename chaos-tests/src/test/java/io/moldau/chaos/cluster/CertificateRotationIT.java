@@ -85,6 +85,7 @@ class CertificateRotationIT {
                                 .atMost(Duration.ofSeconds(30))
                                 .until(() -> serverCertificate(socketFactory, port).equals(newest));
                     }
+                    producers.burst();
                     long now = System.nanoTime();
                     try (var newClient = new ClusterView(address, clientSecurity)) {
                         newClient.awaitFullIsr(TOPIC);

@@ -4,6 +4,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.moldau.chaos.run.AcceptanceSupport;
 import io.moldau.chaos.run.BrokerProcess;
+import io.moldau.testing.TestClients;
 import io.moldau.testing.Tier;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -14,10 +15,8 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
-import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.errors.TopicExistsException;
-import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -77,11 +76,7 @@ class ClusterStartIT {
                         "retry.backoff.ms",
                         "20");
         try (var admin = Admin.create(fastRetrySettings);
-                var producer =
-                        new KafkaProducer<>(
-                                fastRetrySettings,
-                                new StringSerializer(),
-                                new StringSerializer())) {
+                var producer = TestClients.of(fastRetrySettings).producer()) {
             await("a topic with three replicas")
                     .atMost(Duration.ofMinutes(1))
                     .pollDelay(Duration.ZERO)

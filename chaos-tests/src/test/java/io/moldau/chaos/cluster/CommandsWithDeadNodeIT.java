@@ -11,6 +11,7 @@ import io.moldau.chaos.run.ClusterProcess;
 import io.moldau.cli.CommandResult;
 import io.moldau.cli.Main;
 import io.moldau.cli.common.CliSession;
+import io.moldau.testing.TestClients;
 import io.moldau.testing.Tier;
 import java.io.IOException;
 import java.io.InputStream;
@@ -25,7 +26,6 @@ import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
-import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.DynamicTest;
@@ -129,16 +129,14 @@ class CommandsWithDeadNodeIT {
                 new NewTopic("tiered", oneOnEach).configs(Map.of("remote.storage.enable", "true")));
         view.create(new NewTopic("safe", 3, (short) 3));
         transaction =
-                new KafkaProducer<>(
-                        Map.of(
-                                "bootstrap.servers",
-                                cluster.bootstrap(),
-                                "transactional.id",
-                                "payments",
-                                "transaction.timeout.ms",
-                                900_000),
-                        new StringSerializer(),
-                        new StringSerializer());
+                TestClients.of(cluster.bootstrap())
+                        .with(
+                                Map.of(
+                                        "transactional.id",
+                                        "payments",
+                                        "transaction.timeout.ms",
+                                        900_000))
+                        .producer();
         transaction.initTransactions();
         transaction.beginTransaction();
         send("orders", "old", "tiered", "safe");

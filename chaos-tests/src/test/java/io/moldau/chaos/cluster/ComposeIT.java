@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.chaos.run.AcceptanceSupport;
 import io.moldau.chaos.run.BrokerProcess;
-import io.moldau.chaos.run.TopicFixtures;
+import io.moldau.testing.TestClients;
 import io.moldau.testing.Tier;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -15,7 +15,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
-import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.common.Node;
 import org.junit.jupiter.api.Tag;
@@ -44,7 +43,7 @@ class ComposeIT {
             try (var view = new ClusterView(external)) {
                 view.awaitNodes(3);
             }
-            TopicFixtures.create(external, new NewTopic("orders", 3, (short) 3));
+            TestClients.of(external).createTopic(new NewTopic("orders", 3, (short) 3));
             assertThat(advertisedAddresses(external))
                     .containsExactlyInAnyOrder(external.split(","));
             assertThat(advertisedAddresses(internal))
@@ -88,7 +87,7 @@ class ComposeIT {
 
     /// Returns the addresses that are advertised to a client of one listener.
     private static List<String> advertisedAddresses(String bootstrap) throws Exception {
-        try (var admin = Admin.create(Map.of("bootstrap.servers", bootstrap))) {
+        try (var admin = TestClients.of(bootstrap).admin()) {
             return admin.describeCluster().nodes().get().stream().map(ComposeIT::address).toList();
         }
     }

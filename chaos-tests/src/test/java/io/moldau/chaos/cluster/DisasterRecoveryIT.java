@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.moldau.chaos.run.BrokerProcess;
+import io.moldau.testing.TestClients;
 import io.moldau.testing.Tier;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -12,11 +13,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.NewTopic;
-import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
-import org.apache.kafka.common.serialization.StringDeserializer;
-import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -53,7 +51,7 @@ class DisasterRecoveryIT {
             view.create(
                     new NewTopic(TOPIC, PARTITIONS, (short) 3)
                             .configs(Map.of("min.insync.replicas", "2")));
-            clusterId = ClusterView.get(view.admin().describeCluster().clusterId());
+            clusterId = TestClients.get(view.admin().describeCluster().clusterId());
         }
         produce("node1", TOPIC, 0, 30);
         assertThat(consume("node1", TOPIC, GROUP, 30)).isEqualTo(range(0, 30));
@@ -171,12 +169,12 @@ class DisasterRecoveryIT {
         try (var view = new ClusterView(bootstrap(host))) {
             view.awaitNodes(3);
             view.awaitFullIsr(TOPIC);
-            assertThat(ClusterView.get(view.admin().describeCluster().clusterId()))
+            assertThat(TestClients.get(view.admin().describeCluster().clusterId()))
                     .isEqualTo(clusterId);
             await().atMost(TIMEOUT)
                     .untilAsserted(() ->
                             assertThat(
-                                            ClusterView.get(
+                                            TestClients.get(
                                                             view.admin()
                                                                     .describeMetadataQuorum()
                                                                     .quorumInfo())
@@ -206,7 +204,7 @@ class DisasterRecoveryIT {
     private KafkaProducer<String, String> producer(String host, Map<String, Object> more) {
         var settings = new HashMap<>(more);
         settings.put("bootstrap.servers", bootstrap(host));
-        return new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer());
+        return TestClients.of(settings).producer();
     }
 
     private void produce(String host, String topic, int from, int to) throws Exception {
@@ -222,19 +220,18 @@ class DisasterRecoveryIT {
 
     /// Consumes and commits at least `count` committed records, and returns their sorted values.
     private List<Integer> consume(String host, String topic, String group, int count) {
-        var settings =
-                Map.<String, Object>of(
-                        "bootstrap.servers",
-                        bootstrap(host),
-                        "group.id",
-                        group,
-                        "auto.offset.reset",
-                        "earliest",
-                        "isolation.level",
-                        "read_committed");
         var values = new ArrayList<Integer>();
         try (var consumer =
-                new KafkaConsumer<>(settings, new StringDeserializer(), new StringDeserializer())) {
+                TestClients.of(bootstrap(host))
+                        .with(
+                                Map.of(
+                                        "group.id",
+                                        group,
+                                        "auto.offset.reset",
+                                        "earliest",
+                                        "isolation.level",
+                                        "read_committed"))
+                        .consumer()) {
             consumer.subscribe(List.of(topic));
             await().pollInSameThread()
                     .atMost(TIMEOUT)

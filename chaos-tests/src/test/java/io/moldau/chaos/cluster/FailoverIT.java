@@ -103,6 +103,8 @@ class FailoverIT {
         cluster.awaitFullIsr();
         var node = cluster.node(targetNode(fault, cluster.view()));
         offsets.commitNextRound();
+        producers.burst();
+        awaitProgress(producers, group);
         producers.resetGaps();
         fault.inject(node);
         awaitProgress(producers, group);
@@ -134,6 +136,7 @@ class FailoverIT {
     }
 
     private static void awaitProgress(IdempotentProducers producers, CommittingGroup group) {
+
         long now = System.nanoTime();
         long commits = group.commitCount();
         await("progress on every partition")

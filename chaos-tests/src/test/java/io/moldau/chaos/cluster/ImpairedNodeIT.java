@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 import io.moldau.chaos.load.IdempotentProducers;
 import io.moldau.chaos.run.AcceptanceSupport;
 import io.moldau.chaos.run.BrokerProcess;
+import io.moldau.testing.TestClients;
 import io.moldau.testing.Tier;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -146,6 +147,7 @@ class ImpairedNodeIT {
 
             assertClientsResume("hung metadata disk with a sole replica");
             assertDemoted();
+            sole.burst();
             long demotedNanos = System.nanoTime();
             await().atMost(GAP_MAX).until(() -> sole.allAcknowledgedSince(demotedNanos));
             disk().thaw();
@@ -258,11 +260,11 @@ class ImpairedNodeIT {
                 Map.of(
                         new TopicPartition(TOPIC, index),
                         Optional.of(new NewPartitionReassignment(order)));
-        ClusterView.get(view.admin().alterPartitionReassignments(reassignment).all());
+        TestClients.get(view.admin().alterPartitionReassignments(reassignment).all());
         view.awaitLeader(TOPIC, index, impaired);
         var second = cluster.node(impaired).data().resolveSibling(SECOND_LOG_DIR);
         var replica = new TopicPartitionReplica(TOPIC, index, impaired);
-        ClusterView.get(view.admin().alterReplicaLogDirs(Map.of(replica, second.toString())).all());
+        TestClients.get(view.admin().alterReplicaLogDirs(Map.of(replica, second.toString())).all());
         await().atMost(TIMEOUT)
                 .until(() ->
                         Files.exists(second.resolve(TOPIC + "-" + index))
@@ -272,7 +274,7 @@ class ImpairedNodeIT {
     /// Returns the coordinator.
     private int createGroup(String name) {
         var offsets = Map.of(new TopicPartition(TOPIC, 0), new OffsetAndMetadata(0));
-        ClusterView.get(view.admin().alterConsumerGroupOffsets(name, offsets).all());
+        TestClients.get(view.admin().alterConsumerGroupOffsets(name, offsets).all());
         return view.coordinator(name);
     }
 
@@ -283,6 +285,7 @@ class ImpairedNodeIT {
     private void awaitProgress() {
         long commits = committer.count();
         await("commits").atMost(TIMEOUT).until(() -> committer.count() > commits + 20);
+        producers.burst();
         long sinceNanos = System.nanoTime();
         await("writes").atMost(TIMEOUT).until(() -> producers.allAcknowledgedSince(sinceNanos));
     }

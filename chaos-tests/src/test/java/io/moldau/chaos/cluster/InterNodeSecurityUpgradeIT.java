@@ -13,6 +13,7 @@ import io.moldau.chaos.run.AcceptanceSupport;
 import io.moldau.chaos.run.BrokerProcess;
 import io.moldau.chaos.run.BrokerProcess.Launch;
 import io.moldau.env.TestCertificateAuthority;
+import io.moldau.testing.TestClients;
 import io.moldau.testing.Tier;
 import java.io.IOException;
 import java.net.URI;
@@ -173,6 +174,7 @@ class InterNodeSecurityUpgradeIT {
         assertThat(nodes.get(index).stop()).isZero();
         nodes.get(index).start();
         view.awaitFullIsr(TOPIC);
+        producers.burst();
         long now = System.nanoTime();
         await().atMost(RECOVERY_TIMEOUT).until(() -> producers.allAcknowledgedSince(now));
     }
@@ -201,7 +203,7 @@ class InterNodeSecurityUpgradeIT {
                 .untilAsserted(
                         () -> assertThat(nodes.get(1).logText()).contains("it does not speak TLS"));
         try (var view = new ClusterView(nodes.getFirst().bootstrap())) {
-            assertThat(ClusterView.get(view.admin().describeCluster().nodes())).hasSize(NODES);
+            assertThat(TestClients.get(view.admin().describeCluster().nodes())).hasSize(NODES);
         }
     }
 

@@ -11,6 +11,7 @@ import io.moldau.chaos.run.BrokerProcess;
 import io.moldau.env.Disk;
 import io.moldau.log.layout.StrayLog;
 import io.moldau.testing.LiveFiles;
+import io.moldau.testing.TestClients;
 import io.moldau.testing.Tier;
 import java.io.IOException;
 import java.time.Duration;
@@ -59,7 +60,7 @@ class JoinDuringUpgradeIT {
                 moveFirstPartition(List.of(4, 2, 3), view);
                 restart(2, cluster, producers);
                 restart(3, cluster, producers);
-                ClusterView.get(view.admin().deleteTopics(List.of("deleted")).all());
+                TestClients.get(view.admin().deleteTopics(List.of("deleted")).all());
                 commitOffsetsUntilEachHasASnapshot(nodes.nodes(), view);
                 versions.select(Version.RELEASED);
                 for (int id = 4; id >= 1; id--) {
@@ -85,6 +86,7 @@ class JoinDuringUpgradeIT {
     }
 
     private static void awaitProgress(IdempotentProducers producers) {
+        producers.burst();
         long now = System.nanoTime();
         await().atMost(TIMEOUT).until(() -> producers.allAcknowledgedSince(now));
     }
@@ -92,7 +94,7 @@ class JoinDuringUpgradeIT {
     private static void moveFirstPartition(List<Integer> replicas, ClusterView view) {
         var target = Optional.of(new NewPartitionReassignment(replicas));
         var reassignment = Map.of(new TopicPartition(TOPIC, 0), target);
-        ClusterView.get(view.admin().alterPartitionReassignments(reassignment).all());
+        TestClients.get(view.admin().alterPartitionReassignments(reassignment).all());
         await().atMost(TIMEOUT).until(() -> view.isr(TOPIC, 0).contains(replicas.getFirst()));
     }
 

@@ -9,18 +9,16 @@ import io.moldau.chaos.released.ReleasedVersion;
 import io.moldau.chaos.released.ReleasedVersion.Release;
 import io.moldau.chaos.released.ReleasedVersion.Version;
 import io.moldau.cli.CommandResult;
+import io.moldau.testing.TestClients;
 import io.moldau.testing.Tier;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.kafka.clients.admin.QuorumInfo;
-import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
-import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -176,11 +174,7 @@ class MemberChangeFaultsIT {
         int absent = followerOf(quorum);
         var node = cluster.node(absent);
         await().atMost(TIMEOUT).until(() -> cluster.createTopic(absent, "only"));
-        try (var producer =
-                new KafkaProducer<>(
-                        Map.<String, Object>of("bootstrap.servers", node.bootstrap()),
-                        new StringSerializer(),
-                        new StringSerializer())) {
+        try (var producer = TestClients.of(node.bootstrap()).producer()) {
             assertThat(producer.send(new ProducerRecord<>("only", "kept"))).succeedsWithin(TIMEOUT);
         }
         node.stop();

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.moldau.chaos.run.AcceptanceSupport;
+import io.moldau.testing.TestClients;
 import io.moldau.testing.Tier;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -13,11 +14,8 @@ import java.util.Map;
 import java.util.Optional;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
-import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.serialization.StringDeserializer;
-import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -71,11 +69,10 @@ class NoMajorityIT {
     }
 
     private static void send(String bootstrap, String value) throws Exception {
-        var settings =
-                Map.<String, Object>of(
-                        "bootstrap.servers", bootstrap, "acks", "all", "enable.idempotence", false);
         try (var producer =
-                new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer())) {
+                TestClients.of(bootstrap)
+                        .with(Map.of("acks", "all", "enable.idempotence", false))
+                        .producer()) {
             producer.send(new ProducerRecord<>(TOPIC, value)).get();
         }
     }
@@ -86,6 +83,6 @@ class NoMajorityIT {
                 new HashMap<String, Object>(
                         Map.of("bootstrap.servers", bootstrap, "auto.offset.reset", "earliest"));
         group.ifPresent(id -> settings.put("group.id", id));
-        return new KafkaConsumer<>(settings, new StringDeserializer(), new StringDeserializer());
+        return TestClients.of(settings).consumer();
     }
 }

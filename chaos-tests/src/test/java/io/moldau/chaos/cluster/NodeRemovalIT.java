@@ -7,6 +7,7 @@ import io.moldau.chaos.run.AcceptanceSupport;
 import io.moldau.chaos.run.ClusterProcess;
 import io.moldau.chaos.run.ManagedCluster;
 import io.moldau.cli.CommandResult;
+import io.moldau.testing.TestClients;
 import io.moldau.testing.Tier;
 import java.time.Duration;
 import java.util.List;
@@ -83,13 +84,13 @@ class NodeRemovalIT {
     void adminClientUnregistersANodeThatHasJustExited(Role role, boolean isKilled) {
         int id = terminate(role, isKilled);
 
-        ClusterView.get(view.admin().unregisterBroker(id).all());
+        TestClients.get(view.admin().unregisterBroker(id).all());
 
         awaitUnregistered(id);
     }
 
     private static QuorumInfo quorum() {
-        return ClusterView.get(view.admin().describeMetadataQuorum().quorumInfo());
+        return TestClients.get(view.admin().describeMetadataQuorum().quorumInfo());
     }
 
     private static int terminate(Role role, boolean isKilled) {
@@ -119,7 +120,7 @@ class NodeRemovalIT {
 
     private static List<Integer> registeredNodes() {
         var options = new DescribeClusterOptions().includeFencedBrokers(true);
-        return ClusterView.get(view.admin().describeCluster(options).nodes()).stream()
+        return TestClients.get(view.admin().describeCluster(options).nodes()).stream()
                 .map(Node::id)
                 .toList();
     }

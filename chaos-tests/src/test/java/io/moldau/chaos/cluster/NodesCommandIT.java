@@ -9,6 +9,7 @@ import io.moldau.chaos.run.AcceptanceSupport;
 import io.moldau.chaos.run.CliInvocation;
 import io.moldau.chaos.run.ClusterProcess;
 import io.moldau.chaos.tools.KafkaTools;
+import io.moldau.testing.TestClients;
 import io.moldau.testing.Tier;
 import java.nio.file.Files;
 import java.time.Duration;
@@ -64,7 +65,7 @@ class NodesCommandIT {
     }
 
     private List<Integer> voters() {
-        return ClusterView.get(view.admin().describeMetadataQuorum().quorumInfo()).voters().stream()
+        return TestClients.get(view.admin().describeMetadataQuorum().quorumInfo()).voters().stream()
                 .map(QuorumInfo.ReplicaState::replicaId)
                 .sorted()
                 .toList();
@@ -289,11 +290,11 @@ class NodesCommandIT {
     }
 
     private void removeVoter(int id) {
-        ClusterView.get(view.admin().removeRaftVoter(id, Uuid.fromString(directoryIdOf(id))).all());
+        TestClients.get(view.admin().removeRaftVoter(id, Uuid.fromString(directoryIdOf(id))).all());
     }
 
     private String directoryIdOf(int id) {
-        return ClusterView.get(view.admin().describeMetadataQuorum().quorumInfo()).voters().stream()
+        return TestClients.get(view.admin().describeMetadataQuorum().quorumInfo()).voters().stream()
                 .filter(voter -> voter.replicaId() == id)
                 .map(voter -> voter.replicaDirectoryId().toString())
                 .findFirst()

@@ -12,6 +12,7 @@ import io.moldau.chaos.run.ClusterProcess;
 import io.moldau.chaos.run.ClusterProcess.Addresses;
 import io.moldau.env.HostPort;
 import io.moldau.testing.Prerequisites;
+import io.moldau.testing.TestClients;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -110,7 +111,7 @@ final class PartitionableCluster implements AutoCloseable {
                 .until(
                         () -> {
                             try (var view = new ClusterView(node(via).bootstrap())) {
-                                return ClusterView.get(
+                                return TestClients.get(
                                         view.admin().describeMetadataQuorum().quorumInfo());
                             }
                         },
@@ -128,7 +129,7 @@ final class PartitionableCluster implements AutoCloseable {
 
     void demote(ReplicaState voter) {
         try (var view = new ClusterView(processes.bootstrap())) {
-            ClusterView.get(
+            TestClients.get(
                     view.admin()
                             .removeRaftVoter(voter.replicaId(), voter.replicaDirectoryId())
                             .all());

@@ -6,6 +6,7 @@ import io.moldau.chaos.run.AcceptanceSupport;
 import io.moldau.chaos.run.ClusterProcess;
 import io.moldau.env.HostPort;
 import io.moldau.testing.Prerequisites;
+import io.moldau.testing.TestClients;
 import io.moldau.testing.Tier;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -109,7 +110,7 @@ class PausedControllerIT {
     }
 
     private static int liveNodes(ClusterView view) {
-        return ClusterView.get(view.admin().describeCluster().nodes()).size();
+        return TestClients.get(view.admin().describeCluster().nodes()).size();
     }
 
     /// Returns the number of connections that wait to be accepted on `port`.

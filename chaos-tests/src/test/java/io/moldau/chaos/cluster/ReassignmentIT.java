@@ -10,6 +10,7 @@ import io.moldau.chaos.load.IdempotentProducers;
 import io.moldau.chaos.load.ProducedRecordReader;
 import io.moldau.chaos.run.AcceptanceSupport;
 import io.moldau.chaos.tools.KafkaTools;
+import io.moldau.testing.TestClients;
 import io.moldau.testing.Tier;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -160,6 +161,7 @@ class ReassignmentIT {
     }
 
     private static void awaitProgress(IdempotentProducers producers, CommittingGroup group) {
+        producers.burst();
         long now = System.nanoTime();
         long commits = group.commitCount();
         await("progress on every partition")
@@ -187,7 +189,7 @@ class ReassignmentIT {
                                     lastSamples.put(node, sample);
                                 }
                             });
-                    return ClusterView.get(
+                    return TestClients.get(
                                     view.admin().listPartitionReassignments().reassignments())
                             .isEmpty();
                 });
@@ -207,7 +209,7 @@ class ReassignmentIT {
     }
 
     private static Map<Integer, Sample> sizes(ClusterView view) {
-        var described = ClusterView.get(view.admin().describeLogDirs(TARGETS).allDescriptions());
+        var described = TestClients.get(view.admin().describeLogDirs(TARGETS).allDescriptions());
         long now = System.nanoTime();
         var sizes = new HashMap<Integer, Sample>();
         described.forEach((node, directories) -> {
@@ -235,7 +237,7 @@ class ReassignmentIT {
                                                 new ConfigResource(
                                                         ConfigResource.Type.BROKER, "" + id)))
                         .toList();
-        return ClusterView.get(view.admin().describeConfigs(resources).all()).values().stream()
+        return TestClients.get(view.admin().describeConfigs(resources).all()).values().stream()
                 .flatMap(config -> config.entries().stream())
                 .filter(entry -> entry.name().contains("replication.throttled"))
                 .filter(entry ->

@@ -8,7 +8,7 @@ import io.moldau.chaos.load.ProducedRecordReader;
 import io.moldau.chaos.run.AcceptanceSupport;
 import io.moldau.chaos.run.BrokerProcess;
 import io.moldau.chaos.run.ClusterProcess;
-import io.moldau.chaos.run.TopicFixtures;
+import io.moldau.testing.TestClients;
 import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -51,10 +51,10 @@ final class ReplicatedTopicCluster implements AutoCloseable {
         try {
             cluster.start();
             fixture.view.awaitNodes(NODES);
-            TopicFixtures.create(
-                    cluster.bootstrap(),
-                    new NewTopic(TOPIC, partitions, (short) NODES)
-                            .configs(Map.of("min.insync.replicas", "2")));
+            TestClients.of(cluster.bootstrap())
+                    .createTopic(
+                            new NewTopic(TOPIC, partitions, (short) NODES)
+                                    .configs(Map.of("min.insync.replicas", "2")));
             return fixture;
         } catch (RuntimeException e) {
             fixture.close();

@@ -1,6 +1,6 @@
 package io.moldau.chaos.cluster;
 
-import static io.moldau.chaos.cluster.ClusterView.get;
+import static io.moldau.testing.TestClients.get;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.moldau.chaos.run.AcceptanceSupport;
 import io.moldau.chaos.run.BrokerProcess;
 import io.moldau.chaos.run.ClusterProcess;
+import io.moldau.testing.TestClients;
 import io.moldau.testing.Tier;
 import java.io.IOException;
 import java.net.http.HttpClient;
@@ -19,10 +20,8 @@ import java.util.List;
 import java.util.Map;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.OffsetSpec;
-import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.serialization.StringSerializer;
 import org.apache.kafka.common.utils.Utils;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -158,11 +157,7 @@ class RestoredNodeIT {
             awaitReadiness(id, "");
         }
         try (var view = new ClusterView(bootstrap);
-                var producer =
-                        new KafkaProducer<>(
-                                Map.<String, Object>of("bootstrap.servers", bootstrap),
-                                new StringSerializer(),
-                                new StringSerializer())) {
+                var producer = TestClients.of(bootstrap).producer()) {
             view.create(
                     new NewTopic(topic, Map.of(0, List.of(replicas)))
                             .configs(Map.of("min.insync.replicas", "2")));
@@ -176,7 +171,7 @@ class RestoredNodeIT {
             view.awaitFullIsr(TOPIC);
             var partition = new TopicPartition(TOPIC, 0);
             var end = view.admin().listOffsets(Map.of(partition, OffsetSpec.latest()));
-            assertThat(ClusterView.get(end.partitionResult(partition)).offset()).isEqualTo(1);
+            assertThat(TestClients.get(end.partitionResult(partition)).offset()).isEqualTo(1);
         }
     }
 

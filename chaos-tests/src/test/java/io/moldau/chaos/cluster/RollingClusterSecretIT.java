@@ -3,8 +3,8 @@ package io.moldau.chaos.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.chaos.load.IdempotentProducers;
-import io.moldau.chaos.run.TopicFixtures;
 import io.moldau.env.TestCertificateAuthority;
+import io.moldau.testing.TestClients;
 import io.moldau.testing.Tier;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -71,8 +71,8 @@ class RollingClusterSecretIT {
             // given
             nodes.start(LISTENERS, initial);
             var address = nodes.bootstrap("PLAINTEXT");
-            TopicFixtures.create(
-                    address, new NewTopic("orders", 3, (short) InProcessCluster.COUNT));
+            TestClients.of(address)
+                    .createTopic(new NewTopic("orders", 3, (short) InProcessCluster.COUNT));
             var producers = new IdempotentProducers(address, "orders", 3);
             try (producers;
                     var view = new ClusterView(address)) {

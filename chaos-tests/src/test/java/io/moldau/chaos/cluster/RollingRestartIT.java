@@ -113,6 +113,7 @@ class RollingRestartIT {
     }
 
     private static void awaitProgress(IdempotentProducers producers, StableGroup group) {
+        producers.burst();
         long now = System.nanoTime();
         long commits = group.commitCount();
         await("progress on every partition")

@@ -12,8 +12,8 @@ import io.moldau.chaos.released.ReleasedVersion;
 import io.moldau.chaos.released.ReleasedVersion.Release;
 import io.moldau.chaos.released.ReleasedVersion.Version;
 import io.moldau.chaos.run.RootLocaleExtension;
-import io.moldau.chaos.run.TopicFixtures;
 import io.moldau.env.TestCertificateAuthority;
+import io.moldau.testing.TestClients;
 import io.moldau.testing.Tier;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -96,10 +96,10 @@ class RollingSecurityEnablementIT {
             nodes.startReleased(version.executable(), PLAINTEXT);
             var plaintextBootstrap = nodes.bootstrap(PLAINTEXT);
             var secureBootstrap = nodes.bootstrap("SASL_SSL");
-            TopicFixtures.create(
-                    plaintextBootstrap,
-                    new NewTopic(TOPIC, PARTITIONS, (short) InProcessCluster.COUNT)
-                            .configs(Map.of("min.insync.replicas", "2")));
+            TestClients.of(plaintextBootstrap)
+                    .createTopic(
+                            new NewTopic(TOPIC, PARTITIONS, (short) InProcessCluster.COUNT)
+                                    .configs(Map.of("min.insync.replicas", "2")));
             var plaintextClients = new Clients(plaintextBootstrap, "open", Map.of());
             var secureClients = new Clients(secureBootstrap, "shop", shop);
             try (plaintextClients;
@@ -192,6 +192,7 @@ class RollingSecurityEnablementIT {
         }
 
         private void awaitProgress() {
+            producers.burst();
             long now = System.nanoTime();
             long commits = group.commitCount();
             await("progress on every partition")

@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.moldau.chaos.run.AcceptanceSupport;
 import io.moldau.chaos.run.BrokerProcess;
+import io.moldau.testing.TestClients;
 import io.moldau.testing.Tier;
 import java.io.IOException;
 import java.time.Duration;
@@ -116,7 +117,7 @@ class SecondClusterIT {
     }
 
     private static int voterCount(ClusterView view) {
-        return ClusterView.get(view.admin().describeMetadataQuorum().quorumInfo()).voters().size();
+        return TestClients.get(view.admin().describeMetadataQuorum().quorumInfo()).voters().size();
     }
 
     private static void loseDisk(BrokerProcess node) throws IOException {

@@ -9,6 +9,7 @@ import io.moldau.chaos.run.RootLocaleExtension;
 import io.moldau.cli.Main;
 import io.moldau.cli.common.CliSession;
 import io.moldau.env.TestCertificateAuthority;
+import io.moldau.testing.TestClients;
 import io.moldau.testing.Tier;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -22,7 +23,6 @@ import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.ScramCredentialInfo;
 import org.apache.kafka.clients.admin.ScramMechanism;
 import org.apache.kafka.clients.admin.UserScramCredentialUpsertion;
-import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.acl.AccessControlEntry;
 import org.apache.kafka.common.acl.AclBinding;
@@ -33,7 +33,6 @@ import org.apache.kafka.common.errors.TopicAuthorizationException;
 import org.apache.kafka.common.resource.PatternType;
 import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourceType;
-import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -97,7 +96,7 @@ class SecureRecoveryIT {
                 view.awaitFullIsr(ALLOWED);
                 await().atMost(Duration.ofMinutes(1))
                         .until(() ->
-                                ClusterView.get(view.admin().describeMetadataQuorum().quorumInfo())
+                                TestClients.get(view.admin().describeMetadataQuorum().quorumInfo())
                                                 .voters()
                                                 .size()
                                         == InProcessCluster.COUNT);
@@ -117,13 +116,13 @@ class SecureRecoveryIT {
         view.create(new NewTopic(DENIED, 1, (short) InProcessCluster.COUNT));
         var credential = new ScramCredentialInfo(ScramMechanism.SCRAM_SHA_512, 4096);
         var user = new UserScramCredentialUpsertion("shop", credential, "shop-secret");
-        ClusterView.get(view.admin().alterUserScramCredentials(List.of(user)).all());
+        TestClients.get(view.admin().alterUserScramCredentials(List.of(user)).all());
         var acl =
                 new AclBinding(
                         new ResourcePattern(ResourceType.TOPIC, ALLOWED, PatternType.LITERAL),
                         new AccessControlEntry(
                                 "User:shop", "*", AclOperation.WRITE, AclPermissionType.ALLOW));
-        ClusterView.get(view.admin().createAcls(List.of(acl)).all());
+        TestClients.get(view.admin().createAcls(List.of(acl)).all());
         view.awaitFullIsr(ALLOWED);
     }
 
@@ -142,8 +141,7 @@ class SecureRecoveryIT {
             throws Exception {
         var settings = new HashMap<>(security);
         settings.put("bootstrap.servers", address);
-        try (var producer =
-                new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer())) {
+        try (var producer = TestClients.of(settings).producer()) {
             return producer.send(new ProducerRecord<>(topic, "value")).get().offset();
         }
     }

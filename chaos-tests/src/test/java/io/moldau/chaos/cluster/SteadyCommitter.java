@@ -1,5 +1,6 @@
 package io.moldau.chaos.cluster;
 
+import io.moldau.testing.TestClients;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -9,7 +10,6 @@ import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.WakeupException;
-import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 
 /// A consumer with default settings that commits an offset several times per second.
 final class SteadyCommitter implements AutoCloseable {
@@ -23,16 +23,9 @@ final class SteadyCommitter implements AutoCloseable {
 
     SteadyCommitter(String bootstrap, String group, TopicPartition partition) {
         consumer =
-                new KafkaConsumer<>(
-                        Map.of(
-                                "bootstrap.servers",
-                                bootstrap,
-                                "group.id",
-                                group,
-                                "enable.auto.commit",
-                                "false"),
-                        new ByteArrayDeserializer(),
-                        new ByteArrayDeserializer());
+                TestClients.of(bootstrap)
+                        .with(Map.of("group.id", group, "enable.auto.commit", "false"))
+                        .bytesConsumer();
         running = CompletableFuture.runAsync(() -> run(partition), Thread.ofPlatform()::start);
     }
 

@@ -208,6 +208,7 @@ class UnauthenticatedConnectionsIT {
         try (producers) {
             producers.start(1);
             await().until(() -> producers.allAcknowledgedSince(startNanos));
+            producers.burst();
             producers.resetGaps();
             var before = ProcessStats.of(ProcessHandle.current().pid());
             startAttempts.call().awaitEnd();

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.moldau.chaos.run.AcceptanceSupport;
+import io.moldau.testing.TestClients;
 import io.moldau.testing.Tier;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -15,14 +16,10 @@ import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.AlterConfigOp.OpType;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.NewTopic;
-import org.apache.kafka.clients.consumer.KafkaConsumer;
-import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.TimeoutException;
-import org.apache.kafka.common.serialization.StringDeserializer;
-import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -95,7 +92,7 @@ class UncleanElectionIT {
             var allow =
                     new AlterConfigOp(
                             new ConfigEntry("unclean.leader.election.enable", "true"), OpType.SET);
-            ClusterView.get(
+            TestClients.get(
                     view.admin()
                             .incrementalAlterConfigs(
                                     Map.of(
@@ -121,31 +118,26 @@ class UncleanElectionIT {
 
     private static void send(String bootstrap, String topic, String value)
             throws ExecutionException, InterruptedException {
-        var settings =
-                Map.<String, Object>of(
-                        "bootstrap.servers",
-                        bootstrap,
-                        "acks",
-                        "all",
-                        "max.block.ms",
-                        "5000",
-                        "request.timeout.ms",
-                        "4000",
-                        "delivery.timeout.ms",
-                        "5000");
         try (var producer =
-                new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer())) {
+                TestClients.of(bootstrap)
+                        .with(
+                                Map.of(
+                                        "acks",
+                                        "all",
+                                        "max.block.ms",
+                                        "5000",
+                                        "request.timeout.ms",
+                                        "4000",
+                                        "delivery.timeout.ms",
+                                        "5000"))
+                        .producer()) {
             producer.send(new ProducerRecord<>(topic, value)).get();
         }
     }
 
     private static List<String> read(String bootstrap, String topic, int count) {
         var values = new ArrayList<String>();
-        try (var consumer =
-                new KafkaConsumer<>(
-                        Map.<String, Object>of("bootstrap.servers", bootstrap),
-                        new StringDeserializer(),
-                        new StringDeserializer())) {
+        try (var consumer = TestClients.of(bootstrap).consumer()) {
             var partition = List.of(new TopicPartition(topic, 0));
             consumer.assign(partition);
             consumer.seekToBeginning(partition);

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.moldau.chaos.run.AcceptanceSupport;
 import io.moldau.chaos.run.BrokerProcess;
 import io.moldau.chaos.run.CliInvocation;
+import io.moldau.testing.TestClients;
 import io.moldau.testing.Tier;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -25,8 +26,6 @@ import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
-import org.apache.kafka.common.serialization.StringDeserializer;
-import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -64,7 +63,7 @@ class UndeleteIT {
                 assertThat(poll(member, 300)).hasSize(300);
                 member.commitSync();
             }
-            ClusterView.get(
+            TestClients.get(
                     view.admin()
                             .deleteRecords(
                                     Map.of(
@@ -97,7 +96,7 @@ class UndeleteIT {
             cluster.node(1).stop();
             cluster.node(1).start();
             view.awaitNodes(3);
-            assertThat(ClusterView.get(view.admin().listTopics().names())).isEmpty();
+            assertThat(TestClients.get(view.admin().listTopics().names())).isEmpty();
             for (var node : cluster.nodes()) {
                 assertThat(files(node))
                         .filteredOn(name -> name.endsWith(".trash"))
@@ -137,7 +136,7 @@ class UndeleteIT {
             var bootstrap = broker.bootstrap();
             assertThat(topics(bootstrap, "undelete").output()).contains("is not in the trash");
             var first =
-                    ClusterView.get(
+                    TestClients.get(
                             view.admin()
                                     .createTopics(
                                             List.of(new NewTopic(TOPIC, PARTITIONS, (short) 1)))
@@ -208,7 +207,7 @@ class UndeleteIT {
     }
 
     private static void delete(ClusterView view) {
-        ClusterView.get(view.admin().deleteTopics(List.of(TOPIC)).all());
+        TestClients.get(view.admin().deleteTopics(List.of(TOPIC)).all());
     }
 
     private static List<String> files(BrokerProcess node) throws IOException {
@@ -227,13 +226,13 @@ class UndeleteIT {
 
     private static Config settings(ClusterView view) {
         var resource = new ConfigResource(ConfigResource.Type.TOPIC, TOPIC);
-        return ClusterView.get(
+        return TestClients.get(
                 view.admin().describeConfigs(List.of(resource)).values().get(resource));
     }
 
     private static Map<TopicPartition, OffsetAndMetadata> committed(
             ClusterView view, String group) {
-        return ClusterView.get(
+        return TestClients.get(
                 view.admin().listConsumerGroupOffsets(group).partitionsToOffsetAndMetadata());
     }
 
@@ -241,7 +240,7 @@ class UndeleteIT {
             String bootstrap, Map<String, Object> settings) {
         var all = new HashMap<>(settings);
         all.put("bootstrap.servers", bootstrap);
-        return new KafkaProducer<>(all, new StringSerializer(), new StringSerializer());
+        return TestClients.of(all).producer();
     }
 
     private static void produce(String bootstrap, int from, int to) {
@@ -270,7 +269,7 @@ class UndeleteIT {
                         "false",
                         "metadata.max.age.ms",
                         "1000"));
-        return new KafkaConsumer<>(all, new StringDeserializer(), new StringDeserializer());
+        return TestClients.of(all).consumer();
     }
 
     /// Returns a member of the group that is named after its protocol.

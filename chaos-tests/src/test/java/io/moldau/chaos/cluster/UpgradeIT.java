@@ -11,7 +11,7 @@ import io.moldau.chaos.load.StableGroup;
 import io.moldau.chaos.released.ReleasedVersion;
 import io.moldau.chaos.released.ReleasedVersion.Release;
 import io.moldau.chaos.released.ReleasedVersion.Version;
-import io.moldau.chaos.run.TopicFixtures;
+import io.moldau.testing.TestClients;
 import io.moldau.testing.Tier;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -38,7 +38,9 @@ class UpgradeIT {
 
     static List<Release> releases() {
         var all = List.of(Release.values());
-        return Tier.runsWholeMatrices() ? all : List.of(all.getLast());
+        return Tier.runsWholeMatrices()
+                ? all
+                : List.of(all.stream().filter(Release::isStored).toList().getLast());
     }
 
     /// A restart of the first `nodes` nodes with a version.
@@ -60,10 +62,10 @@ class UpgradeIT {
         var versions = ReleasedVersion.install("upgrade-" + release, release);
         versions.select(Version.RELEASED);
         try (var cluster = ReplicatedTopicCluster.start(versions.cluster(3), PARTITIONS)) {
-            TopicFixtures.create(
-                    cluster.bootstrap(),
-                    new NewTopic(TRANSFERS, 2, (short) 3)
-                            .configs(Map.of("min.insync.replicas", "2")));
+            TestClients.of(cluster.bootstrap())
+                    .createTopic(
+                            new NewTopic(TRANSFERS, 2, (short) 3)
+                                    .configs(Map.of("min.insync.replicas", "2")));
             var producers =
                     new IdempotentProducers(
                             cluster.bootstrap(),
@@ -152,6 +154,7 @@ class UpgradeIT {
             IdempotentProducers producers,
             NumberedTransactionProducer transactionalProducer,
             StableGroup group) {
+        producers.burst();
         long now = System.nanoTime();
         long commits = group.commitCount();
         int transactions = transactionalProducer.committedCount();

@@ -1,10 +1,10 @@
 package io.moldau.chaos.console;
 
-import static io.moldau.chaos.cluster.ClusterView.get;
+import static io.moldau.testing.TestClients.get;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.moldau.chaos.cluster.ClusterView;
 import io.moldau.chaos.run.AcceptanceSupport;
+import io.moldau.testing.TestClients;
 import io.moldau.testing.Tier;
 import java.util.ArrayList;
 import java.util.List;
@@ -55,11 +55,14 @@ class ConsolePageTimesIT {
 
     /// The timeouts are long because the retry of a creation fails if the topic exists.
     private static Admin newAdmin(String bootstrap) {
-        return Admin.create(
-                Map.of(
-                        "bootstrap.servers", bootstrap,
-                        "request.timeout.ms", TIMEOUT_MS,
-                        "default.api.timeout.ms", TIMEOUT_MS));
+        return TestClients.of(bootstrap)
+                .with(
+                        Map.of(
+                                "request.timeout.ms",
+                                TIMEOUT_MS,
+                                "default.api.timeout.ms",
+                                TIMEOUT_MS))
+                .admin();
     }
 
     private static void createTopics(String bootstrap) {
@@ -79,7 +82,7 @@ class ConsolePageTimesIT {
                 IntStream.range(first, first + COMMITS_IN_FLIGHT)
                         .mapToObj(i -> commit(admins.get(i % CLIENTS), i))
                         .toList()
-                        .forEach(ClusterView::get);
+                        .forEach(TestClients::get);
             }
         } finally {
             admins.forEach(Admin::close);

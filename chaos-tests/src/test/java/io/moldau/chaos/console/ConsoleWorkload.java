@@ -1,15 +1,15 @@
 package io.moldau.chaos.console;
 
-import static io.moldau.chaos.cluster.ClusterView.get;
+import static io.moldau.testing.TestClients.get;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.moldau.chaos.run.TopicFixtures;
 import io.moldau.cli.Main;
 import io.moldau.cli.common.AlterConfigOps;
 import io.moldau.cli.common.CliSession;
+import io.moldau.testing.TestClients;
 import java.io.InputStream;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -27,7 +27,6 @@ import org.apache.kafka.clients.admin.NewPartitionReassignment;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.consumer.AcknowledgeType;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
-import org.apache.kafka.clients.consumer.KafkaShareConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -41,8 +40,6 @@ import org.apache.kafka.common.errors.TopicAuthorizationException;
 import org.apache.kafka.common.resource.PatternType;
 import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourceType;
-import org.apache.kafka.common.serialization.ByteArrayDeserializer;
-import org.apache.kafka.common.serialization.ByteArraySerializer;
 
 /// The topics, records, groups and running clients that the console's walkthrough expects.
 final class ConsoleWorkload implements AutoCloseable {
@@ -100,12 +97,15 @@ final class ConsoleWorkload implements AutoCloseable {
         var billing = closedLater(consumer("billing", "consumer"));
         var mailer =
                 closedLater(
-                        new KafkaShareConsumer<>(
-                                settings(
-                                        "admin",
-                                        Map.of("group.id", "mailer", "client.id", "mailer-1")),
-                                new ByteArrayDeserializer(),
-                                new ByteArrayDeserializer()));
+                        TestClients.of(
+                                        settings(
+                                                "admin",
+                                                Map.of(
+                                                        "group.id",
+                                                        "mailer",
+                                                        "client.id",
+                                                        "mailer-1")))
+                                .bytesShareConsumer());
         billing.subscribe(List.of("orders"));
         mailer.subscribe(List.of("payments"));
         var _ =
@@ -127,7 +127,7 @@ final class ConsoleWorkload implements AutoCloseable {
 
     /// Creates the link `old` from an empty cluster without an authorizer.
     void link(String source) {
-        TopicFixtures.create(source, "legacy", 1);
+        TestClients.of(source).createTopic("legacy", 1);
         run(0, "link create old --from " + source);
         run(0, "link status old --wait");
     }
@@ -273,16 +273,15 @@ final class ConsoleWorkload implements AutoCloseable {
             var _ = producer.send(record("invoices", "invoice-" + i, "unprintable"));
         }
         try (var printer =
-                new KafkaShareConsumer<>(
-                        settings(
-                                "admin",
-                                Map.of(
-                                        "group.id",
-                                        "printer",
-                                        "share.acknowledgement.mode",
-                                        "explicit")),
-                        new ByteArrayDeserializer(),
-                        new ByteArrayDeserializer())) {
+                TestClients.of(
+                                settings(
+                                        "admin",
+                                        Map.of(
+                                                "group.id",
+                                                "printer",
+                                                "share.acknowledgement.mode",
+                                                "explicit")))
+                        .bytesShareConsumer()) {
             printer.subscribe(List.of("invoices"));
             var rejected = new HashSet<Long>();
             await().atMost(TIMEOUT)
@@ -328,28 +327,23 @@ final class ConsoleWorkload implements AutoCloseable {
     }
 
     private KafkaProducer<byte[], byte[]> producer(Map<String, Object> more) {
-        return closedLater(
-                new KafkaProducer<>(
-                        settings("admin", more),
-                        new ByteArraySerializer(),
-                        new ByteArraySerializer()));
+        return closedLater(TestClients.of(settings("admin", more)).bytesProducer());
     }
 
     private KafkaConsumer<byte[], byte[]> consumer(String group, String protocol) {
-        return new KafkaConsumer<>(
-                settings(
-                        "admin",
-                        Map.of(
-                                "group.id",
-                                group,
-                                "group.protocol",
-                                protocol,
-                                "client.id",
-                                group + "-1",
-                                "auto.offset.reset",
-                                "earliest")),
-                new ByteArrayDeserializer(),
-                new ByteArrayDeserializer());
+        return TestClients.of(
+                        settings(
+                                "admin",
+                                Map.of(
+                                        "group.id",
+                                        group,
+                                        "group.protocol",
+                                        protocol,
+                                        "client.id",
+                                        group + "-1",
+                                        "auto.offset.reset",
+                                        "earliest")))
+                .bytesConsumer();
     }
 
     private Map<String, Object> settings(String user, Map<String, Object> more) {

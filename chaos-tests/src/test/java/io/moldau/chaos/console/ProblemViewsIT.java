@@ -7,10 +7,11 @@ import static org.awaitility.Awaitility.await;
 import io.moldau.broker.admin.model.ClusterModel.Problem;
 import io.moldau.broker.admin.model.Empty;
 import io.moldau.broker.admin.model.ProblemKind;
-import io.moldau.broker.admin.resource.ApiNodes;
 import io.moldau.broker.admin.route.ApiRoutes;
-import io.moldau.cli.CliFixture;
+import io.moldau.broker.app.InProcessNodes;
+import io.moldau.broker.app.TestNodes;
 import io.moldau.cli.Main;
+import io.moldau.cli.TestCommands;
 import io.moldau.cli.admin.ProblemReader;
 import io.moldau.cli.common.CliSession;
 import io.moldau.cli.common.ExitStatus;
@@ -37,19 +38,19 @@ class ProblemViewsIT {
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
     @TempDir static Path directory;
-    private static ApiNodes nodes;
+    private static InProcessNodes nodes;
 
     @BeforeAll
     static void start() throws Exception {
-        nodes = new ApiNodes(directory, 3, ApiNodes.expiringCertificate(directory));
-        try (var source = new CliFixture(directory.resolve("source"));
-                var admin = Admin.create(nodes.kafka(Map.of()))) {
+        nodes = TestNodes.withApi(directory, 3, TestNodes.expiringCertificate(directory));
+        try (var source = TestNodes.standalone(directory.resolve("source"));
+                var admin = nodes.clients().admin()) {
             run(ExitStatus.OK, "cluster health --wait 120");
             admin.createTopics(List.of(new NewTopic("orders", Map.of(0, List.of(3))))).all().get();
-            source.run("topics create copied");
+            source.commands().run("topics create copied");
             await().atMost(TIMEOUT)
-                    .untilAsserted(
-                            () -> run(ExitStatus.OK, "link create old --from " + source.address()));
+                    .untilAsserted(() ->
+                            run(ExitStatus.OK, "link create old --from " + source.bootstrap()));
         }
         nodes.kill(3);
     }
@@ -61,7 +62,7 @@ class ProblemViewsIT {
 
     private static String run(int status, String line) {
         var bytes = new ByteArrayOutputStream();
-        var out = CliFixture.printingTo(bytes);
+        var out = TestCommands.printingTo(bytes);
         var session = new CliSession(InputStream.nullInputStream(), out, out, false);
         int actual = Main.run(session, (line + " -b " + nodes.bootstrap()).split(" ", -1));
         assertThat(actual).as(bytes.toString(UTF_8)).isEqualTo(status);
@@ -69,7 +70,7 @@ class ProblemViewsIT {
     }
 
     private static List<Problem> overview() {
-        var problems = nodes.client(2).call(ApiRoutes.OVERVIEW, new Empty()).problems();
+        var problems = nodes.api(2).call(ApiRoutes.OVERVIEW, new Empty()).problems();
         assertThat(problems)
                 .extracting(Problem::kind)
                 .contains("offline_partitions", "certificate_expiring", "link_failing");

@@ -13,7 +13,7 @@ import io.moldau.chaos.load.IdempotentProducers;
 import io.moldau.chaos.load.ProducedRecordReader;
 import io.moldau.chaos.run.AcceptanceSupport;
 import io.moldau.chaos.run.BrokerProcess;
-import io.moldau.chaos.run.TopicFixtures;
+import io.moldau.testing.TestClients;
 import io.moldau.testing.Tier;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -21,11 +21,9 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
-import org.apache.kafka.clients.admin.Admin;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -82,7 +80,7 @@ class KillUnderLoadIT {
         var random = new Random(SEED);
         var withoutRebalanceDelay = launch.withOverrides("group.initial.rebalance.delay.ms=0");
         try (var broker = BrokerProcess.start(withoutRebalanceDelay)) {
-            TopicFixtures.create(broker.bootstrap(), TOPIC, PARTITIONS);
+            TestClients.of(broker.bootstrap()).createTopic(TOPIC, PARTITIONS);
             var producers = new IdempotentProducers(broker.bootstrap(), TOPIC, PARTITIONS);
             var groups =
                     IntStream.range(0, GROUPS)
@@ -124,7 +122,7 @@ class KillUnderLoadIT {
                 .atMost(RECOVERY_TIMEOUT)
                 .until(() -> producers.acknowledgedCount() > acknowledged);
         firstAckTimesMs.add(TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos));
-        try (var admin = Admin.create(Map.of("bootstrap.servers", broker.bootstrap()))) {
+        try (var admin = TestClients.of(broker.bootstrap()).admin()) {
             for (var group : groups) {
                 history.addAll(CommittedOffsetReader.fetch(admin, group.name(), TOPIC, PARTITIONS));
             }
@@ -149,6 +147,7 @@ class KillUnderLoadIT {
 
     /// Lets the load run so that the kill happens at a random time.
     private static void awaitRecords(IdempotentProducers producers, int count) {
+        producers.burst();
         long target = producers.acknowledgedCount() + count;
         await("acknowledged records")
                 .atMost(RECOVERY_TIMEOUT)

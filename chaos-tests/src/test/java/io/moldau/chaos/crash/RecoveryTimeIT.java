@@ -6,17 +6,15 @@ import static org.awaitility.Awaitility.await;
 import io.moldau.chaos.load.BulkTopicData;
 import io.moldau.chaos.run.AcceptanceSupport;
 import io.moldau.chaos.run.BrokerProcess;
-import io.moldau.chaos.run.TopicFixtures;
+import io.moldau.testing.TestClients;
 import io.moldau.testing.Tier;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.Tag;
@@ -46,7 +44,7 @@ class RecoveryTimeIT {
     void servesALargeLogSoonAfterAKill() {
         var segmentBytes = "log.segment.bytes=" + ((long) SEGMENT_MB << 20);
         try (var broker = AcceptanceSupport.startBroker("recovery", segmentBytes)) {
-            TopicFixtures.create(broker.bootstrap(), TOPIC, PARTITIONS);
+            TestClients.of(broker.bootstrap()).createTopic(TOPIC, PARTITIONS);
             var bulk = new BulkTopicData(TOPIC, PARTITIONS);
             long startNanos = System.nanoTime();
             var written = bulk.write(broker.bootstrap(), BYTES);
@@ -90,7 +88,7 @@ class RecoveryTimeIT {
                 IntStream.range(0, PARTITIONS)
                         .mapToObj(i -> new TopicPartition(TOPIC, i))
                         .collect(Collectors.toMap(Function.identity(), _ -> OffsetSpec.latest()));
-        try (var admin = Admin.create(Map.of("bootstrap.servers", broker.bootstrap()))) {
+        try (var admin = TestClients.of(broker.bootstrap()).admin()) {
             var results = admin.listOffsets(queries).all().get();
             return IntStream.range(0, PARTITIONS)
                     .mapToObj(i -> results.get(new TopicPartition(TOPIC, i)).offset())

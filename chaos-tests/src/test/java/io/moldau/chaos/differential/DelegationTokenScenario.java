@@ -2,6 +2,7 @@ package io.moldau.chaos.differential;
 
 import static org.awaitility.Awaitility.await;
 
+import io.moldau.testing.TestClients;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -303,7 +304,7 @@ final class DelegationTokenScenario implements AutoCloseable {
                 user,
                 name ->
                         name.isEmpty()
-                                ? Admin.create(Map.of("bootstrap.servers", plaintextAddress))
+                                ? TestClients.of(plaintextAddress).admin()
                                 : admin(
                                         "PLAIN",
                                         "org.apache.kafka.common.security.plain.PlainLoginModule required username=\"%s\" password=\"%s\";"
@@ -311,11 +312,15 @@ final class DelegationTokenScenario implements AutoCloseable {
     }
 
     private Admin admin(String mechanism, String jaas) {
-        return Admin.create(
-                Map.of(
-                        "bootstrap.servers", saslAddress,
-                        "security.protocol", "SASL_PLAINTEXT",
-                        "sasl.mechanism", mechanism,
-                        "sasl.jaas.config", jaas));
+        return TestClients.of(saslAddress)
+                .with(
+                        Map.of(
+                                "security.protocol",
+                                "SASL_PLAINTEXT",
+                                "sasl.mechanism",
+                                mechanism,
+                                "sasl.jaas.config",
+                                jaas))
+                .admin();
     }
 }

@@ -3,9 +3,9 @@ package io.moldau.chaos.differential;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.chaos.run.AcceptanceSupport;
-import io.moldau.chaos.run.TopicFixtures;
 import io.moldau.chaos.tools.KafkaTools;
 import io.moldau.testing.Prerequisites;
+import io.moldau.testing.TestClients;
 import io.moldau.testing.Tier;
 import java.nio.file.Files;
 import java.util.List;
@@ -63,7 +63,7 @@ class ShareGroupsToolIT {
     }
 
     private String transcript(int port) {
-        TopicFixtures.create("127.0.0.1:" + port, "jobs", 1);
+        TestClients.of("127.0.0.1:" + port).createTopic("jobs", 1);
         return COMMANDS.stream().map(command -> run(command, port)).collect(Collectors.joining());
     }
 

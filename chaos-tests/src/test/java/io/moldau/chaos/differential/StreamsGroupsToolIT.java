@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.moldau.chaos.run.AcceptanceSupport;
-import io.moldau.chaos.run.TopicFixtures;
 import io.moldau.chaos.tools.KafkaTools;
 import io.moldau.testing.Prerequisites;
+import io.moldau.testing.TestClients;
 import io.moldau.testing.Tier;
 import java.nio.file.Files;
 import java.time.Duration;
@@ -73,7 +73,7 @@ class StreamsGroupsToolIT {
     }
 
     private String transcript(int port) {
-        TopicFixtures.create("127.0.0.1:" + port, "orders", 2);
+        TestClients.of("127.0.0.1:" + port).createTopic("orders", 2);
         var text = new StringBuilder();
         try (var connection = new RawClientConnection(port, "thread")) {
             joinAndCommit(connection);

@@ -2,6 +2,7 @@ package io.moldau.chaos.differential;
 
 import static org.awaitility.Awaitility.await;
 
+import io.moldau.testing.TestClients;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -29,7 +30,6 @@ import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.protocol.Errors;
-import org.apache.kafka.common.serialization.ByteArraySerializer;
 
 /// Takes tiered topics on a cluster of two nodes through their states, and records the responses in
 /// each. A segment holds three records.
@@ -101,9 +101,7 @@ final class TieredStorageScenario {
         var settings = Map.<String, Object>of("bootstrap.servers", "127.0.0.1:" + ports.getFirst());
         long nowMs = System.currentTimeMillis();
         try (var admin = Admin.create(settings);
-                var producer =
-                        new KafkaProducer<>(
-                                settings, new ByteArraySerializer(), new ByteArraySerializer());
+                var producer = TestClients.of(settings).bytesProducer();
                 var probe = new TieredPartitionProbe(ports, nowMs)) {
             await().atMost(TIMEOUT).until(() -> admin.describeCluster().nodes().get().size() == 2);
             var scenario = new TieredStorageScenario(admin, producer, probe, nowMs);

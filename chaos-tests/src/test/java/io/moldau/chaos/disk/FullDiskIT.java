@@ -7,6 +7,7 @@ import io.moldau.chaos.run.AcceptanceSupport;
 import io.moldau.chaos.run.BrokerProcess;
 import io.moldau.chaos.run.SmallDisk;
 import io.moldau.testing.Prerequisites;
+import io.moldau.testing.TestClients;
 import io.moldau.testing.Tier;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -56,7 +57,7 @@ class FullDiskIT {
     }
 
     private void run(SmallDisk disk, BrokerProcess broker) throws Exception {
-        try (var admin = Admin.create(Map.of("bootstrap.servers", broker.bootstrap()))) {
+        try (var admin = TestClients.of(broker.bootstrap()).admin()) {
             admin.createTopics(List.of(new NewTopic(TOPIC, 1, (short) 1))).all().get();
             awaitReserve(disk);
             var producer = new LargeRecordProducer(broker.bootstrap(), TOPIC, 2_000);

@@ -1,6 +1,7 @@
 package io.moldau.chaos.disk;
 
 import io.moldau.chaos.workload.Threads;
+import io.moldau.testing.TestClients;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.HashMap;
@@ -14,12 +15,8 @@ import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
-import org.apache.kafka.clients.consumer.KafkaConsumer;
-import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.serialization.ByteArrayDeserializer;
-import org.apache.kafka.common.serialization.ByteArraySerializer;
 
 /// A Java producer with the default delivery timeout that writes large, numbered records to one
 /// partition and tracks the offset at which each was acknowledged.
@@ -44,22 +41,20 @@ final class LargeRecordProducer implements AutoCloseable {
     }
 
     private void run() {
-        var settings =
-                Map.<String, Object>of(
-                        "bootstrap.servers",
-                        bootstrap,
-                        "acks",
-                        "all",
-                        "buffer.memory",
-                        4 << 20,
-                        "max.block.ms",
-                        120_000,
-                        "linger.ms",
-                        2);
         var random = new Random(7);
         try (var producer =
-                new KafkaProducer<>(
-                        settings, new ByteArraySerializer(), new ByteArraySerializer())) {
+                TestClients.of(bootstrap)
+                        .with(
+                                Map.of(
+                                        "acks",
+                                        "all",
+                                        "buffer.memory",
+                                        4 << 20,
+                                        "max.block.ms",
+                                        120_000,
+                                        "linger.ms",
+                                        2))
+                        .bytesProducer()) {
             for (long number = 0; !stopping; number++) {
                 var value = new byte[VALUE_BYTES];
                 random.nextBytes(value);
@@ -106,12 +101,8 @@ final class LargeRecordProducer implements AutoCloseable {
 
     /// Reads the whole partition and returns the record numbers by offset.
     private Map<Long, Long> read() {
-        var settings =
-                Map.<String, Object>of(
-                        "bootstrap.servers", bootstrap, "auto.offset.reset", "earliest");
         try (var consumer =
-                new KafkaConsumer<>(
-                        settings, new ByteArrayDeserializer(), new ByteArrayDeserializer())) {
+                TestClients.of(bootstrap).with("auto.offset.reset", "earliest").bytesConsumer()) {
             consumer.assign(List.of(partition));
             consumer.seekToBeginning(List.of(partition));
             long end = consumer.endOffsets(List.of(partition)).get(partition);

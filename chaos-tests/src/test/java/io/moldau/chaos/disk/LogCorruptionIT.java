@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.moldau.chaos.run.AcceptanceSupport;
 import io.moldau.chaos.run.BrokerProcess;
 import io.moldau.chaos.run.ClusterProcess;
+import io.moldau.testing.TestClients;
 import io.moldau.testing.Tier;
 import java.io.IOException;
 import java.net.ConnectException;
@@ -58,7 +59,7 @@ class LogCorruptionIT {
                                 "log.segment.bytes=" + (1 << 20),
                                 "log.scrub.interval.ms=1000",
                                 "log.scrub.bytes.per.second=" + (64 << 20));
-                var client = Admin.create(Map.of("bootstrap.servers", started.bootstrap()))) {
+                var client = TestClients.of(started.bootstrap()).admin()) {
             cluster = started;
             cluster.nodes().forEach(BrokerProcess::expectFaults);
             admin = client;

@@ -8,6 +8,7 @@ import io.moldau.chaos.run.AcceptanceSupport;
 import io.moldau.chaos.run.BrokerProcess;
 import io.moldau.chaos.tools.KafkaTools;
 import io.moldau.env.Disk;
+import io.moldau.testing.TestClients;
 import io.moldau.testing.Tier;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,15 +21,10 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
-import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
-import org.apache.kafka.clients.consumer.KafkaConsumer;
-import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.TopicPartitionReplica;
-import org.apache.kafka.common.serialization.StringDeserializer;
-import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -94,7 +90,7 @@ class LogDirMoveIT {
                     var target = otherDirectory();
                     var request = Map.of(REPLICA, target.toString());
 
-                    var admin = Admin.create(Map.of("bootstrap.servers", broker.bootstrap()));
+                    var admin = TestClients.of(broker.bootstrap()).admin();
                     Breakpoints.killAt(
                             broker, debugPort, step, () -> admin.alterReplicaLogDirs(request));
                     admin.close(Duration.ZERO); // It must not repeat the request.
@@ -102,7 +98,7 @@ class LogDirMoveIT {
                     broker.start();
 
                     if (step.equals(STEPS.getFirst())) { // The request was not stored yet.
-                        ClusterView.get(view.admin().alterReplicaLogDirs(request).all());
+                        TestClients.get(view.admin().alterReplicaLogDirs(request).all());
                     }
                     await(step).atMost(TIMEOUT).until(() -> holders().equals(List.of(target)));
                     load.awaitMore(100);
@@ -164,25 +160,9 @@ class LogDirMoveIT {
     }
 
     private static List<Integer> read(String bootstrap) {
-        var keys = new ArrayList<Integer>();
-        try (var consumer =
-                new KafkaConsumer<>(
-                        Map.<String, Object>of("bootstrap.servers", bootstrap),
-                        new StringDeserializer(),
-                        new StringDeserializer())) {
-            consumer.assign(List.of(PARTITION));
-            consumer.seekToBeginning(List.of(PARTITION));
-            long end = consumer.endOffsets(List.of(PARTITION)).get(PARTITION);
-            await().pollInSameThread()
-                    .pollInterval(Duration.ofMillis(1))
-                    .atMost(TIMEOUT)
-                    .until(() -> {
-                        consumer.poll(Duration.ofMillis(100))
-                                .forEach(record -> keys.add(Integer.valueOf(record.key())));
-                        return consumer.position(PARTITION) >= end;
-                    });
-        }
-        return keys;
+        return TestClients.of(bootstrap).read(PARTITION).stream()
+                .map(record -> Integer.valueOf(record.key()))
+                .toList();
     }
 
     /// An idempotent producer that sends numbered records, each after the previous one's response.
@@ -196,16 +176,10 @@ class LogDirMoveIT {
         }
 
         private void run(String bootstrap) {
-            var settings =
-                    Map.<String, Object>of(
-                            "bootstrap.servers",
-                            bootstrap,
-                            "linger.ms",
-                            2,
-                            "delivery.timeout.ms",
-                            300_000);
             try (var producer =
-                    new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer())) {
+                    TestClients.of(bootstrap)
+                            .with(Map.of("linger.ms", 2, "delivery.timeout.ms", 300_000))
+                            .producer()) {
                 while (!stopped) {
                     producer.send(
                                     new ProducerRecord<>(

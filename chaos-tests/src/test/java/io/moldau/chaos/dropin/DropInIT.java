@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.moldau.chaos.dropin.DropInNodeProcess.Broker;
 import io.moldau.chaos.run.AcceptanceSupport;
+import io.moldau.testing.TestClients;
 import io.moldau.testing.Tier;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -18,14 +19,12 @@ import org.apache.kafka.clients.admin.DescribeClusterOptions;
 import org.apache.kafka.clients.admin.DescribeTopicsOptions;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.OffsetSpec;
-import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.AuthenticationException;
 import org.apache.kafka.common.errors.AuthorizationException;
 import org.apache.kafka.common.errors.TimeoutException;
-import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -110,8 +109,7 @@ class DropInIT {
         // Each record goes through another bootstrap broker.
         for (int id : brokers) {
             var client = deployment.authenticatedClient(List.of(id));
-            try (var producer =
-                    new KafkaProducer<>(client, new StringSerializer(), new StringSerializer())) {
+            try (var producer = TestClients.of(client).producer()) {
                 producer.send(new ProducerRecord<>(TOPIC, "through " + id)).get();
             }
         }

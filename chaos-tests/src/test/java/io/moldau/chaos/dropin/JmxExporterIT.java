@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.moldau.chaos.dropin.DropInNodeProcess.Broker;
 import io.moldau.chaos.run.AcceptanceSupport;
+import io.moldau.testing.TestClients;
 import io.moldau.testing.Tier;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -21,15 +22,11 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
-import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
-import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.quota.ClientQuotaAlteration;
 import org.apache.kafka.common.quota.ClientQuotaEntity;
-import org.apache.kafka.common.serialization.ByteArrayDeserializer;
-import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.assertj.core.api.SoftAssertions;
 import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.Tag;
@@ -193,8 +190,7 @@ class JmxExporterIT {
 
     /// Sends one request per record.
     private static void produce(Map<String, Object> client) throws Exception {
-        try (var producer =
-                new KafkaProducer<>(client, new ByteArraySerializer(), new ByteArraySerializer())) {
+        try (var producer = TestClients.of(client).bytesProducer()) {
             for (int i = 0; i < PARTITIONS * RECORDS_PER_PARTITION; i++) {
                 producer.send(new ProducerRecord<>("orders", i % PARTITIONS, null, new byte[1_000]))
                         .get();
@@ -204,9 +200,7 @@ class JmxExporterIT {
 
     /// Sends one request per record, because of `max.partition.fetch.bytes`.
     private static void consume(Map<String, Object> client) {
-        try (var consumer =
-                new KafkaConsumer<>(
-                        client, new ByteArrayDeserializer(), new ByteArrayDeserializer())) {
+        try (var consumer = TestClients.of(client).bytesConsumer()) {
             for (int index = 0; index < PARTITIONS; index++) {
                 var partition = new TopicPartition("orders", index);
                 consumer.assign(List.of(partition));

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import com.sun.tools.attach.VirtualMachine;
 import io.moldau.chaos.run.AcceptanceSupport;
 import io.moldau.chaos.tools.KafkaTools;
+import io.moldau.testing.TestClients;
 import io.moldau.testing.Tier;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -25,11 +26,9 @@ import javax.management.remote.JMXConnector;
 import javax.management.remote.JMXConnectorFactory;
 import javax.management.remote.JMXServiceURL;
 import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.quota.ClientQuotaAlteration;
 import org.apache.kafka.common.quota.ClientQuotaEntity;
-import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -204,7 +203,7 @@ class JmxIT {
         settings.put("log.flush.interval.messages", "1");
         try (var _ = start();
                 var jmx = connect();
-                var admin = Admin.create(Map.<String, Object>of("bootstrap.servers", broker))) {
+                var admin = TestClients.of(broker).admin()) {
             var quota =
                     new ClientQuotaAlteration(
                             new ClientQuotaEntity(Map.of("client-id", "shop:1")),
@@ -258,9 +257,7 @@ class JmxIT {
                         "transaction.timeout.ms",
                         600_000);
         try (var _ = start()) {
-            var producer =
-                    new KafkaProducer<>(
-                            config, new ByteArraySerializer(), new ByteArraySerializer());
+            var producer = TestClients.of(config).bytesProducer();
             producer.initTransactions();
             producer.beginTransaction();
             producer.send(new ProducerRecord<>("orders", new byte[1])).get();
@@ -353,8 +350,7 @@ class JmxIT {
 
     private void produce(int records, int bytes) {
         var client = Map.<String, Object>of("bootstrap.servers", broker, "client.id", "shop:1");
-        try (var producer =
-                new KafkaProducer<>(client, new ByteArraySerializer(), new ByteArraySerializer())) {
+        try (var producer = TestClients.of(client).bytesProducer()) {
             for (int i = 0; i < records; i++) {
                 var _ = producer.send(new ProducerRecord<>("orders", 0, null, new byte[bytes]));
             }

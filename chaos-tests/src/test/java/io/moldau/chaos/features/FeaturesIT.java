@@ -1,6 +1,6 @@
 package io.moldau.chaos.features;
 
-import static io.moldau.chaos.cluster.ClusterView.get;
+import static io.moldau.testing.TestClients.get;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -12,6 +12,7 @@ import io.moldau.chaos.run.BrokerProcess;
 import io.moldau.chaos.run.CliInvocation;
 import io.moldau.chaos.run.ClusterProcess;
 import io.moldau.cli.CommandResult;
+import io.moldau.testing.TestClients;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,15 +22,11 @@ import org.apache.kafka.clients.admin.NewPartitionReassignment;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.consumer.AcknowledgeType;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
-import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.KafkaShareConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
-import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.serialization.StringDeserializer;
-import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
@@ -258,11 +255,7 @@ class FeaturesIT {
 
     /// Sends one value to each partition, from the first on.
     private void produce(String topic, String... values) throws Exception {
-        try (var producer =
-                new KafkaProducer<>(
-                        Map.of("bootstrap.servers", cluster.bootstrap()),
-                        new StringSerializer(),
-                        new StringSerializer())) {
+        try (var producer = TestClients.of(cluster.bootstrap()).producer()) {
             for (int partition = 0; partition < values.length; partition++) {
                 producer.send(new ProducerRecord<>(topic, partition, null, values[partition]))
                         .get();
@@ -272,21 +265,20 @@ class FeaturesIT {
 
     /// Reads at least `count` values from the start, in a new group of the consumer protocol.
     private List<String> read(String topic, int count) {
-        var settings =
-                Map.<String, Object>of(
-                        "bootstrap.servers",
-                        cluster.bootstrap(),
-                        "group.id",
-                        "reader-of-" + topic,
-                        "group.protocol",
-                        "consumer",
-                        "auto.offset.reset",
-                        "earliest",
-                        "fetch.max.wait.ms",
-                        50);
         var values = new ArrayList<String>();
         try (var consumer =
-                new KafkaConsumer<>(settings, new StringDeserializer(), new StringDeserializer())) {
+                TestClients.of(cluster.bootstrap())
+                        .with(
+                                Map.of(
+                                        "group.id",
+                                        "reader-of-" + topic,
+                                        "group.protocol",
+                                        "consumer",
+                                        "auto.offset.reset",
+                                        "earliest",
+                                        "fetch.max.wait.ms",
+                                        50))
+                        .consumer()) {
             consumer.subscribe(List.of(topic));
             await().atMost(TIMEOUT)
                     .pollInSameThread()
@@ -302,17 +294,10 @@ class FeaturesIT {
     /// Returns a member of the share group that has the name of its topic.
     private KafkaShareConsumer<String, String> shareConsumer(String topic) {
         command("configs set group " + topic + " share.auto.offset.reset=earliest");
-        var settings =
-                Map.<String, Object>of(
-                        "bootstrap.servers",
-                        cluster.bootstrap(),
-                        "group.id",
-                        topic,
-                        "share.acknowledgement.mode",
-                        "explicit");
         var consumer =
-                new KafkaShareConsumer<>(
-                        settings, new StringDeserializer(), new StringDeserializer());
+                TestClients.of(cluster.bootstrap())
+                        .with(Map.of("group.id", topic, "share.acknowledgement.mode", "explicit"))
+                        .shareConsumer();
         consumer.subscribe(List.of(topic));
         return consumer;
     }

@@ -1,6 +1,6 @@
 package io.moldau.chaos.features;
 
-import static io.moldau.chaos.cluster.ClusterView.get;
+import static io.moldau.testing.TestClients.get;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -12,6 +12,7 @@ import io.moldau.chaos.run.ClusterProcess;
 import io.moldau.chaos.tools.KafkaTools;
 import io.moldau.cli.Main;
 import io.moldau.cli.common.CliSession;
+import io.moldau.testing.TestClients;
 import io.moldau.testing.Tier;
 import java.io.IOException;
 import java.io.InputStream;
@@ -31,8 +32,6 @@ import org.apache.kafka.clients.consumer.internals.ConsumerProtocol;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.internals.Topic;
-import org.apache.kafka.common.serialization.StringDeserializer;
-import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -157,10 +156,7 @@ class OffsetsTopicIT {
     private void changeRandomly() {
         var admin = view.admin();
         try (var producer =
-                new KafkaProducer<>(
-                        Map.of("bootstrap.servers", cluster.bootstrap(), "transactional.id", "app"),
-                        new StringSerializer(),
-                        new StringSerializer())) {
+                TestClients.of(cluster.bootstrap()).with("transactional.id", "app").producer()) {
             producer.initTransactions();
             for (int step = 0; step < 25; step++) {
                 var group = "group-" + random.nextInt(GROUPS);
@@ -201,22 +197,20 @@ class OffsetsTopicIT {
     }
 
     private KafkaConsumer<String, String> consumer(String group, String protocol) {
-        return new KafkaConsumer<>(
-                Map.of(
-                        "bootstrap.servers",
-                        cluster.bootstrap(),
-                        "group.id",
-                        group,
-                        "client.id",
-                        group,
-                        "group.protocol",
-                        protocol,
-                        "enable.auto.commit",
-                        false,
-                        "max.poll.interval.ms",
-                        600_000),
-                new StringDeserializer(),
-                new StringDeserializer());
+        return TestClients.of(cluster.bootstrap())
+                .with(
+                        Map.of(
+                                "group.id",
+                                group,
+                                "client.id",
+                                group,
+                                "group.protocol",
+                                protocol,
+                                "enable.auto.commit",
+                                false,
+                                "max.poll.interval.ms",
+                                600_000))
+                .consumer();
     }
 
     /// Returns the only member of a group that has the name of its protocol.

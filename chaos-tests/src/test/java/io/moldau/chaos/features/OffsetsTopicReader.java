@@ -1,5 +1,6 @@
 package io.moldau.chaos.features;
 
+import io.moldau.testing.TestClients;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.HashMap;
@@ -10,7 +11,6 @@ import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.protocol.ByteBufferAccessor;
-import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.coordinator.group.generated.OffsetCommitKey;
 import org.apache.kafka.coordinator.group.generated.OffsetCommitValue;
 
@@ -24,18 +24,16 @@ final class OffsetsTopicReader implements AutoCloseable {
     /// @param rack the consumer's `client.rack`
     OffsetsTopicReader(String bootstrap, String rack) {
         consumer =
-                new KafkaConsumer<>(
-                        Map.of(
-                                "bootstrap.servers",
-                                bootstrap,
-                                "auto.offset.reset",
-                                "earliest",
-                                "client.rack",
-                                rack,
-                                "fetch.max.wait.ms",
-                                100),
-                        new ByteArrayDeserializer(),
-                        new ByteArrayDeserializer());
+                TestClients.of(bootstrap)
+                        .with(
+                                Map.of(
+                                        "auto.offset.reset",
+                                        "earliest",
+                                        "client.rack",
+                                        rack,
+                                        "fetch.max.wait.ms",
+                                        100))
+                        .bytesConsumer();
         consumer.assign(
                 consumer.partitionsFor(Topic.GROUP_METADATA_TOPIC_NAME).stream()
                         .map(info -> new TopicPartition(info.topic(), info.partition()))

@@ -5,7 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.moldau.chaos.run.AcceptanceSupport;
 import io.moldau.chaos.run.BrokerProcess;
-import io.moldau.chaos.run.TopicFixtures;
+import io.moldau.testing.TestClients;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetAddress;
@@ -14,14 +14,8 @@ import java.net.SocketException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Random;
-import org.apache.kafka.clients.consumer.KafkaConsumer;
-import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
-import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.serialization.StringDeserializer;
-import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -40,7 +34,6 @@ class BadInputIT {
     private static final int READ_TIMEOUT_MS = 10_000;
     private static final int PER_CONNECTION = 4;
     private static final String TOPIC = "untouched";
-    private static final Duration POLL = Duration.ofMillis(200);
 
     private int closedByBroker;
 
@@ -48,7 +41,7 @@ class BadInputIT {
     void brokerKeepsServingWithBoundedResources() throws Exception {
         System.out.printf("%s bad inputs, -Dmoldau.bad.seed=%s%n", INPUTS, SEED);
         try (var broker = AcceptanceSupport.startBroker("bad-input")) {
-            TopicFixtures.create(broker.bootstrap(), TOPIC, 1);
+            TestClients.of(broker.bootstrap()).createTopic(TOPIC, 1);
             produce(broker, "before");
             var input = new BadInput(new Random(SEED), TOPIC);
             send(broker, input, INPUTS / 10); // Warm-up: class loading and pools are not growth.
@@ -123,27 +116,12 @@ class BadInputIT {
     }
 
     private static void produce(BrokerProcess broker, String value) throws Exception {
-        var settings = Map.<String, Object>of("bootstrap.servers", broker.bootstrap());
-        try (var producer =
-                new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer())) {
+        try (var producer = TestClients.of(broker.bootstrap()).producer()) {
             producer.send(new ProducerRecord<>(TOPIC, value)).get();
         }
     }
 
     private static List<String> read(BrokerProcess broker) {
-        var settings =
-                Map.<String, Object>of(
-                        "bootstrap.servers", broker.bootstrap(), "auto.offset.reset", "earliest");
-        try (var consumer =
-                new KafkaConsumer<>(settings, new StringDeserializer(), new StringDeserializer())) {
-            var partition = new TopicPartition(TOPIC, 0);
-            consumer.assign(List.of(partition));
-            long end = consumer.endOffsets(List.of(partition)).get(partition);
-            var values = new ArrayList<String>();
-            while (consumer.position(partition) < end) {
-                consumer.poll(POLL).forEach(record -> values.add(record.value()));
-            }
-            return values;
-        }
+        return TestClients.of(broker.bootstrap()).readValues(TOPIC, 0);
     }
 }

@@ -7,8 +7,8 @@ import io.moldau.chaos.run.AcceptanceSupport;
 import io.moldau.chaos.run.BrokerProcess;
 import io.moldau.chaos.run.BrokerProcess.Launch;
 import io.moldau.chaos.run.ClusterProcess;
-import io.moldau.chaos.run.TopicFixtures;
 import io.moldau.env.TestCertificateAuthority;
+import io.moldau.testing.TestClients;
 import io.moldau.testing.Tier;
 import java.lang.ProcessBuilder.Redirect;
 import java.nio.file.Path;
@@ -22,7 +22,6 @@ import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntSupplier;
 import java.util.stream.IntStream;
-import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.NewTopic;
@@ -124,12 +123,12 @@ class BufferLeakIT {
 
     /// Creates the topic and describes it. The share groups read it from the beginning.
     private static TopicDescription prepare(String bootstrap) throws Exception {
-        TopicFixtures.create(bootstrap, new NewTopic(TOPIC, PARTITIONS, (short) NODES));
+        TestClients.of(bootstrap).createTopic(new NewTopic(TOPIC, PARTITIONS, (short) NODES));
         var earliest =
                 new AlterConfigOp(
                         new ConfigEntry("share.auto.offset.reset", "earliest"),
                         AlterConfigOp.OpType.SET);
-        try (var admin = Admin.create(Map.of("bootstrap.servers", bootstrap))) {
+        try (var admin = TestClients.of(bootstrap).admin()) {
             for (var group : List.of(READING_GROUP, ABRUPT_GROUP)) {
                 var resource = new ConfigResource(ConfigResource.Type.GROUP, group);
                 admin.incrementalAlterConfigs(Map.of(resource, List.of(earliest))).all().get();

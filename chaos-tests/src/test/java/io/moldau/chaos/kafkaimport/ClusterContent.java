@@ -2,6 +2,7 @@ package io.moldau.chaos.kafkaimport;
 
 import static org.awaitility.Awaitility.await;
 
+import io.moldau.testing.TestClients;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -15,13 +16,11 @@ import java.util.concurrent.ExecutionException;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.TopicDescription;
-import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.acl.AclBindingFilter;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.quota.ClientQuotaFilter;
-import org.apache.kafka.common.serialization.StringDeserializer;
 
 /// Reads everything that clients can see of a cluster and that an import must preserve.
 final class ClusterContent {
@@ -30,7 +29,7 @@ final class ClusterContent {
     static Map<String, Object> of(String bootstrap, List<String> groups)
             throws ExecutionException, InterruptedException {
         var content = new TreeMap<String, Object>();
-        try (var admin = Admin.create(Map.of("bootstrap.servers", bootstrap))) {
+        try (var admin = TestClients.of(bootstrap).admin()) {
             content.put("cluster id", admin.describeCluster().clusterId().get());
             content.put("ACLs", sorted(admin.describeAcls(AclBindingFilter.ANY).values().get()));
             content.put(
@@ -108,17 +107,11 @@ final class ClusterContent {
             int valueHash) {}
 
     static List<Stored> records(String bootstrap, String topic, String isolation) {
-        Map<String, Object> settings =
-                Map.of(
-                        "bootstrap.servers",
-                        bootstrap,
-                        "isolation.level",
-                        isolation,
-                        "fetch.max.wait.ms",
-                        10);
         var records = new ArrayList<Stored>();
         try (var consumer =
-                new KafkaConsumer<>(settings, new StringDeserializer(), new StringDeserializer())) {
+                TestClients.of(bootstrap)
+                        .with(Map.of("isolation.level", isolation, "fetch.max.wait.ms", 10))
+                        .consumer()) {
             var partitions =
                     consumer.partitionsFor(topic).stream()
                             .map(info -> new TopicPartition(topic, info.partition()))

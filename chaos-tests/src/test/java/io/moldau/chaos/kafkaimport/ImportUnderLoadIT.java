@@ -7,6 +7,7 @@ import io.moldau.chaos.kafkaimport.SourceCluster.Node;
 import io.moldau.chaos.run.AcceptanceSupport;
 import io.moldau.chaos.run.BrokerProcess;
 import io.moldau.chaos.run.CliInvocation;
+import io.moldau.testing.TestClients;
 import io.moldau.testing.Tier;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -64,7 +65,7 @@ class ImportUnderLoadIT {
             moldau.forEach(BrokerProcess::awaitServing);
             load.restartProducers();
 
-            try (var admin = Admin.create(Map.of("bootstrap.servers", kafka.bootstrap()))) {
+            try (var admin = TestClients.of(kafka.bootstrap()).admin()) {
                 await("seed " + seed)
                         .atMost(TIMEOUT)
                         .pollInterval(Duration.ofSeconds(2))
@@ -86,7 +87,7 @@ class ImportUnderLoadIT {
         }
         kafka.start();
         try (var load = new TransactionalLoad(kafka.bootstrap())) {
-            try (var admin = Admin.create(Map.of("bootstrap.servers", kafka.bootstrap()))) {
+            try (var admin = TestClients.of(kafka.bootstrap()).admin()) {
                 awaitBrokers(admin, order.size());
                 load.start(admin, random);
                 awaitCommits(load, random.nextInt(30, 100));

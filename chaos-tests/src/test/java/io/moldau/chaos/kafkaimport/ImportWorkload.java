@@ -3,6 +3,7 @@ package io.moldau.chaos.kafkaimport;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.moldau.testing.TestClients;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -23,8 +24,6 @@ import org.apache.kafka.clients.admin.UserScramCredentialUpsertion;
 import org.apache.kafka.clients.consumer.AcknowledgeType;
 import org.apache.kafka.clients.consumer.ConsumerGroupMetadata;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
-import org.apache.kafka.clients.consumer.KafkaConsumer;
-import org.apache.kafka.clients.consumer.KafkaShareConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -40,8 +39,6 @@ import org.apache.kafka.common.quota.ClientQuotaEntity;
 import org.apache.kafka.common.resource.PatternType;
 import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourceType;
-import org.apache.kafka.common.serialization.StringDeserializer;
-import org.apache.kafka.common.serialization.StringSerializer;
 
 /// The clients that use a cluster before and after its import.
 final class ImportWorkload implements AutoCloseable {
@@ -68,7 +65,7 @@ final class ImportWorkload implements AutoCloseable {
 
     ImportWorkload(String bootstrap) {
         this.bootstrap = bootstrap;
-        this.admin = Admin.create(Map.of("bootstrap.servers", bootstrap));
+        this.admin = TestClients.of(bootstrap).admin();
         this.producer = producer(Map.of());
     }
 
@@ -79,7 +76,7 @@ final class ImportWorkload implements AutoCloseable {
     private KafkaProducer<String, String> producer(Map<String, Object> more) {
         var settings = new HashMap<>(more);
         settings.put("bootstrap.servers", bootstrap);
-        return new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer());
+        return TestClients.of(settings).producer();
     }
 
     private void create(String topic, int partitions, Map<String, String> config)
@@ -242,22 +239,21 @@ final class ImportWorkload implements AutoCloseable {
     /// Joins the group that is named after its protocol, consumes ten records of [#EVENTS] and
     /// commits. Returns the offset of the first one.
     long consumeTen(String protocol) {
-        Map<String, Object> settings =
-                Map.of(
-                        "bootstrap.servers",
-                        bootstrap,
-                        "group.id",
-                        protocol,
-                        "group.protocol",
-                        protocol,
-                        "enable.auto.commit",
-                        false,
-                        "auto.offset.reset",
-                        "earliest",
-                        "max.poll.records",
-                        1);
         try (var consumer =
-                new KafkaConsumer<>(settings, new StringDeserializer(), new StringDeserializer())) {
+                TestClients.of(bootstrap)
+                        .with(
+                                Map.of(
+                                        "group.id",
+                                        protocol,
+                                        "group.protocol",
+                                        protocol,
+                                        "enable.auto.commit",
+                                        false,
+                                        "auto.offset.reset",
+                                        "earliest",
+                                        "max.poll.records",
+                                        1))
+                        .consumer()) {
             consumer.subscribe(List.of(EVENTS));
             var records = new ArrayList<ConsumerRecord<String, String>>();
             await().atMost(TIMEOUT)
@@ -290,18 +286,11 @@ final class ImportWorkload implements AutoCloseable {
     ///
     /// @param exceptions the offsets that are not accepted
     Map<Long, Short> consumeJobs(long lastOffset, Map<Long, AcknowledgeType> exceptions) {
-        Map<String, Object> settings =
-                Map.of(
-                        "bootstrap.servers",
-                        bootstrap,
-                        "group.id",
-                        JOBS,
-                        "share.acknowledgement.mode",
-                        "explicit");
         var deliveries = new TreeMap<Long, Short>();
         try (var consumer =
-                new KafkaShareConsumer<>(
-                        settings, new StringDeserializer(), new StringDeserializer())) {
+                TestClients.of(bootstrap)
+                        .with(Map.of("group.id", JOBS, "share.acknowledgement.mode", "explicit"))
+                        .shareConsumer()) {
             consumer.subscribe(List.of(JOBS));
             await().atMost(TIMEOUT)
                     .pollInSameThread()

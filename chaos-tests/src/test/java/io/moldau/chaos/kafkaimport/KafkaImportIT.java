@@ -12,6 +12,7 @@ import io.moldau.chaos.kafkaimport.SourceCluster.Node;
 import io.moldau.chaos.run.AcceptanceSupport;
 import io.moldau.chaos.run.BrokerProcess;
 import io.moldau.chaos.run.CliInvocation;
+import io.moldau.testing.TestClients;
 import io.moldau.testing.Tier;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -290,17 +291,17 @@ class KafkaImportIT {
     }
 
     private Admin user(String password) {
-        return Admin.create(
-                Map.of(
-                        "bootstrap.servers",
-                        "127.0.0.1:" + kafka.nodes().getFirst().saslPort(),
-                        "security.protocol",
-                        "SASL_PLAINTEXT",
-                        "sasl.mechanism",
-                        "SCRAM-SHA-256",
-                        "sasl.jaas.config",
-                        "org.apache.kafka.common.security.scram.ScramLoginModule required username=\"%s\" password=\"%s\";"
-                                .formatted(ImportWorkload.USER, password)));
+        return TestClients.of("127.0.0.1:" + kafka.nodes().getFirst().saslPort())
+                .with(
+                        Map.of(
+                                "security.protocol",
+                                "SASL_PLAINTEXT",
+                                "sasl.mechanism",
+                                "SCRAM-SHA-256",
+                                "sasl.jaas.config",
+                                "org.apache.kafka.common.security.scram.ScramLoginModule required username=\"%s\" password=\"%s\";"
+                                        .formatted(ImportWorkload.USER, password)))
+                .admin();
     }
 
     private void assertUserAuthenticates() throws Exception {

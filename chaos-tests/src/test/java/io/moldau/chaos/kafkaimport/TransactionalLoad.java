@@ -2,6 +2,7 @@ package io.moldau.chaos.kafkaimport;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.moldau.testing.TestClients;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -26,7 +27,6 @@ import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.serialization.StringSerializer;
 
 /// Producers that commit and abort transactions until they are closed, and the check of the result.
 ///
@@ -89,15 +89,9 @@ final class TransactionalLoad implements AutoCloseable {
     }
 
     private KafkaProducer<String, String> producer(String id) {
-        Map<String, Object> settings =
-                Map.of(
-                        "bootstrap.servers",
-                        bootstrap,
-                        "transactional.id",
-                        id,
-                        "max.block.ms",
-                        240_000);
-        return new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer());
+        return TestClients.of(bootstrap)
+                .with(Map.of("transactional.id", id, "max.block.ms", 240_000))
+                .producer();
     }
 
     /// Ends at the first error, which leaves the outcome of one transaction to the import.

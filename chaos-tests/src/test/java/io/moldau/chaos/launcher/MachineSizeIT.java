@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.chaos.run.AcceptanceSupport;
 import io.moldau.chaos.run.BrokerProcess;
+import io.moldau.testing.TestClients;
 import io.moldau.testing.Tier;
 import java.io.IOException;
 import java.net.URI;
@@ -15,7 +16,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
-import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.GroupListing;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
@@ -69,7 +69,7 @@ class MachineSizeIT {
 
     private static void commitsAndListsGroups(BrokerProcess broker) throws Exception {
         var groups = IntStream.range(0, 24).mapToObj(i -> "g" + i).toList();
-        try (var admin = Admin.create(Map.of("bootstrap.servers", broker.bootstrap()))) {
+        try (var admin = TestClients.of(broker.bootstrap()).admin()) {
             admin.createTopics(List.of(new NewTopic(PARTITION.topic(), 1, (short) 1))).all().get();
             for (var group : groups) {
                 admin.alterConsumerGroupOffsets(group, Map.of(PARTITION, new OffsetAndMetadata(7)))

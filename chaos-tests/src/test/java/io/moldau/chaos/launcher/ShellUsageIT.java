@@ -7,13 +7,13 @@ import io.moldau.broker.app.BrokerNode;
 import io.moldau.broker.app.InProcessNodes;
 import io.moldau.chaos.run.AcceptanceSupport;
 import io.moldau.chaos.run.CliInvocation;
+import io.moldau.testing.TestClients;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ScramCredentialInfo;
 import org.apache.kafka.clients.admin.ScramMechanism;
 import org.apache.kafka.clients.admin.UserScramCredentialUpsertion;
@@ -83,7 +83,7 @@ class ShellUsageIT {
                         "log.dirs", directory.resolve("data").toString());
         var node = InProcessNodes.startNode(settings);
         var scram = new ScramCredentialInfo(ScramMechanism.SCRAM_SHA_512, 4096);
-        try (var admin = Admin.create(Map.of("bootstrap.servers", address(node, 0)))) {
+        try (var admin = TestClients.of(address(node, 0)).admin()) {
             var user = new UserScramCredentialUpsertion("edu", scram, PASSWORD);
             admin.alterUserScramCredentials(List.of(user)).all().get();
         }

@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.moldau.chaos.run.AcceptanceSupport;
 import io.moldau.chaos.run.BrokerProcess;
+import io.moldau.testing.TestClients;
 import io.moldau.testing.Tier;
 import java.io.DataInputStream;
 import java.io.IOException;
@@ -16,7 +17,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.IntStream;
-import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.message.ProduceRequestData;
@@ -51,7 +51,7 @@ class ShortLivedProducersIT {
                         .withEnvironment(
                                 Map.of("KAFKA_HEAP_OPTS", "-Xmx512m -XX:MaxDirectMemorySize=256m"));
         try (var broker = BrokerProcess.start(launch)) {
-            try (var admin = Admin.create(Map.of("bootstrap.servers", broker.bootstrap()))) {
+            try (var admin = TestClients.of(broker.bootstrap()).admin()) {
                 admin.createTopics(List.of(new NewTopic("orders", PARTITIONS, (short) 1)))
                         .all()
                         .get();

@@ -6,7 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.moldau.chaos.differential.KafkaNodes;
 import io.moldau.chaos.run.AcceptanceSupport;
 import io.moldau.chaos.run.BrokerProcess;
-import io.moldau.chaos.run.TopicFixtures;
+import io.moldau.testing.TestClients;
 import io.moldau.testing.Tier;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -22,10 +22,8 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.OffsetSpec;
-import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -87,13 +85,10 @@ class LinkBenchmarkIT {
 
     /// The batches have the default size of Kafka's producer.
     private static void fill(String bootstrap) {
-        TopicFixtures.create(bootstrap, TOPIC, PARTITIONS);
+        TestClients.of(bootstrap).createTopic(TOPIC, PARTITIONS);
         var value = new byte[RECORD_BYTES];
         new Random(1).nextBytes(value);
-        Map<String, Object> settings = Map.of("bootstrap.servers", bootstrap);
-        try (var producer =
-                new KafkaProducer<>(
-                        settings, new ByteArraySerializer(), new ByteArraySerializer())) {
+        try (var producer = TestClients.of(bootstrap).bytesProducer()) {
             for (int i = 0; i < RECORDS; i++) {
                 var _ = producer.send(new ProducerRecord<>(TOPIC, i % PARTITIONS, null, value));
             }

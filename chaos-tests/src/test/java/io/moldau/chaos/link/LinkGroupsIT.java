@@ -6,18 +6,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.moldau.chaos.differential.KafkaNodes;
 import io.moldau.chaos.run.AcceptanceSupport;
 import io.moldau.chaos.run.BrokerProcess;
-import io.moldau.chaos.run.TopicFixtures;
+import io.moldau.testing.TestClients;
 import io.moldau.testing.Tier;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.clients.admin.ListShareGroupOffsetsSpec;
-import org.apache.kafka.clients.consumer.KafkaConsumer;
-import org.apache.kafka.clients.consumer.KafkaShareConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.serialization.StringDeserializer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -69,7 +66,7 @@ class LinkGroupsIT {
     }
 
     private void linkThreeRecords(String name) throws Exception {
-        TopicFixtures.create(kafka.bootstrap(), name, 1);
+        TestClients.of(kafka.bootstrap()).createTopic(name, 1);
         kafka.produce(name, "a", "b", "c");
         moldau.run("link create %s --topics %s --from %s".formatted(name, name, kafka.bootstrap()));
         moldau.run("link status %s --wait".formatted(name));
@@ -80,11 +77,8 @@ class LinkGroupsIT {
         // given
         linkThreeRecords("pending");
         kafka.commit("pending", "pending", 1);
-        Map<String, Object> settings =
-                Map.of("bootstrap.servers", kafka.bootstrap(), "group.id", "pending");
         try (var consumer =
-                        new KafkaConsumer<>(
-                                settings, new StringDeserializer(), new StringDeserializer());
+                        TestClients.of(kafka.bootstrap()).with("group.id", "pending").consumer();
                 var producer = kafka.beginTransaction("pending")) {
             producer.sendOffsetsToTransaction(
                     Map.of(new TopicPartition("pending", 0), new OffsetAndMetadata(3)),
@@ -142,12 +136,9 @@ class LinkGroupsIT {
     }
 
     private List<String> receiveTwoRecords(String name) {
-        Map<String, Object> settings =
-                Map.of("bootstrap.servers", moldau.bootstrap(), "group.id", name);
         var values = new ArrayList<String>();
         try (var consumer =
-                new KafkaShareConsumer<>(
-                        settings, new StringDeserializer(), new StringDeserializer())) {
+                TestClients.of(moldau.bootstrap()).with("group.id", name).shareConsumer()) {
             consumer.subscribe(List.of(name));
             eventually()
                     .until(() -> {

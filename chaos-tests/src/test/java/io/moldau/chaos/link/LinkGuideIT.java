@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.chaos.differential.KafkaNodes;
 import io.moldau.chaos.run.AcceptanceSupport;
-import io.moldau.chaos.run.TopicFixtures;
+import io.moldau.testing.TestClients;
 import io.moldau.testing.Tier;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -52,7 +52,7 @@ class LinkGuideIT {
             kafkaNodes.awaitServing();
             var kafka = new LinkedCluster(kafkaNodes.bootstrap());
             var moldau = new LinkedCluster(broker.bootstrap());
-            TopicFixtures.create(kafka.bootstrap(), "orders", 1);
+            TestClients.of(kafka.bootstrap()).createTopic("orders", 1);
             kafka.produce("orders", "a");
             var guide =
                     Files.readString(

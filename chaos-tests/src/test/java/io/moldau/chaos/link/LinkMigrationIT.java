@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.moldau.chaos.differential.KafkaNodes;
 import io.moldau.chaos.run.AcceptanceSupport;
 import io.moldau.chaos.run.ClusterProcess;
-import io.moldau.chaos.run.TopicFixtures;
+import io.moldau.testing.TestClients;
 import io.moldau.testing.Tier;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
@@ -80,7 +80,8 @@ class LinkMigrationIT {
         moldau = new LinkedCluster(moldauNodes.bootstrap());
         awaitBrokers(kafka);
         for (var topic : List.of("in", "out")) {
-            TopicFixtures.create(kafka.bootstrap(), new NewTopic(topic, PARTITIONS, (short) NODES));
+            TestClients.of(kafka.bootstrap())
+                    .createTopic(new NewTopic(topic, PARTITIONS, (short) NODES));
         }
     }
 

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.chaos.differential.KafkaNodes;
 import io.moldau.chaos.run.AcceptanceSupport;
-import io.moldau.chaos.run.TopicFixtures;
+import io.moldau.testing.TestClients;
 import io.moldau.testing.Tier;
 import java.nio.file.Files;
 import java.util.List;
@@ -83,8 +83,8 @@ class LinkReportIT {
                     .ignoreExceptions()
                     .until(() -> admin.describeCluster().nodes().get().size() == 3);
         }
-        TopicFixtures.create(kafka.bootstrap(), new NewTopic("orders", 3, (short) 3));
-        TopicFixtures.create(kafka.bootstrap(), new NewTopic("standby", 1, (short) 3));
+        TestClients.of(kafka.bootstrap()).createTopic(new NewTopic("orders", 3, (short) 3));
+        TestClients.of(kafka.bootstrap()).createTopic(new NewTopic("standby", 1, (short) 3));
         for (boolean commits : List.of(true, false)) {
             try (var producer = kafka.beginTransaction("app")) {
                 for (int i = 0; i < 3; i++) {
@@ -135,7 +135,7 @@ class LinkReportIT {
         kafka.set("orders", "retention.ms", "-1");
         kafka.setAcl(
                 LinkedCluster.allow("ann", AclOperation.READ, ResourceType.TOPIC, "pay"), true);
-        TopicFixtures.create(kafka.bootstrap(), "payments", 1);
+        TestClients.of(kafka.bootstrap()).createTopic("payments", 1);
 
         awaitFindings(
                 "topics:unchecked:pay",

@@ -3,12 +3,12 @@ package io.moldau.chaos.link;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.moldau.testing.TestClients;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.lang.reflect.Proxy;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -18,7 +18,6 @@ import org.apache.kafka.clients.admin.ListOffsetsOptions;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
-import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -33,18 +32,12 @@ import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.resource.PatternType;
 import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourceType;
-import org.apache.kafka.common.serialization.StringDeserializer;
-import org.apache.kafka.common.serialization.StringSerializer;
 import org.awaitility.core.ConditionFactory;
 
 /// The clients and commands for one side of a link.
 record LinkedCluster(String bootstrap, Supplier<Admin> admins) {
     LinkedCluster(String bootstrap) {
-        this(
-                bootstrap,
-                () ->
-                        Admin.create(
-                                Map.of("bootstrap.servers", bootstrap, "retry.backoff.ms", "10")));
+        this(bootstrap, () -> TestClients.of(bootstrap).with("retry.backoff.ms", "10").admin());
     }
 
     /// Returns a view that uses one admin client, and leaves it open.
@@ -103,10 +96,9 @@ record LinkedCluster(String bootstrap, Supplier<Admin> admins) {
     }
 
     KafkaProducer<String, String> producer(String setting, String value) {
-        return new KafkaProducer<>(
-                Map.of("bootstrap.servers", bootstrap, "retry.backoff.ms", "10", setting, value),
-                new StringSerializer(),
-                new StringSerializer());
+        return TestClients.of(bootstrap)
+                .with(Map.of("retry.backoff.ms", "10", setting, value))
+                .producer();
     }
 
     /// Produces one batch per value to partition 0.
@@ -144,16 +136,9 @@ record LinkedCluster(String bootstrap, Supplier<Admin> admins) {
     /// Returns a producer that has begun a transaction.
     KafkaProducer<String, String> beginTransaction(String transactionalId) {
         var producer =
-                new KafkaProducer<>(
-                        Map.of(
-                                "bootstrap.servers",
-                                bootstrap,
-                                "transactional.id",
-                                transactionalId,
-                                "retry.backoff.ms",
-                                "10"),
-                        new StringSerializer(),
-                        new StringSerializer());
+                TestClients.of(bootstrap)
+                        .with(Map.of("transactional.id", transactionalId, "retry.backoff.ms", "10"))
+                        .producer();
         producer.initTransactions();
         producer.beginTransaction();
         return producer;
@@ -162,11 +147,7 @@ record LinkedCluster(String bootstrap, Supplier<Admin> admins) {
     /// Adds a group's offset for partition 0 to the producer's transaction.
     void sendOffset(
             KafkaProducer<String, String> producer, String group, String topic, long offset) {
-        try (var consumer =
-                new KafkaConsumer<>(
-                        Map.of("bootstrap.servers", bootstrap, "group.id", group),
-                        new StringDeserializer(),
-                        new StringDeserializer())) {
+        try (var consumer = TestClients.of(bootstrap).with("group.id", group).consumer()) {
             producer.sendOffsetsToTransaction(
                     Map.of(new TopicPartition(topic, 0), new OffsetAndMetadata(offset)),
                     consumer.groupMetadata());
@@ -188,27 +169,7 @@ record LinkedCluster(String bootstrap, Supplier<Admin> admins) {
 
     /// Returns the committed records of a topic.
     List<ConsumerRecord<String, String>> read(String topic) {
-        Map<String, Object> settings =
-                Map.of(
-                        "bootstrap.servers", bootstrap,
-                        "isolation.level", "read_committed",
-                        "auto.offset.reset", "earliest",
-                        "allow.auto.create.topics", "false",
-                        "fetch.max.wait.ms", "20");
-        var records = new ArrayList<ConsumerRecord<String, String>>();
-        try (var consumer =
-                new KafkaConsumer<>(settings, new StringDeserializer(), new StringDeserializer())) {
-            var partitions =
-                    consumer.partitionsFor(topic).stream()
-                            .map(each -> new TopicPartition(topic, each.partition()))
-                            .toList();
-            consumer.assign(partitions);
-            var ends = consumer.endOffsets(partitions);
-            while (partitions.stream().anyMatch(each -> consumer.position(each) < ends.get(each))) {
-                consumer.poll(Duration.ofMillis(50)).forEach(records::add);
-            }
-        }
-        return records;
+        return TestClients.of(bootstrap).readCommitted().read(topic);
     }
 
     /// Returns the committed records as `offset=value`.

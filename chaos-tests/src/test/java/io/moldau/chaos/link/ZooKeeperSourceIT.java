@@ -4,7 +4,7 @@ import static io.moldau.chaos.link.LinkedCluster.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.chaos.run.AcceptanceSupport;
-import io.moldau.chaos.run.TopicFixtures;
+import io.moldau.testing.TestClients;
 import io.moldau.testing.Tier;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -41,8 +41,8 @@ class ZooKeeperSourceIT {
                 var admin = kafka.admin()) {
             // given
             var moldau = new LinkedCluster(broker.bootstrap());
-            TopicFixtures.create(kafka.bootstrap(), "orders", 1);
-            TopicFixtures.create(kafka.bootstrap(), "recreated", 1);
+            TestClients.of(kafka.bootstrap()).createTopic("orders", 1);
+            TestClients.of(kafka.bootstrap()).createTopic("recreated", 1);
             transact(kafka, "a");
             kafka.commit("billing", "orders", 1);
             kafka.produce("recreated", "old");
@@ -51,7 +51,8 @@ class ZooKeeperSourceIT {
             admin.deleteTopics(List.of("recreated")).all().get();
             eventually()
                     .ignoreExceptions()
-                    .untilAsserted(() -> TopicFixtures.create(kafka.bootstrap(), "recreated", 1));
+                    .untilAsserted(
+                            () -> TestClients.of(kafka.bootstrap()).createTopic("recreated", 1));
             kafka.produce("recreated", "x", "y");
             moldau.awaitStatus("recreated: the topic was deleted");
 

@@ -1,5 +1,6 @@
 package io.moldau.chaos.load;
 
+import io.moldau.testing.TestClients;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -8,12 +9,8 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.stream.IntStream;
 import java.util.zip.CRC32C;
-import org.apache.kafka.clients.consumer.KafkaConsumer;
-import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.serialization.ByteArrayDeserializer;
-import org.apache.kafka.common.serialization.ByteArraySerializer;
 
 /// Writes a large amount of data to a topic and reads it back for comparison.
 public final class BulkTopicData {
@@ -48,9 +45,7 @@ public final class BulkTopicData {
         var checksums = new AtomicLongArray(partitions);
         var failures = new ConcurrentLinkedQueue<Exception>();
         var random = new Random(bytes);
-        try (var producer =
-                new KafkaProducer<>(
-                        settings, new ByteArraySerializer(), new ByteArraySerializer())) {
+        try (var producer = TestClients.of(settings).bytesProducer()) {
             for (long written = 0; written < bytes; written += RECORD_BYTES) {
                 var value = new byte[RECORD_BYTES];
                 random.nextBytes(value);
@@ -76,12 +71,8 @@ public final class BulkTopicData {
     public Content read(String bootstrap) {
         var recordCounts = new AtomicLongArray(partitions);
         var checksums = new AtomicLongArray(partitions);
-        var settings =
-                Map.<String, Object>of(
-                        "bootstrap.servers", bootstrap, "auto.offset.reset", "earliest");
         try (var consumer =
-                new KafkaConsumer<>(
-                        settings, new ByteArrayDeserializer(), new ByteArrayDeserializer())) {
+                TestClients.of(bootstrap).with("auto.offset.reset", "earliest").bytesConsumer()) {
             var topicPartitions =
                     IntStream.range(0, partitions)
                             .mapToObj(i -> new TopicPartition(topic, i))

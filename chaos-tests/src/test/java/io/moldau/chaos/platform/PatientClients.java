@@ -2,6 +2,7 @@ package io.moldau.chaos.platform;
 
 import static org.awaitility.Awaitility.await;
 
+import io.moldau.testing.TestClients;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -13,8 +14,6 @@ import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.serialization.StringDeserializer;
-import org.apache.kafka.common.serialization.StringSerializer;
 
 /// Java clients whose timeouts allow for an emulated node, for topics with one partition.
 ///
@@ -38,7 +37,7 @@ record PatientClients(Map<String, Object> connection) {
                                 "compression.type", compression,
                                 "max.block.ms", TIMEOUT_MS,
                                 "delivery.timeout.ms", TIMEOUT_MS));
-        return new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer());
+        return TestClients.of(settings).producer();
     }
 
     KafkaConsumer<String, String> consumer() {
@@ -51,7 +50,7 @@ record PatientClients(Map<String, Object> connection) {
                                 false,
                                 "default.api.timeout.ms",
                                 TIMEOUT_MS));
-        return new KafkaConsumer<>(settings, new StringDeserializer(), new StringDeserializer());
+        return TestClients.of(settings).consumer();
     }
 
     List<String> readAll(String topic) {

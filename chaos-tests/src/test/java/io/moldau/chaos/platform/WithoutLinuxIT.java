@@ -8,8 +8,8 @@ import io.moldau.chaos.packages.Shell;
 import io.moldau.chaos.run.AcceptanceSupport;
 import io.moldau.chaos.run.ApiVersionsProbe;
 import io.moldau.chaos.run.BrokerProcess;
-import io.moldau.chaos.run.TopicFixtures;
 import io.moldau.testing.Prerequisites;
+import io.moldau.testing.TestClients;
 import io.moldau.testing.Tier;
 import java.net.InetAddress;
 import java.net.Socket;
@@ -93,7 +93,7 @@ class WithoutLinuxIT {
                 AcceptanceSupport.cluster("no-proc-cluster", 3, (_, node) -> withoutLinux(node))) {
             cluster.start();
             var clients = new PatientClients(Map.of("bootstrap.servers", cluster.bootstrap()));
-            TopicFixtures.create(cluster.bootstrap(), new NewTopic("orders", 1, (short) 3));
+            TestClients.of(cluster.bootstrap()).createTopic(new NewTopic("orders", 1, (short) 3));
             var nodes = List.of(cluster.node(1), cluster.node(2), cluster.node(3));
             write(clients, "first");
             for (var node : nodes) {

@@ -8,6 +8,7 @@ import io.moldau.chaos.run.AcceptanceSupport;
 import io.moldau.chaos.run.BrokerProcess;
 import io.moldau.chaos.run.CliInvocation;
 import io.moldau.cli.CommandResult;
+import io.moldau.testing.TestClients;
 import io.moldau.testing.Tier;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -57,7 +58,7 @@ class ReleasedDataIT {
 
         // when
         try (var broker = BrokerProcess.start(launch);
-                var admin = Admin.create(Map.of("bootstrap.servers", broker.bootstrap()))) {
+                var admin = TestClients.of(broker.bootstrap()).admin()) {
             // then
             assertThat(admin.describeCluster().clusterId().get()).isEqualTo(CLUSTER_ID);
             assertThat(read(broker, ORDERS_0, ORDERS_1))
@@ -96,7 +97,7 @@ class ReleasedDataIT {
 
         // when
         try (var broker = BrokerProcess.start(launch);
-                var admin = Admin.create(Map.of("bootstrap.servers", broker.bootstrap()))) {
+                var admin = TestClients.of(broker.bootstrap()).admin()) {
             commitOnePayment(broker);
 
             // then
@@ -114,7 +115,7 @@ class ReleasedDataIT {
 
         // when
         try (var broker = BrokerProcess.start(launch);
-                var admin = Admin.create(Map.of("bootstrap.servers", broker.bootstrap()))) {
+                var admin = TestClients.of(broker.bootstrap()).admin()) {
 
             // then
             await().atMost(Duration.ofSeconds(30))
@@ -140,7 +141,7 @@ class ReleasedDataIT {
 
         // when
         try (var broker = BrokerProcess.start(launch);
-                var admin = Admin.create(Map.of("bootstrap.servers", broker.bootstrap()))) {
+                var admin = TestClients.of(broker.bootstrap()).admin()) {
             // then
             assertLevel5Groups(admin);
             assertLevel5User(admin);
@@ -165,7 +166,7 @@ class ReleasedDataIT {
 
         // when
         try (var broker = BrokerProcess.start(launch);
-                var admin = Admin.create(Map.of("bootstrap.servers", broker.bootstrap()))) {
+                var admin = TestClients.of(broker.bootstrap()).admin()) {
             // then
             assertThat(read(broker, new TopicPartition("imported", 0)))
                     .extracting(ConsumerRecord::value)
@@ -194,7 +195,7 @@ class ReleasedDataIT {
 
         // when
         try (var broker = BrokerProcess.start(launch);
-                var admin = Admin.create(Map.of("bootstrap.servers", broker.bootstrap()))) {
+                var admin = TestClients.of(broker.bootstrap()).admin()) {
             CliInvocation.run("topics", "undelete", "first", "-b", broker.bootstrap());
             CliInvocation.run("topics", "undelete", "second", "-b", broker.bootstrap());
 
@@ -314,7 +315,7 @@ class ReleasedDataIT {
             assertThat(read(broker, ORDERS_0, new TopicPartition("archive", 0)))
                     .extracting(ConsumerRecord::value)
                     .containsExactlyInAnyOrder("a", "b", "c", "x", "y");
-            try (var admin = Admin.create(Map.of("bootstrap.servers", broker.bootstrap()))) {
+            try (var admin = TestClients.of(broker.bootstrap()).admin()) {
                 assertThat(admin.describeUserScramCredentials().users().get())
                         .containsExactly("kim");
                 assertThat(offsets(admin, "billing").get(ORDERS_0).offset()).isEqualTo(2);
@@ -380,7 +381,7 @@ class ReleasedDataIT {
     @Tag(Tier.FULL)
     void replaysCommandsThatHaveRoles() throws Exception {
         try (var broker = BrokerProcess.start(launchOn("level-15"));
-                var admin = Admin.create(Map.of("bootstrap.servers", broker.bootstrap()))) {
+                var admin = TestClients.of(broker.bootstrap()).admin()) {
             assertThat(stateOf("t", admin)).isEqualTo(TransactionState.COMPLETE_COMMIT);
         }
     }
@@ -508,20 +509,9 @@ class ReleasedDataIT {
 
     private static List<ConsumerRecord<String, String>> read(
             BrokerProcess broker, String isolationLevel, TopicPartition... partitions) {
-        Map<String, Object> settings =
-                Map.of("bootstrap.servers", broker.bootstrap(), "isolation.level", isolationLevel);
-        var deserializer = new StringDeserializer();
-        try (var consumer = new KafkaConsumer<>(settings, deserializer, deserializer)) {
-            consumer.assign(List.of(partitions));
-            consumer.seekToBeginning(consumer.assignment());
-            var endOffsets = consumer.endOffsets(consumer.assignment());
-            var records = new ArrayList<ConsumerRecord<String, String>>();
-            while (!endOffsets.entrySet().stream()
-                    .allMatch(end -> consumer.position(end.getKey()) >= end.getValue())) {
-                consumer.poll(Duration.ofMillis(100)).forEach(records::add);
-            }
-            return records;
-        }
+        return TestClients.of(broker.bootstrap())
+                .with("isolation.level", isolationLevel)
+                .read(partitions);
     }
 
     private static long offsetOfTheNextRecord(BrokerProcess broker, TopicPartition partition)

@@ -11,6 +11,7 @@ import io.moldau.chaos.released.ReleasedVersion.Version;
 import io.moldau.chaos.run.AcceptanceSupport;
 import io.moldau.chaos.run.BrokerProcess;
 import io.moldau.chaos.run.BrokerProcess.Launch;
+import io.moldau.testing.TestClients;
 import io.moldau.testing.Tier;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,15 +22,11 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
-import org.apache.kafka.clients.consumer.KafkaConsumer;
-import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.errors.TopicAuthorizationException;
 import org.apache.kafka.common.quota.ClientQuotaAlteration;
 import org.apache.kafka.common.quota.ClientQuotaEntity;
 import org.apache.kafka.common.security.scram.ScramLoginModule;
-import org.apache.kafka.common.serialization.StringDeserializer;
-import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -113,7 +110,7 @@ class ReleasedInterfaceIT {
                     "/past?group=billing");
 
     @ParameterizedTest
-    @EnumSource(names = {"LEVEL_4", "LEVEL_7"})
+    @EnumSource(names = {"LEVEL_4", "LEVEL_7", "LEVEL_14"})
     void nothingThatProgramsSeeInTheReleaseIsMissing(Release release) throws Exception {
         var versions = ReleasedVersion.install("interface-" + release, release);
 
@@ -205,7 +202,7 @@ class ReleasedInterfaceIT {
         probe.run("users add alice --password-file " + passwordFile);
         probe.run("acls allow --principal alice --operation Read --topic orders");
         probe.run("acls deny --principal alice --operation Write --topic orders");
-        try (var admin = Admin.create(Map.<String, Object>of("bootstrap.servers", bootstrap))) {
+        try (var admin = TestClients.of(bootstrap).admin()) {
             var anonymous = new ClientQuotaEntity(Map.of(ClientQuotaEntity.USER, "ANONYMOUS"));
             var limit = new ClientQuotaAlteration.Op("producer_byte_rate", 1e7);
             admin.alterClientQuotas(List.of(new ClientQuotaAlteration(anonymous, List.of(limit))))
@@ -253,14 +250,8 @@ class ReleasedInterfaceIT {
                         "billing",
                         "auto.offset.reset",
                         "earliest");
-        try (var producer =
-                        new KafkaProducer<>(
-                                producerConfig, new StringSerializer(), new StringSerializer());
-                var consumer =
-                        new KafkaConsumer<>(
-                                consumerConfig,
-                                new StringDeserializer(),
-                                new StringDeserializer())) {
+        try (var producer = TestClients.of(producerConfig).producer();
+                var consumer = TestClients.of(consumerConfig).consumer()) {
             var record = new ProducerRecord<>("orders", 0, "key", "value");
             record.headers().add("header", new byte[] {'h'});
             producer.initTransactions();

@@ -9,6 +9,7 @@ import io.moldau.chaos.run.AcceptanceSupport;
 import io.moldau.chaos.run.BrokerProcess;
 import io.moldau.cli.CommandResult;
 import io.moldau.metadata.FeatureLevel;
+import io.moldau.testing.TestClients;
 import io.moldau.testing.Tier;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -202,7 +203,7 @@ class ReleasedStoreIT {
     }
 
     private static Admin admin(BrokerProcess broker) {
-        return Admin.create(Map.of("bootstrap.servers", broker.bootstrap()));
+        return TestClients.of(broker.bootstrap()).admin();
     }
 
     private static long offset(Admin admin, OffsetSpec spec) throws Exception {

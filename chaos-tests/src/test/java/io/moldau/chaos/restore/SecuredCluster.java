@@ -3,6 +3,7 @@ package io.moldau.chaos.restore;
 import static org.awaitility.Awaitility.await;
 
 import io.moldau.cli.CommandResult;
+import io.moldau.testing.TestClients;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -13,12 +14,7 @@ import java.util.Objects;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
-import org.apache.kafka.clients.consumer.KafkaConsumer;
-import org.apache.kafka.clients.consumer.KafkaShareConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
-import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.serialization.StringDeserializer;
-import org.apache.kafka.common.serialization.StringSerializer;
 
 /// The clients of a cluster that requires SCRAM. Each user's password is its name followed by
 /// `-secret`.
@@ -50,8 +46,7 @@ record SecuredCluster(String bootstrap) {
     }
 
     KafkaProducer<String, String> producer(String user, String... more) {
-        return new KafkaProducer<>(
-                settings(user, more), new StringSerializer(), new StringSerializer());
+        return TestClients.of(settings(user, more)).producer();
     }
 
     /// @param passwords a directory with a file for each user
@@ -63,30 +58,10 @@ record SecuredCluster(String bootstrap) {
 
     /// Returns each committed record of a topic with its position, sorted.
     List<String> read(String user, String topic) {
-        var records = new ArrayList<String>();
-        try (var consumer =
-                new KafkaConsumer<>(
-                        settings(user, "isolation.level=read_committed"),
-                        new StringDeserializer(),
-                        new StringDeserializer())) {
-            var partitions =
-                    consumer.partitionsFor(topic).stream()
-                            .map(each -> new TopicPartition(topic, each.partition()))
-                            .toList();
-            consumer.assign(partitions);
-            consumer.seekToBeginning(partitions);
-            var ends = consumer.endOffsets(partitions);
-            await().pollInSameThread()
-                    .pollInterval(Duration.ofMillis(1))
-                    .atMost(Duration.ofMinutes(1))
-                    .until(() -> {
-                        consumer.poll(Duration.ofMillis(100))
-                                .forEach(record -> records.add(describe(record)));
-                        return partitions.stream()
-                                .allMatch(each -> consumer.position(each) >= ends.get(each));
-                    });
-        }
-        return records.stream().sorted().toList();
+        return TestClients.of(settings(user)).readCommitted().read(topic).stream()
+                .map(SecuredCluster::describe)
+                .sorted()
+                .toList();
     }
 
     private static String describe(ConsumerRecord<String, String> record) {
@@ -103,10 +78,7 @@ record SecuredCluster(String bootstrap) {
     List<Long> share(String group, String topic, int count) {
         var offsets = new ArrayList<Long>();
         try (var consumer =
-                new KafkaShareConsumer<>(
-                        settings("admin", "group.id=" + group),
-                        new StringDeserializer(),
-                        new StringDeserializer())) {
+                TestClients.of(settings("admin", "group.id=" + group)).shareConsumer()) {
             consumer.subscribe(List.of(topic));
             await().pollInSameThread()
                     .atMost(Duration.ofMinutes(1))

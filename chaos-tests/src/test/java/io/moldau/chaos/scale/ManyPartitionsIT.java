@@ -5,12 +5,12 @@ import static org.awaitility.Awaitility.await;
 
 import io.moldau.chaos.run.AcceptanceSupport;
 import io.moldau.chaos.run.BrokerProcess;
+import io.moldau.testing.TestClients;
 import io.moldau.testing.Tier;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
@@ -18,12 +18,8 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ListOffsetsResult.ListOffsetsResultInfo;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.OffsetSpec;
-import org.apache.kafka.clients.consumer.KafkaConsumer;
-import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.serialization.StringDeserializer;
-import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -108,9 +104,7 @@ class ManyPartitionsIT {
     }
 
     private static void produce(BrokerProcess broker, int partitions) throws Exception {
-        var settings = Map.<String, Object>of("bootstrap.servers", broker.bootstrap());
-        try (var producer =
-                new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer())) {
+        try (var producer = TestClients.of(broker.bootstrap()).producer()) {
             var sends = new ArrayList<Future<?>>();
             for (var tp : topicPartitions(partitions)) {
                 sends.add(
@@ -126,11 +120,10 @@ class ManyPartitionsIT {
     }
 
     private static List<String> read(BrokerProcess broker, int partitions) {
-        var settings =
-                Map.<String, Object>of(
-                        "bootstrap.servers", broker.bootstrap(), "auto.offset.reset", "earliest");
         try (var consumer =
-                new KafkaConsumer<>(settings, new StringDeserializer(), new StringDeserializer())) {
+                TestClients.of(broker.bootstrap())
+                        .with("auto.offset.reset", "earliest")
+                        .consumer()) {
             consumer.assign(topicPartitions(partitions));
             var values = new ArrayList<String>();
             await("all records")
@@ -168,12 +161,7 @@ class ManyPartitionsIT {
     }
 
     private static Admin admin(BrokerProcess broker) {
-        return Admin.create(
-                Map.of(
-                        "bootstrap.servers",
-                        broker.bootstrap(),
-                        "default.api.timeout.ms",
-                        "300000"));
+        return TestClients.of(broker.bootstrap()).with("default.api.timeout.ms", "300000").admin();
     }
 
     private static void printStats(String step, long startNanos, BrokerProcess broker) {

@@ -3,7 +3,7 @@ package io.moldau.chaos.store;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.moldau.chaos.run.TopicFixtures;
+import io.moldau.testing.TestClients;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -11,7 +11,6 @@ import java.util.Map;
 import java.util.concurrent.ExecutionException;
 import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
-import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
@@ -32,19 +31,19 @@ record NumberedTopic(String bootstrap) {
     private static final int RECORD_BYTES = 100_000;
 
     void create(int replicas) {
-        TopicFixtures.create(
-                bootstrap,
-                new NewTopic(NAME, 1, (short) replicas)
-                        .configs(
-                                Map.of(
-                                        "remote.storage.enable",
-                                        "true",
-                                        "segment.bytes",
-                                        "1048576",
-                                        "local.retention.bytes",
-                                        "1",
-                                        "file.delete.delay.ms",
-                                        "0")));
+        TestClients.of(bootstrap)
+                .createTopic(
+                        new NewTopic(NAME, 1, (short) replicas)
+                                .configs(
+                                        Map.of(
+                                                "remote.storage.enable",
+                                                "true",
+                                                "segment.bytes",
+                                                "1048576",
+                                                "local.retention.bytes",
+                                                "1",
+                                                "file.delete.delay.ms",
+                                                "0")));
     }
 
     /// Writes the records from `from` on while `hasNext` accepts them, and returns the end offset.
@@ -67,7 +66,7 @@ record NumberedTopic(String bootstrap) {
     }
 
     void awaitOffset(OffsetSpec spec, long offsetMin) {
-        try (var admin = Admin.create(Map.of("bootstrap.servers", bootstrap))) {
+        try (var admin = TestClients.of(bootstrap).admin()) {
             await().atMost(TIMEOUT)
                     .ignoreExceptions()
                     .until(() ->

@@ -3,13 +3,12 @@ package io.moldau.chaos.store;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.moldau.testing.TestClients;
 import java.util.Arrays;
 import java.util.Map;
 import java.util.Random;
 import java.util.function.IntConsumer;
-import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
-import org.apache.kafka.common.serialization.ByteArraySerializer;
 
 /// Records whose key is a number, from which their partition, their value and the outcome of their
 /// transaction follow. Each transaction writes to every partition, and every fourth is aborted.
@@ -40,23 +39,21 @@ record NumberedTransactions(String topic, int count) {
     /// @param inTransaction is called with the number of each transaction, when half of its records
     ///   are sent
     void produce(String bootstrap, IntConsumer inTransaction) {
-        var settings =
-                Map.<String, Object>of(
-                        "bootstrap.servers",
-                        bootstrap,
-                        "transactional.id",
-                        topic,
-                        "transaction.timeout.ms",
-                        300_000,
-                        "batch.size",
-                        128 << 10,
-                        "retry.backoff.ms",
-                        20,
-                        "reconnect.backoff.max.ms",
-                        100);
         try (var producer =
-                new KafkaProducer<>(
-                        settings, new ByteArraySerializer(), new ByteArraySerializer())) {
+                TestClients.of(bootstrap)
+                        .with(
+                                Map.of(
+                                        "transactional.id",
+                                        topic,
+                                        "transaction.timeout.ms",
+                                        300_000,
+                                        "batch.size",
+                                        128 << 10,
+                                        "retry.backoff.ms",
+                                        20,
+                                        "reconnect.backoff.max.ms",
+                                        100))
+                        .bytesProducer()) {
             producer.initTransactions();
             long number = 0;
             for (int transaction = 0; transaction < count; transaction++) {

@@ -6,7 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.moldau.chaos.link.RegroupingStreamsApp;
 import io.moldau.chaos.run.AcceptanceSupport;
 import io.moldau.chaos.run.CliInvocation;
-import io.moldau.chaos.run.TopicFixtures;
+import io.moldau.testing.TestClients;
 import io.moldau.testing.Tier;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
@@ -16,7 +16,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.LongSummaryStatistics;
-import java.util.Map;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.Executors;
@@ -28,12 +27,9 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
-import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.serialization.StringDeserializer;
-import org.apache.kafka.common.serialization.StringSerializer;
 import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -114,11 +110,11 @@ class RestoredStreamsIT {
     /// Returns when the application has purged all records that the backup has of the repartition
     /// topic, with the number of input records that were acknowledged before the backup.
     private int backUpWhileTheApplicationRuns(String bootstrap) throws Exception {
-        TopicFixtures.create(bootstrap, new NewTopic("in", PARTITIONS, (short) NODES));
-        TopicFixtures.create(bootstrap, new NewTopic("out", PARTITIONS, (short) NODES));
+        TestClients.of(bootstrap).createTopic(new NewTopic("in", PARTITIONS, (short) NODES));
+        TestClients.of(bootstrap).createTopic(new NewTopic("out", PARTITIONS, (short) NODES));
         startApplication(bootstrap);
         try (var producer = newProducer(bootstrap);
-                var admin = Admin.create(Map.of("bootstrap.servers", bootstrap));
+                var admin = TestClients.of(bootstrap).admin();
                 var timer = Executors.newSingleThreadScheduledExecutor()) {
             var _ =
                     timer.scheduleAtFixedRate(
@@ -195,10 +191,7 @@ class RestoredStreamsIT {
     }
 
     private static KafkaProducer<String, String> newProducer(String bootstrap) {
-        return new KafkaProducer<>(
-                Map.of("bootstrap.servers", bootstrap),
-                new StringSerializer(),
-                new StringSerializer());
+        return TestClients.of(bootstrap).producer();
     }
 
     private static void send(KafkaProducer<String, String> producer, int number) {
@@ -210,28 +203,7 @@ class RestoredStreamsIT {
     }
 
     private static List<ConsumerRecord<String, String>> read(String bootstrap, String topic) {
-        var settings =
-                Map.<String, Object>of(
-                        "bootstrap.servers",
-                        bootstrap,
-                        "isolation.level",
-                        "read_committed",
-                        "auto.offset.reset",
-                        "earliest");
-        try (var consumer =
-                new KafkaConsumer<>(settings, new StringDeserializer(), new StringDeserializer())) {
-            consumer.assign(partitionsOf(topic));
-            var ends = consumer.endOffsets(consumer.assignment());
-            var records = new ArrayList<ConsumerRecord<String, String>>();
-            eventually()
-                    .pollInSameThread()
-                    .until(() -> {
-                        consumer.poll(Duration.ofMillis(100)).forEach(records::add);
-                        return ends.entrySet().stream()
-                                .allMatch(end -> consumer.position(end.getKey()) >= end.getValue());
-                    });
-            return records;
-        }
+        return TestClients.of(bootstrap).readCommitted().read(topic);
     }
 
     private static List<TopicPartition> partitionsOf(String topic) {

@@ -12,6 +12,7 @@ import io.moldau.chaos.run.AcceptanceSupport;
 import io.moldau.chaos.run.BrokerProcess;
 import io.moldau.chaos.run.ClusterProcess;
 import io.moldau.cli.CommandResult;
+import io.moldau.testing.TestClients;
 import io.moldau.testing.Tier;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -25,7 +26,6 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
-import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewPartitionReassignment;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.common.ElectionType;
@@ -160,7 +160,7 @@ class StoreOwnershipIT {
                                                 .toArray(),
                                 ids -> ids.length == 1)[0];
         var replicas = IntStream.range(0, 3).mapToObj(i -> (owner + i - 1) % 3 + 1).toList();
-        try (var admin = Admin.create(Map.of("bootstrap.servers", cluster.bootstrap()))) {
+        try (var admin = TestClients.of(cluster.bootstrap()).admin()) {
             var partition = new TopicPartition(NumberedTopic.NAME, 0);
             admin.alterPartitionReassignments(
                             Map.of(partition, Optional.of(new NewPartitionReassignment(replicas))))

@@ -8,9 +8,9 @@ import static org.awaitility.Awaitility.await;
 import io.moldau.chaos.run.AcceptanceSupport;
 import io.moldau.chaos.run.ClusterMonitor;
 import io.moldau.chaos.run.ClusterProcess;
-import io.moldau.chaos.run.TopicFixtures;
 import io.moldau.chaos.timeline.RunClock;
 import io.moldau.testing.Prerequisites;
+import io.moldau.testing.TestClients;
 import io.moldau.testing.Tier;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -24,9 +24,7 @@ import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.ReplicaInfo;
 import org.apache.kafka.clients.consumer.CloseOptions;
-import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -130,8 +128,8 @@ class TieredStorageIT {
                         "segment.bytes", Long.toString(segmentBytes),
                         "file.delete.delay.ms", "0",
                         "min.insync.replicas", "2");
-        TopicFixtures.create(
-                cluster.bootstrap(), new NewTopic(TOPIC, PARTITIONS, (short) 3).configs(settings));
+        TestClients.of(cluster.bootstrap())
+                .createTopic(new NewTopic(TOPIC, PARTITIONS, (short) 3).configs(settings));
     }
 
     /// Kills the leader of a partition, and starts it again once another node leads.
@@ -175,14 +173,13 @@ class TieredStorageIT {
         var check = transactions.newCheck();
         var partitions =
                 IntStream.range(0, PARTITIONS).mapToObj(p -> new TopicPartition(TOPIC, p)).toList();
-        var settings =
-                Map.<String, Object>of(
-                        "bootstrap.servers", cluster.bootstrap(),
-                        "isolation.level", "read_committed",
-                        "auto.offset.reset", "none");
         var consumer =
-                new KafkaConsumer<>(
-                        settings, new ByteArrayDeserializer(), new ByteArrayDeserializer());
+                TestClients.of(cluster.bootstrap())
+                        .with(
+                                Map.of(
+                                        "isolation.level", "read_committed",
+                                        "auto.offset.reset", "none"))
+                        .bytesConsumer();
         try {
             consumer.assign(partitions);
             consumer.seekToBeginning(partitions);

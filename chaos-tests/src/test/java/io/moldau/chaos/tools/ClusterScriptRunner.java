@@ -8,13 +8,12 @@ import io.moldau.chaos.tools.ToolScript.Directive;
 import io.moldau.chaos.tools.ToolScript.Heading;
 import io.moldau.chaos.tools.ToolScript.Run;
 import io.moldau.chaos.tools.ToolScript.Step;
+import io.moldau.testing.TestClients;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.function.Predicate;
-import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.TopicPartitionInfo;
 
 /// Runs a tool script against a cluster whose nodes the script kills and starts.
@@ -40,7 +39,7 @@ final class ClusterScriptRunner implements AutoCloseable {
     /// Starts the cluster and waits until all nodes are registered.
     void start() {
         cluster.start();
-        try (var admin = Admin.create(Map.of("bootstrap.servers", cluster.bootstrap()))) {
+        try (var admin = TestClients.of(cluster.bootstrap()).admin()) {
             await("all nodes")
                     .atMost(TIMEOUT)
                     .ignoreExceptions()
@@ -107,7 +106,7 @@ final class ClusterScriptRunner implements AutoCloseable {
     }
 
     private void awaitAll(String topic, Predicate<TopicPartitionInfo> condition) {
-        try (var admin = Admin.create(Map.of("bootstrap.servers", cluster.bootstrap()))) {
+        try (var admin = TestClients.of(cluster.bootstrap()).admin()) {
             await(topic)
                     .atMost(TIMEOUT)
                     .ignoreExceptions()

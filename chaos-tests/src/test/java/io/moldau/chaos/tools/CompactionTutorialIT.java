@@ -5,17 +5,15 @@ import static org.awaitility.Awaitility.await;
 
 import io.moldau.chaos.run.AcceptanceSupport;
 import io.moldau.chaos.run.BrokerProcess;
+import io.moldau.testing.TestClients;
 import io.moldau.testing.Tier;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.stream.Stream;
-import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
-import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -79,9 +77,7 @@ class CompactionTutorialIT {
     private static void produceInNewSegment(BrokerProcess broker, String key, String value)
             throws Exception {
         long timestampMs = System.currentTimeMillis() + BEYOND_SEGMENT_MS.toMillis();
-        Map<String, Object> settings = Map.of("bootstrap.servers", broker.bootstrap());
-        try (var producer =
-                new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer())) {
+        try (var producer = TestClients.of(broker.bootstrap()).producer()) {
             producer.send(new ProducerRecord<>(TOPIC, 0, timestampMs, key, value)).get();
         }
     }

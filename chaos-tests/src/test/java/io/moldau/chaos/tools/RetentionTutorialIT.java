@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.moldau.chaos.run.AcceptanceSupport;
 import io.moldau.chaos.run.BrokerProcess;
+import io.moldau.testing.TestClients;
 import io.moldau.testing.Tier;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -45,7 +46,7 @@ class RetentionTutorialIT {
                                 "log.segment.delete.delay.ms=" + DELETE_DELAY_S * 1000);
         var directory = launch.home().resolve("data").resolve("lab-0");
         try (var broker = BrokerProcess.start(launch);
-                var admin = Admin.create(Map.of("bootstrap.servers", broker.bootstrap()))) {
+                var admin = TestClients.of(broker.bootstrap()).admin()) {
             runTool(
                     broker,
                     "kafka-topics",

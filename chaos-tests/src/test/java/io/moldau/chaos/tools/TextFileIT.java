@@ -3,7 +3,7 @@ package io.moldau.chaos.tools;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.chaos.run.AcceptanceSupport;
-import io.moldau.chaos.run.TopicFixtures;
+import io.moldau.testing.TestClients;
 import io.moldau.testing.Tier;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -30,7 +30,7 @@ class TextFileIT {
     void returnsEveryLineInTheOrderOfItsKey() throws Exception {
         var tools = new KafkaTools("4.3.1");
         try (var broker = AcceptanceSupport.startBroker("text-file")) {
-            TopicFixtures.create(broker.bootstrap(), "novel", 4);
+            TestClients.of(broker.bootstrap()).createTopic("novel", 4);
             var file = AcceptanceSupport.workDirectory().resolve("novel.txt");
             var written = write(file);
             var common = List.of("--bootstrap-server", broker.bootstrap(), "--topic", "novel");

@@ -12,13 +12,13 @@ import io.moldau.chaos.tools.ToolScript.Heading;
 import io.moldau.chaos.tools.ToolScript.OutputFilter;
 import io.moldau.chaos.tools.ToolScript.Run;
 import io.moldau.chaos.tools.ToolScript.Step;
+import io.moldau.testing.TestClients;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
-import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ConsumerGroupDescription;
 import org.apache.kafka.clients.admin.OffsetSpec;
 
@@ -103,7 +103,7 @@ final class ToolScriptRunner implements AutoCloseable {
     }
 
     private void awaitMembers(String group, int count) {
-        try (var admin = Admin.create(Map.of("bootstrap.servers", broker.bootstrap()))) {
+        try (var admin = TestClients.of(broker.bootstrap()).admin()) {
             await(count + " members of " + group)
                     .atMost(TIMEOUT)
                     .ignoreExceptions()
@@ -120,7 +120,7 @@ final class ToolScriptRunner implements AutoCloseable {
     }
 
     private void awaitZeroLag(String group) {
-        try (var admin = Admin.create(Map.of("bootstrap.servers", broker.bootstrap()))) {
+        try (var admin = TestClients.of(broker.bootstrap()).admin()) {
             await(group + " has no lag")
                     .atMost(TIMEOUT)
                     .untilAsserted(() -> {

@@ -7,15 +7,14 @@ import io.moldau.chaos.load.IdempotentProducers;
 import io.moldau.chaos.load.StableGroup;
 import io.moldau.chaos.run.AcceptanceSupport;
 import io.moldau.chaos.run.ClusterProcess;
+import io.moldau.testing.TestClients;
 import io.moldau.testing.Tier;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.NewTopic;
-import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
-import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -103,11 +102,7 @@ class ClusterAlertsIT {
 
     /// Produces a record that only one of the two replicas receives.
     private static void send(String bootstrap) throws Exception {
-        try (var producer =
-                new KafkaProducer<>(
-                        Map.<String, Object>of("bootstrap.servers", bootstrap),
-                        new StringSerializer(),
-                        new StringSerializer())) {
+        try (var producer = TestClients.of(bootstrap).producer()) {
             producer.send(new ProducerRecord<>(UNCLEAN_TOPIC, "one-has-it")).get();
         }
     }

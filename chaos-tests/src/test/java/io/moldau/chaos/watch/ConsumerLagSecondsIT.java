@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.moldau.chaos.cluster.ClusterView;
 import io.moldau.chaos.run.AcceptanceSupport;
 import io.moldau.chaos.run.ClusterProcess;
+import io.moldau.testing.TestClients;
 import io.moldau.testing.Tier;
 import java.io.IOException;
 import java.net.http.HttpClient;
@@ -22,7 +23,6 @@ import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.ElectionType;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.serialization.StringDeserializer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -67,16 +67,9 @@ class ConsumerLagSecondsIT {
         try (var started = AcceptanceSupport.startCluster("lag", 3);
                 var view = new ClusterView(started.bootstrap());
                 var reader =
-                        new KafkaConsumer<>(
-                                Map.<String, Object>of(
-                                        "bootstrap.servers",
-                                        started.bootstrap(),
-                                        "group.id",
-                                        GROUP,
-                                        "auto.offset.reset",
-                                        "earliest"),
-                                new StringDeserializer(),
-                                new StringDeserializer())) {
+                        TestClients.of(started.bootstrap())
+                                .with(Map.of("group.id", GROUP, "auto.offset.reset", "earliest"))
+                                .consumer()) {
             cluster = started;
             consumer = reader;
             view.awaitNodes(3);

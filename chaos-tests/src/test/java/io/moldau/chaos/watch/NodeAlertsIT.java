@@ -4,7 +4,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.moldau.chaos.run.AcceptanceSupport;
 import io.moldau.chaos.run.BrokerProcess;
-import io.moldau.chaos.run.TopicFixtures;
+import io.moldau.testing.TestClients;
 import io.moldau.testing.Tier;
 import java.net.InetAddress;
 import java.net.Socket;
@@ -16,20 +16,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
-import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.consumer.AcknowledgeType;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
-import org.apache.kafka.clients.consumer.KafkaShareConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
-import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
-import org.apache.kafka.common.serialization.ByteArrayDeserializer;
-import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -48,7 +43,7 @@ class NodeAlertsIT {
     @Test
     void eachNodeFaultFiresItsAlert() throws Exception {
         try (var node = new FaultInjectedNode(directory)) {
-            TopicFixtures.create(node.bootstrap(), TOPIC, 1);
+            TestClients.of(node.bootstrap()).createTopic(TOPIC, 1);
             fill(node.bootstrap());
             joinAndCommitZero(node.bootstrap(), "sleeping").close();
             try (var prometheus =
@@ -98,17 +93,18 @@ class NodeAlertsIT {
                 var prometheus =
                         new PrometheusProcess(
                                 directory.resolve("watch"), List.of("127.0.0.1:" + adminPort))) {
-            TopicFixtures.create(node.bootstrap(), TOPIC, 1);
+            TestClients.of(node.bootstrap()).createTopic(TOPIC, 1);
             fill(node.bootstrap());
             prometheus.startTrackingAlerts();
 
             rejectRecords(node.bootstrap(), "dlq.archive");
             prometheus.awaitFiring("MoldauShareGroupStalled");
 
-            TopicFixtures.create(
-                    node.bootstrap(),
-                    new NewTopic("dlq.archive", 1, (short) 1)
-                            .configs(Map.of("errors.deadletterqueue.group.enable", "true")));
+            TestClients.of(node.bootstrap())
+                    .createTopic(
+                            new NewTopic("dlq.archive", 1, (short) 1)
+                                    .configs(
+                                            Map.of("errors.deadletterqueue.group.enable", "true")));
             prometheus.awaitOnly();
             prometheus.assertNoUnexpectedAlerts();
         }
@@ -176,15 +172,15 @@ class NodeAlertsIT {
                 var prometheus =
                         new PrometheusProcess(
                                 directory.resolve("watch"), List.of("127.0.0.1:" + adminPort))) {
-            TopicFixtures.create(
-                    node.bootstrap(),
-                    new NewTopic(TOPIC, 1, (short) 1)
-                            .configs(
-                                    Map.of(
-                                            "compression.type",
-                                            "gzip",
-                                            "compression.gzip.level",
-                                            "9")));
+            TestClients.of(node.bootstrap())
+                    .createTopic(
+                            new NewTopic(TOPIC, 1, (short) 1)
+                                    .configs(
+                                            Map.of(
+                                                    "compression.type",
+                                                    "gzip",
+                                                    "compression.gzip.level",
+                                                    "9")));
             prometheus.startTrackingAlerts();
 
             try (var _ = new SaturatingProducer(node.bootstrap(), TOPIC)) {
@@ -198,10 +194,7 @@ class NodeAlertsIT {
 
     /// Writes enough data to fill several segments.
     private static void fill(String bootstrap) {
-        var settings = Map.<String, Object>of("bootstrap.servers", bootstrap);
-        try (var producer =
-                new KafkaProducer<>(
-                        settings, new ByteArraySerializer(), new ByteArraySerializer())) {
+        try (var producer = TestClients.of(bootstrap).bytesProducer()) {
             for (int i = 0; i < 40; i++) {
                 var _ = producer.send(new ProducerRecord<>(TOPIC, new byte[100_000]));
             }
@@ -217,18 +210,16 @@ class NodeAlertsIT {
                                         "errors.deadletterqueue.topic.name", deadLetterTopic))
                         .map(entry -> new AlterConfigOp(entry, AlterConfigOp.OpType.SET))
                         .toList();
-        try (var admin = Admin.create(Map.of("bootstrap.servers", bootstrap));
+        try (var admin = TestClients.of(bootstrap).admin();
                 var member =
-                        new KafkaShareConsumer<>(
-                                Map.of(
-                                        "bootstrap.servers",
-                                        bootstrap,
-                                        "group.id",
-                                        "workers",
-                                        "share.acknowledgement.mode",
-                                        "explicit"),
-                                new ByteArrayDeserializer(),
-                                new ByteArrayDeserializer())) {
+                        TestClients.of(bootstrap)
+                                .with(
+                                        Map.of(
+                                                "group.id",
+                                                "workers",
+                                                "share.acknowledgement.mode",
+                                                "explicit"))
+                                .bytesShareConsumer()) {
             admin.incrementalAlterConfigs(
                             Map.of(
                                     new ConfigResource(ConfigResource.Type.GROUP, "workers"),
@@ -246,10 +237,7 @@ class NodeAlertsIT {
 
     /// Joins a group, commits offset 0 and stops polling.
     private static KafkaConsumer<byte[], byte[]> joinAndCommitZero(String bootstrap, String group) {
-        var settings = Map.<String, Object>of("bootstrap.servers", bootstrap, "group.id", group);
-        var member =
-                new KafkaConsumer<>(
-                        settings, new ByteArrayDeserializer(), new ByteArrayDeserializer());
+        var member = TestClients.of(bootstrap).with("group.id", group).bytesConsumer();
         member.subscribe(List.of(TOPIC));
         while (member.assignment().isEmpty()) {
             member.poll(Duration.ofMillis(50));

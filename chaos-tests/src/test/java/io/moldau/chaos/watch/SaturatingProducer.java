@@ -1,12 +1,11 @@
 package io.moldau.chaos.watch;
 
 import io.moldau.chaos.workload.Threads;
+import io.moldau.testing.TestClients;
 import java.time.Duration;
-import java.util.Map;
 import java.util.Random;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
-import org.apache.kafka.common.serialization.ByteArraySerializer;
 
 /// Produces as fast as the broker accepts, with data that is expensive to compress.
 final class SaturatingProducer implements AutoCloseable {
@@ -18,11 +17,7 @@ final class SaturatingProducer implements AutoCloseable {
     private volatile boolean stopping;
 
     SaturatingProducer(String bootstrap, String topic) {
-        producer =
-                new KafkaProducer<>(
-                        Map.of("bootstrap.servers", bootstrap),
-                        new ByteArraySerializer(),
-                        new ByteArraySerializer());
+        producer = TestClients.of(bootstrap).bytesProducer();
         thread = Thread.ofPlatform().name("flood").start(() -> send(topic));
     }
 

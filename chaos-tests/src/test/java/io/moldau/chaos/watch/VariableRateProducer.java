@@ -1,6 +1,7 @@
 package io.moldau.chaos.watch;
 
 import io.moldau.chaos.workload.Threads;
+import io.moldau.testing.TestClients;
 import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentHashMap;
@@ -8,10 +9,8 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
-import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.serialization.StringSerializer;
 
 /// Produces to one partition at an adjustable rate and tracks when each record was written.
 final class VariableRateProducer implements AutoCloseable {
@@ -39,11 +38,7 @@ final class VariableRateProducer implements AutoCloseable {
     }
 
     private void run() {
-        try (var producer =
-                new KafkaProducer<>(
-                        Map.<String, Object>of("bootstrap.servers", bootstrap),
-                        new StringSerializer(),
-                        new StringSerializer())) {
+        try (var producer = TestClients.of(bootstrap).producer()) {
             for (int rate = recordsPerSecond; rate > 0; rate = recordsPerSecond) {
                 long writtenMs = System.currentTimeMillis();
                 var record =

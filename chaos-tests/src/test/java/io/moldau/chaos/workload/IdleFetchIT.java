@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.moldau.chaos.run.AcceptanceSupport;
-import io.moldau.chaos.run.TopicFixtures;
 import io.moldau.chaos.timeline.RunClock;
+import io.moldau.testing.TestClients;
 import io.moldau.testing.Tier;
 import java.time.Duration;
 import java.util.List;
@@ -26,7 +26,7 @@ class IdleFetchIT {
     @Test
     void everyFetchWithAShortWaitGetsAResponse() {
         try (var broker = AcceptanceSupport.startBroker("idle-fetch", "num.io.threads=8")) {
-            TopicFixtures.create(broker.bootstrap(), TOPIC, PARTITIONS);
+            TestClients.of(broker.bootstrap()).createTopic(TOPIC, PARTITIONS);
             var fetchers =
                     IntStream.range(0, CONNECTIONS)
                             .mapToObj(i -> fetcher(broker.bootstrap(), i % PARTITIONS))

@@ -9,6 +9,7 @@ import io.moldau.chaos.run.BrokerProcess;
 import io.moldau.chaos.run.ClusterProcess;
 import io.moldau.chaos.timeline.Outage;
 import io.moldau.chaos.timeline.RunClock;
+import io.moldau.testing.TestClients;
 import io.moldau.testing.Tier;
 import java.time.Duration;
 import java.util.List;
@@ -76,7 +77,7 @@ class SilentControllerIT {
         view.awaitNodes(NODES);
         view.awaitFullIsr(AvailabilityProbe.TOPIC);
         view.awaitFullIsr("__consumer_offsets");
-        ClusterView.get(view.admin().electLeaders(ElectionType.PREFERRED, null).partitions());
+        TestClients.get(view.admin().electLeaders(ElectionType.PREFERRED, null).partitions());
     }
 
     /// Returns by how much the fencing followed both the election and the session timeout.

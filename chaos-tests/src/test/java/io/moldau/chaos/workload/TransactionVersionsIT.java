@@ -6,11 +6,11 @@ import io.moldau.chaos.history.HistoryWriter;
 import io.moldau.chaos.history.MicroOp.Send;
 import io.moldau.chaos.run.AcceptanceSupport;
 import io.moldau.chaos.timeline.RunClock;
+import io.moldau.testing.TestClients;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import org.apache.kafka.clients.admin.Admin;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -23,7 +23,7 @@ class TransactionVersionsIT {
     void onlyTheProducerOfVersion1KeepsItsEpoch(@TempDir Path directory) throws Exception {
         var clock = RunClock.start();
         try (var broker = AcceptanceSupport.startBroker("transaction-versions");
-                var admin = Admin.create(Map.of("bootstrap.servers", broker.bootstrap()));
+                var admin = TestClients.of(broker.bootstrap()).admin();
                 var history = HistoryWriter.open(directory.resolve("history.edn"), clock::nanos)) {
             // given
             var config = config(broker.bootstrap(), directory);

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.moldau.env.TestCertificateAuthority;
+import io.moldau.testing.TestClients;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
@@ -15,8 +16,6 @@ import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
-import org.apache.kafka.clients.consumer.KafkaConsumer;
-import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.acl.AccessControlEntry;
@@ -28,8 +27,6 @@ import org.apache.kafka.common.errors.TopicAuthorizationException;
 import org.apache.kafka.common.resource.PatternType;
 import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourceType;
-import org.apache.kafka.common.serialization.StringDeserializer;
-import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -66,20 +63,20 @@ class AccessControlTest {
         all.put("log.dir", directory.resolve("data").toString());
         node = InProcessNodes.startNode(all);
         root =
-                Admin.create(
-                        Map.of(
-                                "bootstrap.servers",
-                                "127.0.0.1:" + port("MUTUAL"),
-                                "security.protocol",
-                                "SSL",
-                                "ssl.truststore.type",
-                                "PEM",
-                                "ssl.truststore.location",
-                                authority.trusted().toString(),
-                                "ssl.keystore.type",
-                                "PEM",
-                                "ssl.keystore.location",
-                                authority.pem("root").toString()));
+                TestClients.of("127.0.0.1:" + port("MUTUAL"))
+                        .with(
+                                Map.of(
+                                        "security.protocol",
+                                        "SSL",
+                                        "ssl.truststore.type",
+                                        "PEM",
+                                        "ssl.truststore.location",
+                                        authority.trusted().toString(),
+                                        "ssl.keystore.type",
+                                        "PEM",
+                                        "ssl.keystore.location",
+                                        authority.pem("root").toString()))
+                        .admin();
     }
 
     @AfterAll
@@ -129,8 +126,7 @@ class AccessControlTest {
                 .get();
 
         // when
-        try (var producer =
-                new KafkaProducer<>(anonymous(), new StringSerializer(), new StringSerializer())) {
+        try (var producer = TestClients.of(anonymous()).producer()) {
             producer.send(new ProducerRecord<>("shop-orders", "one")).get();
             assertThatThrownBy(() -> producer.send(new ProducerRecord<>("secret", "two")).get())
                     .hasRootCauseInstanceOf(TopicAuthorizationException.class);
@@ -140,8 +136,7 @@ class AccessControlTest {
         var settings = new HashMap<>(anonymous());
         settings.put("group.id", "shop-readers");
         settings.put("auto.offset.reset", "earliest");
-        try (var consumer =
-                new KafkaConsumer<>(settings, new StringDeserializer(), new StringDeserializer())) {
+        try (var consumer = TestClients.of(settings).consumer()) {
             assertThat(consumer.listTopics()).containsOnlyKeys("shop-orders");
             consumer.subscribe(List.of("shop-orders"));
             var records = consumer.poll(Duration.ofSeconds(20));
@@ -157,9 +152,7 @@ class AccessControlTest {
         root.createAcls(List.of(acl)).all().get();
 
         // when
-        try (var consumer =
-                new KafkaConsumer<>(
-                        anonymous(), new StringDeserializer(), new StringDeserializer())) {
+        try (var consumer = TestClients.of(anonymous()).consumer()) {
             var partition = new TopicPartition("news", 0);
             consumer.assign(List.of(partition));
             consumer.seek(partition, 0);

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.moldau.broker.setting.InvalidSettingException;
 import io.moldau.env.Clock;
+import io.moldau.testing.TestClients;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -120,7 +121,7 @@ class AccessPluginStartTest {
             assertThat(events.poll(60, TimeUnit.SECONDS)).isEqualTo("configure node 1");
             int earlyPort = portIn(events.take());
             int latePort = portIn(events.take());
-            try (var early = Admin.create(Map.of("bootstrap.servers", "127.0.0.1:" + earlyPort));
+            try (var early = TestClients.of("127.0.0.1:" + earlyPort).admin();
                     var late = Admin.create(ExamplePlugins.client(latePort, "root"))) {
                 assertThat(early.describeCluster().nodes().get()).hasSize(1);
                 assertThatThrownBy(() ->

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.moldau.env.Clock;
+import io.moldau.testing.TestClients;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
@@ -65,8 +66,6 @@ import org.apache.kafka.common.requests.RequestUtils;
 import org.apache.kafka.common.resource.PatternType;
 import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourceType;
-import org.apache.kafka.common.serialization.StringDeserializer;
-import org.apache.kafka.common.serialization.StringSerializer;
 import org.apache.kafka.common.utils.Utils;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -132,7 +131,7 @@ class AccessPluginsTest {
     private static KafkaProducer<String, String> producer(String user, Map<String, Object> more) {
         var settings = as(user);
         settings.putAll(more);
-        return new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer());
+        return TestClients.of(settings).producer();
     }
 
     private static KafkaConsumer<String, String> consumer(String user, Map<String, Object> more) {
@@ -140,7 +139,7 @@ class AccessPluginsTest {
         settings.put("auto.offset.reset", "earliest");
         settings.put("isolation.level", "read_committed");
         settings.putAll(more);
-        return new KafkaConsumer<>(settings, new StringDeserializer(), new StringDeserializer());
+        return TestClients.of(settings).consumer();
     }
 
     private static List<String> read(KafkaConsumer<String, String> consumer, int count) {

@@ -1,6 +1,6 @@
 package io.moldau.broker.app;
 
-import static io.moldau.broker.admin.resource.ApiNodes.PASSWORD;
+import static io.moldau.broker.app.TestNodes.PASSWORD;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -11,16 +11,15 @@ import io.moldau.broker.admin.model.ClusterModel.PauseBalancerRequest;
 import io.moldau.broker.admin.model.Empty;
 import io.moldau.broker.admin.model.SessionModel;
 import io.moldau.broker.admin.model.TrashModel.DeletedTopicRequest;
-import io.moldau.broker.admin.resource.ApiNodes;
 import io.moldau.broker.admin.resource.ApiTestClient;
 import io.moldau.broker.admin.resource.AuditLogReader;
 import io.moldau.broker.admin.route.ApiRoutes;
 import io.moldau.broker.app.exit.StartupException;
 import io.moldau.broker.config.BrokerConfig;
 import io.moldau.broker.config.SettingSources;
-import io.moldau.cli.CliFixture;
 import io.moldau.cli.CommandResult;
 import io.moldau.cli.Main;
+import io.moldau.cli.TestCommands;
 import io.moldau.cli.common.CliSession;
 import io.moldau.env.FreePorts;
 import io.moldau.testing.Tier;
@@ -53,7 +52,6 @@ import org.apache.kafka.clients.admin.RemoveMembersFromConsumerGroupOptions;
 import org.apache.kafka.clients.admin.UpdateFeaturesOptions;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
-import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.ElectionType;
 import org.apache.kafka.common.KafkaFuture;
@@ -86,15 +84,15 @@ class AuditLogTest {
     private static final int INTER_NODE_PORT = FreePorts.next();
 
     @TempDir static Path directory;
-    private static ApiNodes nodes;
+    private static InProcessNodes nodes;
     private static Admin admin;
     private static ApiTestClient api;
     private static AuditLogReader log;
 
     @BeforeAll
     static void start() throws Exception {
-        var settings = ApiNodes.expiringCertificate(directory);
-        settings.putAll(ApiNodes.SECURED);
+        var settings = TestNodes.expiringCertificate(directory);
+        settings.putAll(TestNodes.SECURED);
         settings.put("listeners", "SASL_PLAINTEXT://127.0.0.1:0,SSL://127.0.0.1:0");
         settings.put("sasl.enabled.mechanisms", "SCRAM-SHA-512,OAUTHBEARER");
         settings.put(
@@ -105,10 +103,10 @@ class AuditLogTest {
         settings.put("offsets.topic.num.partitions", "1");
         settings.put("audit.log.file", file().toString());
         settings.put("cluster.listen", "127.0.0.1:" + INTER_NODE_PORT);
-        nodes = new ApiNodes(directory, 1, settings);
-        admin = Admin.create(nodes.kafka(Map.of("client.id", CLIENT_ID)));
+        nodes = TestNodes.withApi(directory, 1, settings);
+        admin = nodes.clients().with("client.id", CLIENT_ID).admin();
         // Not a session, which a change of the JAAS entry would end.
-        api = nodes.client(1).withPassword("root", PASSWORD);
+        api = nodes.api(1).withPassword("root", PASSWORD);
         for (var user : List.of("ana", "edu")) {
             api.call(ApiRoutes.SET_PASSWORD, new AccessModel.SetPasswordRequest(user, PASSWORD));
         }
@@ -151,7 +149,7 @@ class AuditLogTest {
 
     private static void runAs(String user, String line, boolean succeeds) {
         var out = new ByteArrayOutputStream();
-        var stream = CliFixture.printingTo(out);
+        var stream = TestCommands.printingTo(out);
         var args = new ArrayList<>(List.of(line.split(" ", -1)));
         args.addAll(
                 List.of(
@@ -186,7 +184,7 @@ class AuditLogTest {
     @Test
     void requestCommandAndConsoleGiveOneLineEach() throws Exception {
         var console =
-                nodes.client(1)
+                nodes.api(1)
                         .with(SessionModel.CLIENT_HEADER, "moldau-console")
                         .login("edu", PASSWORD);
 
@@ -220,7 +218,7 @@ class AuditLogTest {
                         "CreateAcls SUCCESS allowed {resourceType:TOPIC,patternType:LITERAL,principal:User:guest,host:*,operation:CREATE,permission:ALLOW}");
 
         try (var guest =
-                Admin.create(nodes.kafka(Map.of("sasl.jaas.config", scram("guest", PASSWORD))))) {
+                nodes.clients().with("sasl.jaas.config", scram("guest", PASSWORD)).admin()) {
             finish(
                     guest.createTopics(
                                     List.of(topic("allowed")),
@@ -230,7 +228,7 @@ class AuditLogTest {
                     guest.createTopics(List.of(topic("allowed"), topic("orders"), topic("denied")))
                             .all());
         }
-        nodes.client(1)
+        nodes.api(1)
                 .withPassword("guest", PASSWORD)
                 .send(ApiRoutes.DELETE_USER, new AccessModel.UserRequest("root"));
 
@@ -245,7 +243,7 @@ class AuditLogTest {
 
     @Test
     void denialsHaveTheNameOfTheChange() throws Exception {
-        var guest = nodes.client(1).withPassword("guest", PASSWORD);
+        var guest = nodes.api(1).withPassword("guest", PASSWORD);
         guest.send(ApiRoutes.PAUSE_BALANCER, new PauseBalancerRequest(true));
         guest.send(ApiRoutes.PURGE_TOPIC, new DeletedTopicRequest("none", null));
         runAs("guest", "balance resume", false);
@@ -338,7 +336,7 @@ class AuditLogTest {
     @Test
     @Tag(Tier.FULL)
     void recordsTheTopicOfAProducerAndTheDeletionOfItsRecords() throws Exception {
-        try (var producer = new KafkaProducer<String, String>(nodes.kafka(Map.of()))) {
+        try (var producer = nodes.clients().producer()) {
             producer.send(new ProducerRecord<>("auto", SECRET)).get();
         }
         admin.deleteRecords(Map.of(new TopicPartition("auto", 0), RecordsToDelete.beforeOffset(-1)))
@@ -357,8 +355,9 @@ class AuditLogTest {
     @Tag(Tier.FULL)
     void limitsAConsumerWithoutMembershipButNotARewindOrAnAdministrator() throws Exception {
         try (var consumer =
-                new KafkaConsumer<String, String>(
-                        nodes.kafka(Map.of("group.id", "billing", "enable.auto.commit", false)))) {
+                nodes.clients()
+                        .with(Map.of("group.id", "billing", "enable.auto.commit", false))
+                        .consumer()) {
             for (int offset = 1; offset <= 15; offset++) {
                 consumer.commitSync(Map.of(PARTITION, new OffsetAndMetadata(offset, SECRET)));
             }
@@ -435,8 +434,8 @@ class AuditLogTest {
 
     private static void logIn(String mechanism, String jaas) {
         try (var client =
-                Admin.create(
-                        nodes.kafka(
+                nodes.clients()
+                        .with(
                                 Map.of(
                                         "sasl.mechanism",
                                         mechanism,
@@ -445,7 +444,8 @@ class AuditLogTest {
                                         "reconnect.backoff.ms",
                                         60_000,
                                         "reconnect.backoff.max.ms",
-                                        60_000)))) {
+                                        60_000))
+                        .admin()) {
             finish(client.describeCluster().clusterId());
         }
     }
@@ -462,7 +462,7 @@ class AuditLogTest {
         logIn("SCRAM-SHA-512", scram(SECRET, "edu"));
         logIn("SCRAM-SHA-256", scram("edu", SECRET));
         logIn("OAUTHBEARER", oauth(""));
-        nodes.client(1).send(ApiRoutes.LOGIN, new SessionModel.LoginRequest("ana", SECRET, null));
+        nodes.api(1).send(ApiRoutes.LOGIN, new SessionModel.LoginRequest("ana", SECRET, null));
 
         assertThat(log.next("channel", "error", "principal", "claimedUser", "details"))
                 .containsExactlyInAnyOrder(
@@ -480,8 +480,8 @@ class AuditLogTest {
         var config =
                 Files.writeString(
                         directory.resolve("source.properties"), "ssl.key.password=" + SECRET);
-        try (var source = new CliFixture(directory.resolve("source"))) {
-            run("link create old --from " + source.address() + " --source-config " + config);
+        try (var source = TestNodes.standalone(directory.resolve("source"))) {
+            run("link create old --from " + source.bootstrap() + " --source-config " + config);
             run("link pause old");
             run("link delete old");
         }
@@ -499,17 +499,17 @@ class AuditLogTest {
         var settings =
                 Map.of(
                         "authorizer.class.name",
-                        ApiNodes.SECURED.get("authorizer.class.name"),
+                        TestNodes.SECURED.get("authorizer.class.name"),
                         "super.users",
                         "User:ANONYMOUS");
-        try (var source = new ApiNodes(directory.resolve("linked"), 1, settings)) {
+        try (var source = TestNodes.withApi(directory.resolve("linked"), 1, settings)) {
             for (var line :
                     List.of(
                             "topics create copied",
                             "acls allow --principal app --operation Read --topic copied")) {
                 CommandResult.of(line + " -b " + source.bootstrap()).assertSuccess();
             }
-            try (var client = Admin.create(source.kafka(Map.of()))) {
+            try (var client = source.clients().admin()) {
                 var quota =
                         new ClientQuotaAlteration(
                                 new ClientQuotaEntity(Map.of("user", "app")),
@@ -546,15 +546,16 @@ class AuditLogTest {
 
     private static KafkaConsumer<String, String> member(String group) {
         var member =
-                new KafkaConsumer<String, String>(
-                        nodes.kafka(
+                nodes.clients()
+                        .with(
                                 Map.of(
                                         "group.id",
                                         group,
                                         "enable.auto.commit",
                                         false,
                                         "fetch.max.wait.ms",
-                                        10)));
+                                        10))
+                        .consumer();
         member.subscribe(List.of(PARTITION.topic()));
         await().atMost(Duration.ofMinutes(1))
                 .pollInSameThread()

@@ -12,6 +12,7 @@ import io.moldau.broker.security.TestUsers;
 import io.moldau.cli.CommandResult;
 import io.moldau.env.Clock;
 import io.moldau.env.FreePorts;
+import io.moldau.testing.TestClients;
 import io.moldau.testing.Tier;
 import java.io.IOException;
 import java.net.URI;
@@ -24,7 +25,6 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
-import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ListTopicsOptions;
 import org.apache.kafka.common.errors.PolicyViolationException;
 import org.apache.kafka.common.errors.TimeoutException;
@@ -349,17 +349,17 @@ class BackupCommandsTest {
                                 Clock.system(),
                                 StartOptions.of(() -> {}, restore));
                 var admin =
-                        Admin.create(
-                                Map.of(
-                                        "bootstrap.servers",
-                                        "127.0.0.1:" + node.listeners().getFirst().port(),
-                                        "security.protocol",
-                                        "SASL_PLAINTEXT",
-                                        "sasl.mechanism",
-                                        "SCRAM-SHA-256",
-                                        "sasl.jaas.config",
-                                        ScramLoginModule.class.getName()
-                                                + " required username=alice password=secret;"))) {
+                        TestClients.of("127.0.0.1:" + node.listeners().getFirst().port())
+                                .with(
+                                        Map.of(
+                                                "security.protocol",
+                                                "SASL_PLAINTEXT",
+                                                "sasl.mechanism",
+                                                "SCRAM-SHA-256",
+                                                "sasl.jaas.config",
+                                                ScramLoginModule.class.getName()
+                                                        + " required username=alice password=secret;"))
+                                .admin()) {
             var topics = admin.listTopics(new ListTopicsOptions().timeoutMs(3_000)).names();
 
             assertThatThrownBy(topics::get).hasCauseInstanceOf(TimeoutException.class);

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.moldau.broker.setting.InvalidSettingException;
 import io.moldau.env.Clock;
+import io.moldau.testing.TestClients;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
@@ -29,7 +30,6 @@ import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.consumer.RangeAssignor;
 import org.apache.kafka.clients.consumer.SubscriptionPattern;
-import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.common.Cluster;
 import org.apache.kafka.common.GroupType;
 import org.apache.kafka.common.TopicPartition;
@@ -56,8 +56,6 @@ import org.apache.kafka.common.requests.RequestUtils;
 import org.apache.kafka.common.resource.PatternType;
 import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourceType;
-import org.apache.kafka.common.serialization.StringDeserializer;
-import org.apache.kafka.common.serialization.StringSerializer;
 import org.apache.kafka.common.utils.Utils;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -119,7 +117,7 @@ class ConsumerGroupClientsTest {
                         "fetch.max.wait.ms",
                         50));
         settings.putAll(overrides);
-        return new KafkaConsumer<>(settings, new StringDeserializer(), new StringDeserializer());
+        return TestClients.of(settings).consumer();
     }
 
     private static KafkaConsumer<String, String> member(
@@ -252,9 +250,7 @@ class ConsumerGroupClientsTest {
     void aTransactionalProducerSurvivesRebalances() throws Exception {
         var settings = as(node, "root");
         settings.put("transactional.id", "copier");
-        try (var producer =
-                        new KafkaProducer<>(
-                                settings, new StringSerializer(), new StringSerializer());
+        try (var producer = TestClients.of(settings).producer();
                 var first = member("copiers", Map.of())) {
             producer.initTransactions();
             pollUntil(() -> first.assignment().size() == 4, first);

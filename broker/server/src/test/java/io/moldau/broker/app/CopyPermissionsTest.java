@@ -3,7 +3,6 @@ package io.moldau.broker.app;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.moldau.broker.admin.resource.ApiNodes;
 import io.moldau.cli.CommandResult;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -13,12 +12,9 @@ import java.util.List;
 import java.util.Map;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
-import org.apache.kafka.clients.consumer.KafkaShareConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
-import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -28,12 +24,12 @@ import org.junit.jupiter.api.io.TempDir;
 /// of other topics from the broker.
 class CopyPermissionsTest {
     @TempDir static Path directory;
-    private static ApiNodes nodes;
+    private static InProcessNodes nodes;
     private static Admin admin;
 
     @BeforeAll
     static void start() throws Exception {
-        var settings = new HashMap<>(ApiNodes.SECURED);
+        var settings = new HashMap<>(TestNodes.SECURED);
         settings.put(
                 "remote.storage.url",
                 Files.createDirectory(directory.resolve("store")).toUri().toString());
@@ -42,8 +38,8 @@ class CopyPermissionsTest {
                 Files.writeString(directory.resolve("key"), "a".repeat(32)).toString());
         settings.put("offsets.topic.num.partitions", "1");
         settings.put("topic.trash.retention.ms", "3600000");
-        nodes = new ApiNodes(directory, 1, settings);
-        admin = Admin.create(nodes.kafka(Map.of()));
+        nodes = TestNodes.withApi(directory, 1, settings);
+        admin = nodes.clients().admin();
         allow("--operation Alter --cluster");
         allow("--operation All --topic mine- --prefixed");
     }
@@ -60,7 +56,7 @@ class CopyPermissionsTest {
                         "security.protocol=SASL_PLAINTEXT",
                         "sasl.mechanism=SCRAM-SHA-512",
                         "sasl.jaas.config=org.apache.kafka.common.security.scram.ScramLoginModule required username=%s password=\"%s\";"
-                                .formatted(user, ApiNodes.PASSWORD));
+                                .formatted(user, TestNodes.PASSWORD));
         var file = Files.write(directory.resolve(user), settings);
         return CommandResult.of(
                 "%s --command-config %s -b %s".formatted(line, file, nodes.bootstrap()));
@@ -110,7 +106,7 @@ class CopyPermissionsTest {
                                     .formatted(topic))
                     .assertSuccess();
         }
-        try (var member = new KafkaShareConsumer<>(nodes.kafka(Map.of("group.id", "workers")))) {
+        try (var member = nodes.clients().with("group.id", "workers").shareConsumer()) {
             member.subscribe(List.of("jobs"));
             await().atMost(Duration.ofSeconds(60))
                     .pollInSameThread()
@@ -139,9 +135,7 @@ class CopyPermissionsTest {
     @Test
     void theAgeOfAnUnreadRecordNeedsReadOnItsTopic() throws Exception {
         run("root", "topics create wages -p 1").assertSuccess();
-        try (var producer =
-                new KafkaProducer<>(
-                        nodes.kafka(Map.of()), new StringSerializer(), new StringSerializer())) {
+        try (var producer = nodes.clients().producer()) {
             producer.send(new ProducerRecord<>("wages", "one")).get();
         }
         admin.alterConsumerGroupOffsets(

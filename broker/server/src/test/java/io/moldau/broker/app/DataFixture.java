@@ -1,17 +1,14 @@
 package io.moldau.broker.app;
 
-import static org.awaitility.Awaitility.await;
-
 import io.moldau.broker.config.BrokerConfig;
 import io.moldau.env.Disk;
 import io.moldau.log.layout.StrayLog;
+import io.moldau.testing.TestClients;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -21,12 +18,7 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
-import org.apache.kafka.clients.consumer.KafkaConsumer;
-import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
-import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.serialization.StringDeserializer;
-import org.apache.kafka.common.serialization.StringSerializer;
 
 /// Starts nodes on given directories, and reads and modifies the files in those directories.
 public final class DataFixture {
@@ -69,16 +61,12 @@ public final class DataFixture {
         return InProcessNodes.startNode(settings(more, logDirs));
     }
 
-    private static Map<String, Object> client(BrokerNode node) {
-        return Map.of(
-                "bootstrap.servers",
-                "127.0.0.1:" + node.listeners().getFirst().port(),
-                "enable.metrics.push",
-                false);
+    private static TestClients clients(BrokerNode node) {
+        return TestClients.of(InProcessNodes.address(node)).with("enable.metrics.push", false);
     }
 
     public static Admin admin(BrokerNode node) {
-        return Admin.create(client(node));
+        return clients(node).admin();
     }
 
     /// Creates a topic of two partitions, and writes the value `<tag>/<topic>-<partition>;` to
@@ -108,8 +96,7 @@ public final class DataFixture {
 
     public static void produce(BrokerNode node, String topic, int partition, String value)
             throws Exception {
-        try (var producer =
-                new KafkaProducer<>(client(node), new StringSerializer(), new StringSerializer())) {
+        try (var producer = clients(node).producer()) {
             producer.send(new ProducerRecord<>(topic, partition, null, value)).get();
         }
     }
@@ -120,26 +107,7 @@ public final class DataFixture {
 
     public static List<String> consume(
             BrokerNode node, String topic, int index, String isolationLevel) {
-        var settings = new HashMap<>(client(node));
-        settings.put("isolation.level", isolationLevel);
-        settings.put("fetch.max.wait.ms", 10);
-        try (var consumer =
-                new KafkaConsumer<>(settings, new StringDeserializer(), new StringDeserializer())) {
-            var partition = new TopicPartition(topic, index);
-            consumer.assign(List.of(partition));
-            consumer.seekToBeginning(List.of(partition));
-            long end = consumer.endOffsets(List.of(partition)).get(partition);
-            var values = new ArrayList<String>();
-            await().pollInSameThread()
-                    .pollInterval(Duration.ofMillis(1))
-                    .atMost(Duration.ofSeconds(60))
-                    .until(() -> {
-                        consumer.poll(Duration.ofMillis(20))
-                                .forEach(record -> values.add(record.value()));
-                        return consumer.position(partition) >= end;
-                    });
-            return values;
-        }
+        return clients(node).with("isolation.level", isolationLevel).readValues(topic, index);
     }
 
     /// Writes the directory of a stopped KRaft node with one partition.

@@ -1,11 +1,10 @@
 package io.moldau.broker.app;
 
-import static io.moldau.broker.admin.resource.ApiNodes.PASSWORD;
+import static io.moldau.broker.app.TestNodes.PASSWORD;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.moldau.broker.admin.model.AccessModel.SetPasswordRequest;
-import io.moldau.broker.admin.resource.ApiNodes;
 import io.moldau.broker.admin.route.ApiRoutes;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -39,7 +38,7 @@ class FailingAuthorizerTest {
     private static final AtomicInteger FAILURES = new AtomicInteger();
 
     @TempDir static Path directory;
-    private static ApiNodes nodes;
+    private static InProcessNodes nodes;
 
     /// Hangs for `guest`, throws for `other`, and allows everything else.
     public static final class Plugin implements Authorizer {
@@ -90,15 +89,15 @@ class FailingAuthorizerTest {
 
     @BeforeAll
     static void start() throws Exception {
-        var settings = new HashMap<>(ApiNodes.SECURED);
+        var settings = new HashMap<>(TestNodes.SECURED);
         settings.put("authorizer.class.name", Plugin.class.getName());
         settings.put("access.plugin.timeout.ms", "600000");
         settings.put("offsets.topic.num.partitions", "1");
-        nodes = new ApiNodes(directory, 1, settings);
-        var root = nodes.client(1).withPassword("root", PASSWORD);
+        nodes = TestNodes.withApi(directory, 1, settings);
+        var root = nodes.api(1).withPassword("root", PASSWORD);
         root.createTopic("orders", 1, 1, Map.of());
         root.call(ApiRoutes.SET_PASSWORD, new SetPasswordRequest("other", PASSWORD));
-        nodes.commit("billing", new TopicPartition("orders", 0), 0);
+        nodes.clients().commit("billing", new TopicPartition("orders", 0), 0);
     }
 
     @AfterAll
@@ -109,7 +108,7 @@ class FailingAuthorizerTest {
 
     @Test
     void aProbeOmitsTheNamesWhileThePluginHangs() {
-        var guest = nodes.client(1).login("guest", PASSWORD);
+        var guest = nodes.api(1).login("guest", PASSWORD);
 
         assertThat(guest.send("GET", "/safe-to-stop", "").body())
                 .startsWith("{\"safe\":false,\"offline\":[],");
@@ -122,7 +121,7 @@ class FailingAuthorizerTest {
     @Test
     void aRequestThatFiltersTopicsAndGroupsCallsAFailingPluginOnce() {
         var response =
-                nodes.client(1).withPassword("other", PASSWORD).send("GET", "/api/v1/groups", "");
+                nodes.api(1).withPassword("other", PASSWORD).send("GET", "/api/v1/groups", "");
 
         assertThat(response.body()).doesNotContain("billing");
         assertThat(FAILURES).hasValue(1);

@@ -1,15 +1,23 @@
 package io.moldau.broker.app;
 
+import io.moldau.broker.admin.resource.ApiTestClient;
 import io.moldau.broker.config.BrokerConfig;
 import io.moldau.broker.config.SettingSources;
+import io.moldau.cli.TestCommands;
 import io.moldau.env.Clock;
 import io.moldau.env.FreePorts;
 import io.moldau.metadata.FeatureLevel;
 import io.moldau.metadata.NodeImage;
 import io.moldau.metadata.UserImage;
+import io.moldau.testing.TestClients;
 import io.moldau.testing.TestShards;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -19,9 +27,11 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import javax.net.SocketFactory;
 
 /// Nodes in the test's process, numbered from 1. A node's number is its id only if its settings
-/// have that `node.id`. Closing kills the running nodes. Thread-safe.
+/// have that `node.id`. Closing kills the running nodes. Thread-safe. [TestNodes] has the usual
+/// settings.
 ///
 /// By default a node is standalone, and has a plaintext listener on a free loopback port and no
 /// admin endpoint. Its settings must name its data directory. Unless they set `num.io.threads`, its
@@ -37,24 +47,33 @@ public final class InProcessNodes implements AutoCloseable {
     private final Map<Integer, BrokerNode> nodes = new ConcurrentHashMap<>();
     private final Set<BrokerNode> started = ConcurrentHashMap.newKeySet();
     private final Set<Integer> running = ConcurrentHashMap.newKeySet();
-    private final OffsetClock clock = new OffsetClock(new AtomicLong());
+    private final Map<Integer, Map<String, String>> lastSettings = new ConcurrentHashMap<>();
+    private final OffsetClock clock;
+    private final Locale locale = Locale.getDefault();
+    private volatile Map<String, String> clientSecurity = Map.of();
+    private volatile boolean isStandalone;
 
     private volatile boolean mayDelayResponses;
 
-    private record OffsetClock(AtomicLong offsetMs) implements Clock {
+    private record OffsetClock(Clock base, AtomicLong offsetMs) implements Clock {
         @Override
         public long wallMs() {
-            return Clock.system().wallMs() + offsetMs.get();
+            return base.wallMs() + offsetMs.get();
         }
 
         @Override
         public long monotonicNanos() {
-            return Clock.system().monotonicNanos();
+            return base.monotonicNanos();
         }
     }
 
     /// @param users the users to create if they do not exist
     public InProcessNodes(UserImage... users) {
+        this(Clock.system(), users);
+    }
+
+    public InProcessNodes(Clock clock, UserImage... users) {
+        this.clock = new OffsetClock(clock, new AtomicLong());
         this.users = List.of(users);
     }
 
@@ -122,9 +141,22 @@ public final class InProcessNodes implements AutoCloseable {
     /// Starts or restarts a node and waits until it serves requests.
     public void start(int number, Map<String, String> settings) {
         var node = startNode(withShards(settings, number), users, clock, OPTIONS);
+        lastSettings.put(number, settings);
         nodes.put(number, node);
         started.add(node);
         running.add(number);
+    }
+
+    /// Restarts a node with the settings of its last start.
+    public void start(int number) {
+        start(number, lastSettings.get(number));
+    }
+
+    /// Starts node 1 as the only one. Closing then shuts it down cleanly.
+    InProcessNodes startStandalone(Map<String, String> settings) {
+        isStandalone = true;
+        start(1, settings);
+        return this;
     }
 
     /// Starts the nodes 1 to `count` concurrently.
@@ -153,6 +185,49 @@ public final class InProcessNodes implements AutoCloseable {
         return nodes.get(number);
     }
 
+    /// Returns the address of the first listener of the first running node.
+    public String bootstrap() {
+        return address(node(running.stream().min(Integer::compare).orElse(1)));
+    }
+
+    /// Returns the address of a node's first listener.
+    public static String address(BrokerNode node) {
+        return "127.0.0.1:" + node.listeners().getFirst().port();
+    }
+
+    /// Adds these settings to those of all later [#clients()].
+    void authenticateClients(Map<String, String> settings) {
+        Locale.setDefault(
+                Locale.ROOT); // As in Main: Kafka's SCRAM client uses the locale's digits.
+        clientSecurity = settings;
+    }
+
+    public TestClients clients() {
+        return TestClients.of(bootstrap()).with(clientSecurity);
+    }
+
+    public TestCommands commands() {
+        return new TestCommands(bootstrap());
+    }
+
+    /// Returns a client of a node's admin API, without credentials.
+    public ApiTestClient api(int number) {
+        return new ApiTestClient(
+                URI.create(node(number).adminUrl().orElseThrow()).getPort(),
+                Map.of(),
+                SocketFactory.getDefault());
+    }
+
+    /// Returns the lines of the page `/metrics` of node 1.
+    public List<String> metrics() throws IOException {
+        try (var page =
+                URI.create("http://127.0.0.1:%s/metrics".formatted(api(1).port()))
+                        .toURL()
+                        .openStream()) {
+            return new String(page.readAllBytes(), StandardCharsets.UTF_8).lines().toList();
+        }
+    }
+
     /// Returns true once the nodes 1 to `count` know that they all may lead, and that their cluster
     /// has the newest feature level.
     public boolean areReady(int count) {
@@ -169,6 +244,10 @@ public final class InProcessNodes implements AutoCloseable {
     /// Returns the offset that is added to the wall clock of all nodes, for a test to change.
     public AtomicLong clockOffsetMs() {
         return clock.offsetMs();
+    }
+
+    public void advanceClock(Duration duration) {
+        clockOffsetMs().addAndGet(duration.toMillis());
     }
 
     /// Performs a controlled shutdown of a node, if it is running.
@@ -193,7 +272,10 @@ public final class InProcessNodes implements AutoCloseable {
     /// @throws AssertionError if a request had no response long after its deadline
     @Override
     public void close() {
-        List.copyOf(running).parallelStream().forEach(this::kill);
+        if (!clientSecurity.isEmpty()) {
+            Locale.setDefault(locale);
+        }
+        List.copyOf(running).parallelStream().forEach(isStandalone ? this::stop : this::kill);
         for (var node : started) {
             if (!mayDelayResponses && node.overdueRequests() > 0) {
                 throw new AssertionError(

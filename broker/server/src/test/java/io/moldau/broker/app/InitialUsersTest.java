@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.moldau.broker.config.BrokerConfig;
 import io.moldau.broker.config.SettingSources;
 import io.moldau.env.Clock;
+import io.moldau.testing.TestClients;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -32,8 +33,7 @@ class InitialUsersTest {
     }
 
     private static Admin admin(BrokerNode node) {
-        return Admin.create(
-                Map.of("bootstrap.servers", "127.0.0.1:" + node.listeners().getFirst().port()));
+        return TestClients.of("127.0.0.1:" + node.listeners().getFirst().port()).admin();
     }
 
     @Test

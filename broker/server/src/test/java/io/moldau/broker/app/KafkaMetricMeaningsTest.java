@@ -3,14 +3,11 @@ package io.moldau.broker.app;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.moldau.broker.admin.resource.ApiNodes;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.OffsetOutOfRangeException;
-import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.RecordTooLargeException;
@@ -22,12 +19,12 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// The metrics with Kafka's names, whose counters the MBeans share.
 class KafkaMetricMeaningsTest {
-    private static ApiNodes nodes;
+    private static InProcessNodes nodes;
 
     @BeforeAll
     static void start(@TempDir Path directory) throws Exception {
         nodes =
-                new ApiNodes(
+                TestNodes.withApi(
                         directory,
                         1,
                         Map.of(
@@ -35,7 +32,7 @@ class KafkaMetricMeaningsTest {
                                 "1",
                                 "group.initial.rebalance.delay.ms",
                                 "500"));
-        var client = nodes.client(1).withToken();
+        var client = nodes.api(1).withToken();
         client.createTopic("empty", 1, 1, Map.of());
         client.createTopic(
                 "small", 1, 1, Map.of("max.message.bytes", "200", "cleanup.policy", "compact"));
@@ -47,7 +44,7 @@ class KafkaMetricMeaningsTest {
     }
 
     private static double metric(String name, String label) {
-        return nodes.client(1)
+        return nodes.api(1)
                 .send("GET", "/metrics", "")
                 .body()
                 .lines()
@@ -59,9 +56,7 @@ class KafkaMetricMeaningsTest {
 
     @Test
     void onlyAnInvalidRecordIsAFailedProduceRequest() {
-        try (var producer =
-                new KafkaProducer<String, String>(
-                        nodes.kafka(Map.of("enable.idempotence", false)))) {
+        try (var producer = nodes.clients().with("enable.idempotence", false).producer()) {
             assertThatThrownBy(
                             producer.send(new ProducerRecord<>("small", "k", "x".repeat(300)))::get)
                     .hasCauseInstanceOf(RecordTooLargeException.class);
@@ -76,7 +71,7 @@ class KafkaMetricMeaningsTest {
     @Test
     void anOffsetOutOfRangeIsNoFailedFetchRequest() {
         var partition = new TopicPartition("small", 0);
-        try (var consumer = new KafkaConsumer<>(nodes.kafka(Map.of("auto.offset.reset", "none")))) {
+        try (var consumer = nodes.clients().with("auto.offset.reset", "none").consumer()) {
             consumer.assign(List.of(partition));
             consumer.seek(partition, 100);
             assertThatThrownBy(() -> consumer.poll(Duration.ofMinutes(1)))
@@ -98,7 +93,7 @@ class KafkaMetricMeaningsTest {
 
     @Test
     void theLocalTimeOmitsTheWaitsForRecordsAndForOtherMembers() {
-        try (var consumer = new KafkaConsumer<>(nodes.kafka(Map.of("group.id", "g")))) {
+        try (var consumer = nodes.clients().with("group.id", "g").consumer()) {
             consumer.subscribe(List.of("empty"));
             Awaitility.await()
                     .atMost(Duration.ofSeconds(40))

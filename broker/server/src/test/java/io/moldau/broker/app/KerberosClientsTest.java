@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.moldau.broker.security.TestKerberosRealm;
 import io.moldau.testing.Prerequisites;
+import io.moldau.testing.TestClients;
 import java.net.InetAddress;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -87,18 +88,18 @@ class KerberosClientsTest {
     }
 
     private static Admin client(int listener, String name, Path keytab) {
-        return Admin.create(
-                Map.of(
-                        "bootstrap.servers",
-                        "127.0.0.1:" + node.listeners().get(listener).port(),
-                        "security.protocol",
-                        "SASL_PLAINTEXT",
-                        "sasl.mechanism",
-                        "GSSAPI",
-                        "sasl.kerberos.service.name",
-                        "kafka",
-                        "sasl.jaas.config",
-                        principal(TestKerberosRealm.qualified(name), keytab)));
+        return TestClients.of("127.0.0.1:" + node.listeners().get(listener).port())
+                .with(
+                        Map.of(
+                                "security.protocol",
+                                "SASL_PLAINTEXT",
+                                "sasl.mechanism",
+                                "GSSAPI",
+                                "sasl.kerberos.service.name",
+                                "kafka",
+                                "sasl.jaas.config",
+                                principal(TestKerberosRealm.qualified(name), keytab)))
+                .admin();
     }
 
     @Test

@@ -11,6 +11,7 @@ import io.moldau.env.Clock;
 import io.moldau.env.Disk;
 import io.moldau.env.FreePorts;
 import io.moldau.metadata.CordonedLogDirs;
+import io.moldau.testing.TestClients;
 import io.moldau.testing.Tier;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -32,7 +33,6 @@ import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.DescribeReplicaLogDirsResult.ReplicaLogDirInfo;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.OffsetSpec;
-import org.apache.kafka.clients.consumer.KafkaShareConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.clients.producer.RecordMetadata;
@@ -43,8 +43,6 @@ import org.apache.kafka.common.errors.InvalidReplicaAssignmentException;
 import org.apache.kafka.common.errors.InvalidReplicationFactorException;
 import org.apache.kafka.common.errors.LogDirNotFoundException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
-import org.apache.kafka.common.serialization.StringDeserializer;
-import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -118,7 +116,7 @@ class LogDirMoveTest {
     private KafkaProducer<String, String> producer(Map<String, Object> more) {
         var settings = new HashMap<>(more);
         settings.put("bootstrap.servers", "127.0.0.1:" + node.listeners().getFirst().port());
-        return new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer());
+        return TestClients.of(settings).producer();
     }
 
     private static boolean hasFuture(Path directory) {
@@ -388,9 +386,7 @@ class LogDirMoveTest {
                         "127.0.0.1:" + node.listeners().getFirst().port(),
                         "group.id",
                         "workers");
-        try (var consumer =
-                new KafkaShareConsumer<>(
-                        settings, new StringDeserializer(), new StringDeserializer())) {
+        try (var consumer = TestClients.of(settings).shareConsumer()) {
             consumer.subscribe(List.of(TOPIC));
             await().pollInSameThread()
                     .atMost(Duration.ofSeconds(60))

@@ -2,17 +2,14 @@ package io.moldau.broker.app;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.moldau.broker.admin.resource.ApiNodes;
 import io.moldau.testing.Tier;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
-import org.apache.kafka.clients.consumer.KafkaShareConsumer;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.internals.Topic;
@@ -29,13 +26,13 @@ class OffsetsTopicReadersTest {
     private static final TopicPartition COPY =
             new TopicPartition(Topic.GROUP_METADATA_TOPIC_NAME, 0);
 
-    private ApiNodes nodes;
+    private InProcessNodes nodes;
     private KafkaConsumer<String, String> reader;
 
     @BeforeEach
     void start(@TempDir Path directory) throws Exception {
         nodes =
-                new ApiNodes(
+                TestNodes.withApi(
                         directory,
                         1,
                         Map.of(
@@ -45,9 +42,9 @@ class OffsetsTopicReadersTest {
                                 "50",
                                 "group.share.min.heartbeat.interval.ms",
                                 "50"));
-        nodes.client(1).withToken().createTopic(ORDERS.topic(), 1, 1, Map.of());
-        nodes.commit("a", ORDERS, 1);
-        reader = new KafkaConsumer<>(nodes.kafka(Map.of("fetch.max.wait.ms", "0")));
+        nodes.api(1).withToken().createTopic(ORDERS.topic(), 1, 1, Map.of());
+        nodes.clients().commit("a", ORDERS, 1);
+        reader = nodes.clients().with("fetch.max.wait.ms", "0").consumer();
     }
 
     @AfterEach
@@ -60,7 +57,7 @@ class OffsetsTopicReadersTest {
     void theEndOffsetCoversEveryEarlierCommit() throws Exception {
         assertThat(reader.endOffsets(List.of(COPY))).containsEntry(COPY, 2L);
 
-        nodes.commit("a", ORDERS, 2);
+        nodes.clients().commit("a", ORDERS, 2);
 
         assertThat(reader.endOffsets(List.of(COPY))).containsEntry(COPY, 3L);
     }
@@ -68,7 +65,7 @@ class OffsetsTopicReadersTest {
     @Test
     void theFirstFetchReturnsTheCurrentState() throws Exception {
         var _ = reader.endOffsets(List.of(COPY));
-        nodes.commit("b", ORDERS, 1);
+        nodes.clients().commit("b", ORDERS, 1);
         reader.assign(List.of(COPY));
         reader.seek(COPY, 0);
 
@@ -82,7 +79,7 @@ class OffsetsTopicReadersTest {
                 new AlterConfigOp(
                         new ConfigEntry("share.auto.offset.reset", "earliest"),
                         AlterConfigOp.OpType.SET);
-        try (var admin = Admin.create(nodes.kafka(Map.of()))) {
+        try (var admin = nodes.clients().admin()) {
             admin.incrementalAlterConfigs(
                             Map.of(
                                     new ConfigResource(ConfigResource.Type.GROUP, "audit"),
@@ -92,8 +89,7 @@ class OffsetsTopicReadersTest {
         }
         var _ = reader.partitionsFor(COPY.topic());
 
-        try (var member =
-                new KafkaShareConsumer<String, String>(nodes.kafka(Map.of("group.id", "audit")))) {
+        try (var member = nodes.clients().with("group.id", "audit").shareConsumer()) {
             member.subscribe(List.of(COPY.topic()));
 
             assertThat(member.poll(Duration.ofSeconds(30))).isNotEmpty();

@@ -2,7 +2,7 @@ package io.moldau.broker.app;
 
 import static io.moldau.broker.app.DataFixture.createTopic;
 import static io.moldau.broker.app.DataFixture.produce;
-import static io.moldau.broker.app.ThreeNodes.TIMEOUT;
+import static io.moldau.broker.app.TestNodes.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -40,9 +40,9 @@ class OverloadedNodeTest {
     void aSaturatedLeaderReportsOverloadAndKeepsItsEpochAndIsr() throws Exception {
         // given
         var settings = Map.of("replica.lag.time.max.ms", "6000", "admin.listen", "127.0.0.1:0");
-        try (var nodes = new ThreeNodes(root, settings, id -> List.of(root.resolve("logs" + id)));
+        try (var nodes = TestNodes.three(root, settings, id -> List.of(root.resolve("logs" + id)));
                 var http = HttpClient.newHttpClient()) {
-            var node = nodes.get(1);
+            var node = nodes.node(1);
             await().atMost(TIMEOUT).until(() -> node.image().supports(FeatureLevel.IMPAIRMENTS));
             createTopic(node, new NewTopic(TOPIC, Map.of(0, List.of(1, 2, 3))));
             produce(node, TOPIC, 0, "before");
@@ -76,7 +76,7 @@ class OverloadedNodeTest {
                     .contains("Node 1 is overloaded", "moldau top")
                     .doesNotContain("has not responded");
             produce(node, TOPIC, 0, "after");
-            assertThat(nodes.get(2).image().partition(TOPIC, 0)).isEqualTo(before);
+            assertThat(nodes.node(2).image().partition(TOPIC, 0)).isEqualTo(before);
             assertThat(node.image().node(1).impairments()).isEmpty();
         }
     }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.moldau.testing.Prerequisites;
+import io.moldau.testing.TestClients;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
@@ -21,7 +22,6 @@ import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.CreateTopicsOptions;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.consumer.CloseOptions;
-import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
@@ -30,7 +30,6 @@ import org.apache.kafka.common.errors.ThrottlingQuotaExceededException;
 import org.apache.kafka.common.quota.ClientQuotaAlteration;
 import org.apache.kafka.common.quota.ClientQuotaAlteration.Op;
 import org.apache.kafka.common.quota.ClientQuotaEntity;
-import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -106,9 +105,7 @@ class QuotaEnforcementTest {
         // throttled.
         properties.put("max.in.flight.requests.per.connection", 1);
         long startNanos;
-        try (var producer =
-                new KafkaProducer<>(
-                        properties, new ByteArraySerializer(), new ByteArraySerializer())) {
+        try (var producer = TestClients.of(properties).bytesProducer()) {
             producer.partitionsFor("records");
             startNanos = System.nanoTime();
             for (int i = 0; i < RECORDS; i++) {
@@ -120,9 +117,7 @@ class QuotaEnforcementTest {
 
         properties = client("reader");
         properties.put("max.partition.fetch.bytes", 1); // One batch is still returned.
-        try (var consumer =
-                new KafkaConsumer<>(
-                        properties, new ByteArrayDeserializer(), new ByteArrayDeserializer())) {
+        try (var consumer = TestClients.of(properties).bytesConsumer()) {
             var partition = new TopicPartition("records", 0);
             consumer.assign(List.of(partition));
             consumer.seek(partition, 0);
@@ -154,11 +149,7 @@ class QuotaEnforcementTest {
         long startNanos = System.nanoTime();
         long consumed = 0;
         while (consumed == 0 || System.nanoTime() - startNanos < 2_000_000_000L) {
-            var consumer =
-                    new KafkaConsumer<>(
-                            client("reconnecting"),
-                            new ByteArrayDeserializer(),
-                            new ByteArrayDeserializer());
+            var consumer = TestClients.of(client("reconnecting")).bytesConsumer();
             consumer.assign(partitions);
             partitions.forEach(partition -> consumer.seek(partition, 0));
             consumed += 10_000L * consumer.poll(Duration.ofMillis(500)).count();

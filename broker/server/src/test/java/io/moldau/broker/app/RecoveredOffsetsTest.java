@@ -6,8 +6,8 @@ import static io.moldau.broker.app.DataFixture.produce;
 import static io.moldau.broker.app.DataFixture.start;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.moldau.cli.CliFixture;
 import io.moldau.cli.Main;
+import io.moldau.cli.TestCommands;
 import io.moldau.cli.common.CliSession;
 import io.moldau.cli.common.ExitStatus;
 import io.moldau.testing.Tier;
@@ -32,7 +32,7 @@ class RecoveredOffsetsTest {
 
     private String recover() {
         var output = new ByteArrayOutputStream();
-        var out = CliFixture.printingTo(output);
+        var out = TestCommands.printingTo(output);
         var session = new CliSession(InputStream.nullInputStream(), out, out, false);
         assertThat(Main.run(session, new String[] {"recover", "--data", data.toString(), "--yes"}))
                 .isEqualTo(ExitStatus.OK);

@@ -10,7 +10,7 @@ import static io.moldau.broker.app.DataFixture.records;
 import static io.moldau.broker.app.DataFixture.remove;
 import static io.moldau.broker.app.DataFixture.strays;
 import static io.moldau.broker.app.DataFixture.value;
-import static io.moldau.broker.app.ThreeNodes.TIMEOUT;
+import static io.moldau.broker.app.TestNodes.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -47,11 +47,11 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ReturningNodeTest {
     @TempDir Path root;
     private final List<Path> moreLogDirs = new ArrayList<>();
-    private ThreeNodes nodes;
+    private InProcessNodes nodes;
 
     @BeforeEach
     void startCluster() throws IOException {
-        nodes = new ThreeNodes(root, Map.of(), this::logDirs);
+        nodes = TestNodes.three(root, Map.of(), this::logDirs);
     }
 
     @AfterEach
@@ -72,15 +72,15 @@ class ReturningNodeTest {
     }
 
     private PartitionImage partition(String topic) {
-        return nodes.get(1).image().topic(topic).partitions().getFirst();
+        return nodes.node(1).image().topic(topic).partitions().getFirst();
     }
 
     private void fill(String topic, Integer... replicas) throws Exception {
         createTopic(
-                nodes.get(1),
+                nodes.node(1),
                 new NewTopic(topic, Map.of(0, List.of(replicas)))
                         .configs(Map.of("min.insync.replicas", "1")));
-        produce(nodes.get(1), topic, 0, value("own", topic, 0));
+        produce(nodes.node(1), topic, 0, value("own", topic, 0));
         for (int id : replicas) {
             await().atMost(TIMEOUT).until(() -> records(logs(id)).contains(value("own", topic, 0)));
         }
@@ -92,9 +92,9 @@ class ReturningNodeTest {
         fill("deleted", 1, 3);
         fill("moved", 1, 3);
         nodes.stop(3);
-        delete(nodes.get(1), "deleted");
-        createTopic(nodes.get(1), new NewTopic("deleted", Map.of(0, List.of(1, 3))));
-        try (var admin = admin(nodes.get(1))) {
+        delete(nodes.node(1), "deleted");
+        createTopic(nodes.node(1), new NewTopic("deleted", Map.of(0, List.of(1, 3))));
+        try (var admin = admin(nodes.node(1))) {
             var target = Optional.of(new NewPartitionReassignment(List.of(1, 2)));
             admin.alterPartitionReassignments(Map.of(new TopicPartition("moved", 0), target))
                     .all()
@@ -117,10 +117,10 @@ class ReturningNodeTest {
     @Tag(Tier.FULL)
     void deletesATopicWhoseDeletionItLearnsFromASnapshot() throws Exception {
         await().atMost(TIMEOUT)
-                .until(() -> nodes.get(1).image().supports(FeatureLevel.DELETED_TOPICS));
+                .until(() -> nodes.node(1).image().supports(FeatureLevel.DELETED_TOPICS));
         fill("deleted", 1, 3);
         nodes.stop(3);
-        delete(nodes.get(1), "deleted");
+        delete(nodes.node(1), "deleted");
         commitOffsetsUntilTheLogIsPurged();
         assertThat(hasMetadataFile(3, "snapshot\\..*")).isFalse();
 
@@ -134,14 +134,14 @@ class ReturningNodeTest {
 
     private void commitOffsetsUntilTheLogIsPurged() throws Exception {
         int partitions = 50;
-        createTopic(nodes.get(1), new NewTopic("filler", partitions, (short) 1));
+        createTopic(nodes.node(1), new NewTopic("filler", partitions, (short) 1));
         var offsets = new HashMap<TopicPartition, OffsetAndMetadata>();
         for (int i = 0; i < partitions; i++) {
             offsets.put(
                     new TopicPartition("filler", i), new OffsetAndMetadata(0, "x".repeat(4000)));
         }
         var firstSegment = "log_(inprogress_0|0-.*)";
-        try (var admin = admin(nodes.get(1))) {
+        try (var admin = admin(nodes.node(1))) {
             await().atMost(TIMEOUT)
                     .pollInterval(Duration.ofMillis(1))
                     .ignoreExceptions()
@@ -161,10 +161,10 @@ class ReturningNodeTest {
     /// Creates `orders` on nodes 3 and 2. Both must have a record before it is acknowledged.
     private void createOrders() throws Exception {
         createTopic(
-                nodes.get(1),
+                nodes.node(1),
                 new NewTopic("orders", Map.of(0, List.of(3, 2)))
                         .configs(Map.of("min.insync.replicas", "2")));
-        produce(nodes.get(1), "orders", 0, "first");
+        produce(nodes.node(1), "orders", 0, "first");
     }
 
     /// Stops node 2 and then node 3, which leaves the quorum without a majority.
@@ -183,8 +183,8 @@ class ReturningNodeTest {
     }
 
     private boolean isUnfencedAsItself(int id) {
-        var node = nodes.get(1).image().node(id);
-        return !node.fenced() && node.nodeEpoch() == nodes.get(id).image().node(id).nodeEpoch();
+        var node = nodes.node(1).image().node(id);
+        return !node.fenced() && node.nodeEpoch() == nodes.node(id).image().node(id).nodeEpoch();
     }
 
     @Test
@@ -206,7 +206,7 @@ class ReturningNodeTest {
         Files.move(disk, logs(3));
         nodes.start(3);
         await().atMost(TIMEOUT).until(() -> partition("orders").isr().size() == 2);
-        assertThat(consume(nodes.get(1), "orders", 0)).containsExactly("first");
+        assertThat(consume(nodes.node(1), "orders", 0)).containsExactly("first");
     }
 
     @Test
@@ -218,7 +218,7 @@ class ReturningNodeTest {
         remove(logs(3).resolve("orders-0"));
 
         assertNode3IsNotElected();
-        assertThat(consume(nodes.get(1), "orders", 0)).containsExactly("first");
+        assertThat(consume(nodes.node(1), "orders", 0)).containsExactly("first");
     }
 
     @ParameterizedTest
@@ -232,20 +232,20 @@ class ReturningNodeTest {
         await().atMost(TIMEOUT)
                 .until(() ->
                         isUnfencedAsItself(3)
-                                && nodes.get(1).image().supports(FeatureLevel.REPLICA_REPAIRS));
+                                && nodes.node(1).image().supports(FeatureLevel.REPLICA_REPAIRS));
         createTopic(
-                nodes.get(1),
+                nodes.node(1),
                 new NewTopic("orders", Map.of(0, List.of(3, 2), 1, List.of(3, 2)))
                         .configs(Map.of("min.insync.replicas", "2")));
-        produce(nodes.get(1), "orders", 0, "first");
-        produce(nodes.get(1), "orders", 1, "first");
+        produce(nodes.node(1), "orders", 0, "first");
+        produce(nodes.node(1), "orders", 1, "first");
         int lost = Files.exists(logs(3).resolve("orders-0")) ? 1 : 0;
         var lostLog = moreLogDirs.getFirst().resolve("orders-" + lost);
         assertThat(lostLog).exists();
         nodes.stop(2);
         await().atMost(TIMEOUT)
                 .until(() ->
-                        nodes.get(1).image().topic("orders").partitions().stream()
+                        nodes.node(1).image().topic("orders").partitions().stream()
                                 .allMatch(each -> each.isr().equals(List.of(3))));
         nodes.kill(3);
 
@@ -255,7 +255,7 @@ class ReturningNodeTest {
         await().atMost(TIMEOUT).until(() -> isUnfencedAsItself(3));
 
         // then
-        var image = nodes.get(1).image();
+        var image = nodes.node(1).image();
         assertThat(image.partition("orders", 1 - lost).leader()).isEqualTo(3);
         assertThat(image.partition("orders", lost).leader()).isEqualTo(PartitionImage.NO_LEADER);
     }
@@ -269,7 +269,7 @@ class ReturningNodeTest {
         copy(metadata(3), root.resolve("old-metadata"));
         nodes.start(3);
         await().atMost(TIMEOUT).until(() -> partition("orders").isr().size() == 2);
-        produce(nodes.get(1), "orders", 0, "second");
+        produce(nodes.node(1), "orders", 0, "second");
         nodes.stop(3);
 
         copy(root.resolve("old-logs"), logs(3));
@@ -280,7 +280,7 @@ class ReturningNodeTest {
         Files.delete(logs(3).resolve("meta.properties"));
         nodes.start(3);
         await().atMost(TIMEOUT).until(() -> partition("orders").isr().size() == 2);
-        assertThat(consume(nodes.get(1), "orders", 0)).containsExactly("first", "second");
+        assertThat(consume(nodes.node(1), "orders", 0)).containsExactly("first", "second");
     }
 
     @Test
@@ -303,7 +303,7 @@ class ReturningNodeTest {
 
     private void restartLastLeaderWithAnEmptyDisk() throws Exception {
         await().atMost(TIMEOUT)
-                .until(() -> nodes.get(1).image().supports(FeatureLevel.REPLICA_REPAIRS));
+                .until(() -> nodes.node(1).image().supports(FeatureLevel.REPLICA_REPAIRS));
         fill("orders", 3, 2);
         var checkpoint = logs(2).resolve("replication-offset-checkpoint");
         await().atMost(TIMEOUT)
@@ -326,7 +326,7 @@ class ReturningNodeTest {
         nodes.start(2);
 
         await().atMost(TIMEOUT).until(() -> partition("orders").isr().size() == 2);
-        assertThat(consume(nodes.get(1), "orders", 0)).containsExactly(value("own", "orders", 0));
+        assertThat(consume(nodes.node(1), "orders", 0)).containsExactly(value("own", "orders", 0));
         assertThat(strays(logs(2))).isEmpty();
     }
 
@@ -335,12 +335,12 @@ class ReturningNodeTest {
     void aFollowerKeepsItsRecordsAfterAnUncleanElectionOfTheEmptyDisk() throws Exception {
         restartLastLeaderWithAnEmptyDisk();
 
-        try (var admin = admin(nodes.get(1))) {
+        try (var admin = admin(nodes.node(1))) {
             admin.electLeaders(ElectionType.UNCLEAN, Set.of(new TopicPartition("orders", 0)))
                     .all()
                     .get();
         }
-        produce(nodes.get(1), "orders", 0, "after the loss");
+        produce(nodes.node(1), "orders", 0, "after the loss");
         nodes.start(2);
 
         await().atMost(TIMEOUT)

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.moldau.broker.security.TestTokens;
 import io.moldau.env.TestCertificateAuthority;
+import io.moldau.testing.TestClients;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
@@ -15,10 +16,8 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ScramCredentialInfo;
 import org.apache.kafka.clients.admin.ScramMechanism;
 import org.apache.kafka.clients.admin.UserScramCredentialUpsertion;
-import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.errors.SaslAuthenticationException;
-import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -68,7 +67,7 @@ class SaslClientsTest {
                 "listener.name.sasl_plaintext.scram-sha-256.sasl.jaas.config",
                 SCRAM + " required username=first password=secret user_second=secret;");
         node = InProcessNodes.startNode(settings);
-        try (var admin = Admin.create(Map.of("bootstrap.servers", address("PLAINTEXT")))) {
+        try (var admin = TestClients.of(address("PLAINTEXT")).admin()) {
             for (var mechanism :
                     List.of(ScramMechanism.SCRAM_SHA_256, ScramMechanism.SCRAM_SHA_512)) {
                 var secret = new ScramCredentialInfo(mechanism, 4096);
@@ -137,11 +136,7 @@ class SaslClientsTest {
         "SASL_SSL, OAUTHBEARER",
     })
     void anAuthenticatedClientIsServed(String listener, String mechanism) throws Exception {
-        try (var producer =
-                new KafkaProducer<>(
-                        shop(listener, mechanism),
-                        new StringSerializer(),
-                        new StringSerializer())) {
+        try (var producer = TestClients.of(shop(listener, mechanism)).producer()) {
             // Larger than the request size limit before authentication.
             var value = "x".repeat(600_000);
             assertThat(producer.send(new ProducerRecord<>("orders", value)).get().hasOffset())

@@ -1,6 +1,6 @@
 package io.moldau.broker.app;
 
-import static io.moldau.broker.admin.resource.ApiNodes.PASSWORD;
+import static io.moldau.broker.app.TestNodes.PASSWORD;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -10,7 +10,6 @@ import io.moldau.broker.admin.model.AccessModel.AclEntry;
 import io.moldau.broker.admin.model.AccessModel.SetPasswordRequest;
 import io.moldau.broker.admin.model.Empty;
 import io.moldau.broker.admin.model.TopicModel.TopicRequest;
-import io.moldau.broker.admin.resource.ApiNodes;
 import io.moldau.broker.admin.resource.ApiTestClient;
 import io.moldau.broker.admin.route.ApiRoutes;
 import io.moldau.broker.client.ClusterClient;
@@ -35,8 +34,6 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.consumer.AcknowledgeType;
-import org.apache.kafka.clients.consumer.KafkaConsumer;
-import org.apache.kafka.clients.consumer.KafkaShareConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
@@ -63,14 +60,14 @@ class SecretNamesTest {
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
     @TempDir static Path directory;
-    private static ApiNodes nodes;
+    private static InProcessNodes nodes;
     private static ApiTestClient root;
     private static ApiTestClient guest;
     private static KafkaProducer<String, String> producer;
 
     @BeforeAll
     static void start() throws Exception {
-        var settings = new HashMap<>(ApiNodes.SECURED);
+        var settings = new HashMap<>(TestNodes.SECURED);
         settings.put("admin.metrics.login.required", "true");
         settings.put("topic.trash.retention.ms", "86400000");
         settings.put("offsets.retention.check.interval.ms", "200");
@@ -78,9 +75,9 @@ class SecretNamesTest {
         settings.put("offsets.topic.num.partitions", "1");
         // The directory does not exist, so the store fails.
         settings.put("remote.storage.url", directory.resolve("secret-bucket").toUri().toString());
-        nodes = new ApiNodes(directory.resolve("secret-directory"), 1, settings);
-        root = nodes.client(1).withPassword("root", PASSWORD);
-        guest = nodes.client(1).withPassword("guest", PASSWORD);
+        nodes = TestNodes.withApi(directory.resolve("secret-directory"), 1, settings);
+        root = nodes.api(1).withPassword("root", PASSWORD);
+        guest = nodes.api(1).withPassword("guest", PASSWORD);
         for (var topic : List.of(TOPIC, "secret-deleted", "known-topic")) {
             root.createTopic(
                     topic,
@@ -91,7 +88,7 @@ class SecretNamesTest {
         commitOffsetThatExpiresSoon();
         root.call(ApiRoutes.DELETE_TOPIC, new TopicRequest("secret-deleted"));
         root.call(ApiRoutes.SET_PASSWORD, new SetPasswordRequest("secret-user", PASSWORD));
-        nodes.client(1)
+        nodes.api(1)
                 .withPassword("secret-user", PASSWORD)
                 .send(ApiRoutes.TOPIC, new TopicRequest(TOPIC));
         for (var type : List.of(ResourceType.TOPIC, ResourceType.GROUP)) {
@@ -115,22 +112,23 @@ class SecretNamesTest {
     private static void commitOffsetThatExpiresSoon() throws Exception {
         var age = Duration.ofDays(7).minusHours(2);
         nodes.advanceClock(age.negated());
-        nodes.commit("secret-group", new TopicPartition(TOPIC, 0), 0);
+        nodes.clients().commit("secret-group", new TopicPartition(TOPIC, 0), 0);
         nodes.advanceClock(age);
         await().atMost(TIMEOUT).until(() -> get(root, "/expiring-offsets").contains(SECRET));
     }
 
     private static void produceInOpenTransaction() throws Exception {
         producer =
-                new KafkaProducer<>(
-                        nodes.kafka(
+                nodes.clients()
+                        .with(
                                 Map.of(
                                         "client.id",
                                         "secret-client",
                                         "transactional.id",
                                         "secret-transactionalId",
                                         "transaction.timeout.ms",
-                                        900_000)));
+                                        900_000))
+                        .producer();
         producer.initTransactions();
         producer.beginTransaction();
         for (var topic : List.of(TOPIC, "known-topic")) {
@@ -140,13 +138,9 @@ class SecretNamesTest {
 
     private static void rebalanceForAReasonThatNamesATopic() {
         try (var consumer =
-                new KafkaConsumer<String, String>(
-                        nodes.kafka(
-                                Map.of(
-                                        "group.id",
-                                        "known-group",
-                                        "auto.offset.reset",
-                                        "earliest")))) {
+                nodes.clients()
+                        .with(Map.of("group.id", "known-group", "auto.offset.reset", "earliest"))
+                        .consumer()) {
             consumer.subscribe(List.of(TOPIC, "known-topic"));
             await().atMost(TIMEOUT).pollInSameThread().until(() -> !consumer.poll(POLL).isEmpty());
             consumer.enforceRebalance("the metadata of secret-deleted has changed");
@@ -167,21 +161,18 @@ class SecretNamesTest {
 
     private static void rejectRecordsWithoutDeadLetterTopic() throws Exception {
         var group = "known-share-group";
-        nodes.configureGroup(
-                group,
-                Map.of(
-                        "share.auto.offset.reset",
-                        "earliest",
-                        DeadLetter.TOPIC_CONFIG,
-                        "dlq.secret-letters"));
+        nodes.clients()
+                .configureGroup(
+                        group,
+                        Map.of(
+                                "share.auto.offset.reset",
+                                "earliest",
+                                DeadLetter.TOPIC_CONFIG,
+                                "dlq.secret-letters"));
         try (var consumer =
-                new KafkaShareConsumer<String, String>(
-                        nodes.kafka(
-                                Map.of(
-                                        "group.id",
-                                        group,
-                                        "share.acknowledgement.mode",
-                                        "explicit")))) {
+                nodes.clients()
+                        .with(Map.of("group.id", group, "share.acknowledgement.mode", "explicit"))
+                        .shareConsumer()) {
             consumer.subscribe(List.of(TOPIC, "known-topic"));
             await().atMost(TIMEOUT)
                     .pollInSameThread()
@@ -222,8 +213,8 @@ class SecretNamesTest {
                 .toList();
     }
 
-    private static ClusterClient connect(ApiNodes cluster, String user) {
-        var settings = cluster.kafka(Map.of());
+    private static ClusterClient connect(InProcessNodes cluster, String user) {
+        var settings = cluster.clients().settings();
         settings.computeIfPresent(
                 "sasl.jaas.config", (_, jaas) -> jaas.toString().replace("root", user));
         return new ClusterClient(settings);
@@ -261,7 +252,7 @@ class SecretNamesTest {
     void noRouteTellsAnAnonymousClientAName() {
         assertThat(samples("known", "known-share", "secret"))
                 .allSatisfy(sample ->
-                        assertThat(sample.send(nodes.client(1)).toString())
+                        assertThat(sample.send(nodes.api(1)).toString())
                                 .doesNotContain(SECRET, "known-", "guest")
                                 .doesNotContainPattern("(User:|body=)root"));
     }
@@ -358,8 +349,7 @@ class SecretNamesTest {
 
     @Test
     void probesGiveTheirVerdictWithoutValidCredentials() {
-        for (var client :
-                List.of(nodes.client(1), nodes.client(1).withPassword("other", "wrong"))) {
+        for (var client : List.of(nodes.api(1), nodes.api(1).withPassword("other", "wrong"))) {
             assertThat(get(client, "/livez")).startsWith("200 ok");
             assertThat(get(client, "/safe-to-stop"))
                     .startsWith("503 {\"safe\":false,\"offline\":[],")
@@ -400,14 +390,14 @@ class SecretNamesTest {
 
     @Test
     void metricsAreOpenByDefault() throws IOException {
-        try (var other = new ApiNodes(directory.resolve("default"), 1, ApiNodes.SECURED)) {
-            assertThat(get(other.client(1), "/metrics")).startsWith("200");
+        try (var other = TestNodes.withApi(directory.resolve("default"), 1, TestNodes.SECURED)) {
+            assertThat(get(other.api(1), "/metrics")).startsWith("200");
             try (var root = connect(other, "root");
                     var guest = connect(other, "guest")) {
                 assertThat(read(root, "/metrics")).startsWith("200");
                 assertThat(read(guest, "/metrics")).startsWith("403");
             }
-            assertThat(get(other.client(1), "/admins"))
+            assertThat(get(other.api(1), "/admins"))
                     .startsWith("401")
                     .contains("admin.diagnostics.login.required=false");
         }
@@ -415,14 +405,14 @@ class SecretNamesTest {
 
     @Test
     void aSettingOpensThePagesOnTheAdminEndpointOnly() throws IOException {
-        var settings = new HashMap<>(ApiNodes.SECURED);
+        var settings = new HashMap<>(TestNodes.SECURED);
         settings.put("admin.diagnostics.login.required", "false");
-        try (var other = new ApiNodes(directory.resolve("open"), 1, settings);
+        try (var other = TestNodes.withApi(directory.resolve("open"), 1, settings);
                 var client = connect(other, "guest")) {
-            other.client(1).withPassword("root", PASSWORD).createTopic(TOPIC, 1, 1, Map.of());
+            other.api(1).withPassword("root", PASSWORD).createTopic(TOPIC, 1, 1, Map.of());
 
-            assertThat(get(other.client(1), "/admins")).isEqualTo("200 root\n");
-            assertThat(get(other.client(1), "/safe-to-stop")).contains(TOPIC);
+            assertThat(get(other.api(1), "/admins")).isEqualTo("200 root\n");
+            assertThat(get(other.api(1), "/safe-to-stop")).contains(TOPIC);
             assertThat(read(client, "/admins")).startsWith("404");
         }
     }

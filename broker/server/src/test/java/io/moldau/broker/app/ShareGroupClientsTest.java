@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.moldau.cli.CommandResult;
-import io.moldau.cli.MonitoredNodeFixture;
 import io.moldau.env.Clock;
+import io.moldau.testing.TestClients;
 import io.moldau.testing.Tier;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -47,8 +47,6 @@ import org.apache.kafka.common.quota.ClientQuotaEntity;
 import org.apache.kafka.common.resource.PatternType;
 import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourceType;
-import org.apache.kafka.common.serialization.StringDeserializer;
-import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -64,13 +62,13 @@ class ShareGroupClientsTest {
 
     @TempDir static Path directory;
 
-    private static MonitoredNodeFixture node;
+    private static InProcessNodes node;
     private static Admin admin;
 
     @BeforeAll
     static void start() throws Exception {
         node =
-                new MonitoredNodeFixture(
+                TestNodes.monitored(
                         directory,
                         Clock.system(),
                         Map.of(
@@ -88,7 +86,7 @@ class ShareGroupClientsTest {
                                 "0",
                                 "offsets.topic.num.partitions",
                                 "1"));
-        admin = node.admin();
+        admin = node.clients().admin();
     }
 
     @AfterAll
@@ -118,8 +116,8 @@ class ShareGroupClientsTest {
 
     private static KafkaProducer<String, String> producer(Map<String, Object> overrides) {
         var settings = new HashMap<>(overrides);
-        settings.put("bootstrap.servers", node.broker());
-        return new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer());
+        settings.put("bootstrap.servers", node.bootstrap());
+        return TestClients.of(settings).producer();
     }
 
     private static void produce(String topic, String... values) {
@@ -134,20 +132,18 @@ class ShareGroupClientsTest {
 
     private static KafkaShareConsumer<String, String> member(String name) {
         var consumer =
-                new KafkaShareConsumer<>(
-                        Map.of(
-                                "bootstrap.servers",
-                                node.broker(),
-                                "group.id",
-                                name,
-                                "client.id",
-                                name,
-                                "share.acknowledgement.mode",
-                                "explicit",
-                                "fetch.max.wait.ms",
-                                20),
-                        new StringDeserializer(),
-                        new StringDeserializer());
+                TestClients.of(node.bootstrap())
+                        .with(
+                                Map.of(
+                                        "group.id",
+                                        name,
+                                        "client.id",
+                                        name,
+                                        "share.acknowledgement.mode",
+                                        "explicit",
+                                        "fetch.max.wait.ms",
+                                        20))
+                        .shareConsumer();
         consumer.subscribe(List.of(name));
         return consumer;
     }
@@ -216,7 +212,7 @@ class ShareGroupClientsTest {
                     .containsExactly("good1", "bad1", "flaky1", "flaky2");
             await().pollInterval(POLL)
                     .untilAsserted(() ->
-                            assertThat(node.run("groups", "explain", "jobs"))
+                            assertThat(node.commands().output("groups", "explain", "jobs"))
                                     .contains(
                                             "offset 1, is being written",
                                             "dlq.jobs does not exist"));
@@ -232,7 +228,10 @@ class ShareGroupClientsTest {
                     .get();
             awaitPosition("jobs", 3, 0);
 
-            assertThat(node.run("consume", "dlq.jobs", "-c", "2", "-f", "%k %s %h\\n").lines())
+            assertThat(
+                            node.commands()
+                                    .output("consume", "dlq.jobs", "-c", "2", "-f", "%k %s %h\\n")
+                                    .lines())
                     .satisfiesExactly(
                             line ->
                                     assertThat(line)
@@ -245,9 +244,25 @@ class ShareGroupClientsTest {
                                     assertThat(line)
                                             .startsWith("key flaky ")
                                             .contains("__dlq.errors.delivery.count=2", "exceeded"));
-            assertThat(node.run("groups", "redrive", "jobs", "--execute", "--format", "json"))
+            assertThat(
+                            node.commands()
+                                    .output(
+                                            "groups",
+                                            "redrive",
+                                            "jobs",
+                                            "--execute",
+                                            "--format",
+                                            "json"))
                     .containsIgnoringWhitespaces("\"records\":2");
-            assertThat(node.run("groups", "redrive", "jobs", "--execute", "--format", "json"))
+            assertThat(
+                            node.commands()
+                                    .output(
+                                            "groups",
+                                            "redrive",
+                                            "jobs",
+                                            "--execute",
+                                            "--format",
+                                            "json"))
                     .isEqualToIgnoringWhitespace("[]");
             assertThat(receive(member, 2, _ -> AcknowledgeType.ACCEPT))
                     .extracting(record ->
@@ -262,14 +277,15 @@ class ShareGroupClientsTest {
     /// dead letters.
     private static void rejectAll(String name, String compression, String... values)
             throws Exception {
-        node.run(
-                "topics",
-                "create",
-                "dlq." + name,
-                "-c",
-                "errors.deadletterqueue.group.enable=true");
+        node.commands()
+                .output(
+                        "topics",
+                        "create",
+                        "dlq." + name,
+                        "-c",
+                        "errors.deadletterqueue.group.enable=true");
         create(name, "errors.deadletterqueue.topic.name=dlq." + name);
-        node.run("topics", "alter", name, "-c", "max.message.bytes=3000000");
+        node.commands().output("topics", "alter", name, "-c", "max.message.bytes=3000000");
         try (var producer =
                 producer(Map.of("max.request.size", 8 << 20, "compression.type", compression))) {
             for (var value : values) {
@@ -290,7 +306,8 @@ class ShareGroupClientsTest {
     }
 
     private static List<String> sizesFrom(String topic, int offset) {
-        return node.run(
+        return node.commands()
+                .output(
                         "consume",
                         topic,
                         "-e",
@@ -309,7 +326,7 @@ class ShareGroupClientsTest {
         // The topic accepts the last one only if it is compressed.
         rejectAll("large", "gzip", "a", "x".repeat(2_000_000), "x".repeat(4_000_000));
 
-        node.run("groups", "redrive", "large", "--execute");
+        node.commands().output("groups", "redrive", "large", "--execute");
 
         assertThat(sizesFrom("large", 3)).containsExactly("1", "2000000", "4000000");
     }
@@ -320,16 +337,17 @@ class ShareGroupClientsTest {
             throws Exception {
         var name = "failed-" + timestamps;
         rejectAll(name, "none", "a", "a", incompressible(), "ccc");
-        node.run("topics", "alter", name, "-c", "message.timestamp.type=" + timestamps);
-        node.run("topics", "alter", name, "-c", "max.message.bytes=1000");
-        var line = "groups redrive %s --execute -b %s".formatted(name, node.broker());
+        node.commands()
+                .output("topics", "alter", name, "-c", "message.timestamp.type=" + timestamps);
+        node.commands().output("topics", "alter", name, "-c", "max.message.bytes=1000");
+        var line = "groups redrive %s --execute -b %s".formatted(name, node.bootstrap());
         for (int i = 0; i < 2; i++) {
             var failed = CommandResult.of(line);
             assertThat(failed.text()).contains("Cannot send a record to " + name);
             assertThat(failed.status()).isEqualTo(1);
         }
 
-        node.run("topics", "alter", name, "-c", "max.message.bytes=10000");
+        node.commands().output("topics", "alter", name, "-c", "max.message.bytes=10000");
 
         assertThat(CommandResult.of(line).assertSuccess()).contains("Skipped 2 records");
 
@@ -340,10 +358,10 @@ class ShareGroupClientsTest {
     void redriveDoesNotTakeAnEqualRecordOfAnotherProducerForItsOwn() throws Exception {
         var value = incompressible();
         rejectAll("equal", "none", value);
-        var line = "groups redrive equal --execute -b " + node.broker();
-        node.run("topics", "alter", "equal", "-c", "max.message.bytes=1000");
+        var line = "groups redrive equal --execute -b " + node.bootstrap();
+        node.commands().output("topics", "alter", "equal", "-c", "max.message.bytes=1000");
         assertThat(CommandResult.of(line).status()).isEqualTo(1);
-        node.run("topics", "alter", "equal", "-c", "max.message.bytes=10000");
+        node.commands().output("topics", "alter", "equal", "-c", "max.message.bytes=10000");
         try (var producer = producer(Map.of())) {
             producer.send(new ProducerRecord<>("equal", value)).get();
         }
@@ -363,7 +381,9 @@ class ShareGroupClientsTest {
             accept(member, 1);
         }
 
-        var report = node.run("groups", "redrive", "recreated", "--execute", "--format", "json");
+        var report =
+                node.commands()
+                        .output("groups", "redrive", "recreated", "--execute", "--format", "json");
 
         assertThat(report).containsIgnoringWhitespaces("\"records\":0", "\"unavailable\":1");
         assertThat(sizesFrom("recreated", 0)).hasSize(1);
@@ -386,18 +406,19 @@ class ShareGroupClientsTest {
         }
 
         var report =
-                node.run(
-                        "groups",
-                        "redrive",
-                        "forged",
-                        "--from",
-                        "forged",
-                        "--execute",
-                        "--format",
-                        "json");
+                node.commands()
+                        .output(
+                                "groups",
+                                "redrive",
+                                "forged",
+                                "--from",
+                                "forged",
+                                "--execute",
+                                "--format",
+                                "json");
 
         assertThat(report).containsIgnoringWhitespaces("\"records\":0", "\"unavailable\":1");
-        assertThat(node.run("consume", "ledger", "-e")).isEmpty();
+        assertThat(node.commands().output("consume", "ledger", "-e")).isEmpty();
     }
 
     @Test
@@ -416,7 +437,7 @@ class ShareGroupClientsTest {
             brokers.delete("errors.deadletterqueue.auto.create.topics.enable");
         }
 
-        assertThat(node.run("consume", "lost.parcels", "-c", "1", "-f", "%h"))
+        assertThat(node.commands().output("consume", "lost.parcels", "-c", "1", "-f", "%h"))
                 .contains("__dlq.errors.group=parcels");
     }
 
@@ -424,14 +445,15 @@ class ShareGroupClientsTest {
     @Tag(Tier.FULL)
     void groupFinishesTheOffsetsThatCompactionHasRemoved() throws Exception {
         create("prices");
-        node.run(
-                "configs",
-                "set",
-                "topic",
-                "prices",
-                "cleanup.policy=compact",
-                "segment.ms=1",
-                "min.cleanable.dirty.ratio=0");
+        node.commands()
+                .output(
+                        "configs",
+                        "set",
+                        "topic",
+                        "prices",
+                        "cleanup.policy=compact",
+                        "segment.ms=1",
+                        "min.cleanable.dirty.ratio=0");
         try (var producer = producer(Map.of("linger.ms", 60_000))) {
             long timestampMs = System.currentTimeMillis() - 60_000;
             // Compaction removes the first batch, and the start, the middle and the end of the
@@ -445,7 +467,8 @@ class ShareGroupClientsTest {
             }
         }
         await().atMost(1, TimeUnit.MINUTES)
-                .until(() -> node.run("consume", "prices", "-e").lines().count() == 7);
+                .until(() ->
+                        node.commands().output("consume", "prices", "-e").lines().count() == 7);
 
         try (var member = member("prices")) {
             assertThat(accept(member, 7)).containsExactly("x", "y", "a", "b", "c", "d", "z");
@@ -499,9 +522,9 @@ class ShareGroupClientsTest {
         try (var member = member("mail")) {
             await().pollInSameThread().pollInterval(POLL).until(() -> !member.poll(POLL).isEmpty());
 
-            assertThat(node.run("groups", "describe", "mail", "--format", "json"))
+            assertThat(node.commands().output("groups", "describe", "mail", "--format", "json"))
                     .containsIgnoringWhitespaces("\"lag\":2", "\"inFlight\":2");
-            assertThat(node.run("groups", "explain", "mail"))
+            assertThat(node.commands().output("groups", "explain", "mail"))
                     .contains("offset 0, is locked by", "client mail", "joined");
             assertThatThrownBy(() ->
                             admin.alterConsumerGroupOffsets(
@@ -513,16 +536,16 @@ class ShareGroupClientsTest {
                                     .get())
                     .hasCauseInstanceOf(GroupIdNotFoundException.class);
         }
-        assertThat(node.run("consume", "mail", "--share", "mail", "-c", "1").lines())
+        assertThat(node.commands().output("consume", "mail", "--share", "mail", "-c", "1").lines())
                 .containsExactly("first");
         awaitPosition("mail", 1, 1);
 
-        node.run("groups", "reset-offsets", "mail", "--to", "earliest", "--execute");
+        node.commands().output("groups", "reset-offsets", "mail", "--to", "earliest", "--execute");
 
-        assertThat(node.run("consume", "mail", "--share", "mail", "-e").lines())
+        assertThat(node.commands().output("consume", "mail", "--share", "mail", "-e").lines())
                 .containsExactly("first", "second");
-        node.run("groups", "delete", "mail");
-        assertThat(node.run("groups", "list")).doesNotContain("mail");
+        node.commands().output("groups", "delete", "mail");
+        assertThat(node.commands().output("groups", "list")).doesNotContain("mail");
     }
 
     @Test
@@ -585,7 +608,8 @@ class ShareGroupClientsTest {
     void consumingToTheEndOfAnEmptyTopicEndsOnceItHasAStartOffset() throws Exception {
         create("idle");
 
-        assertThat(node.run("consume", "idle", "--share", "idle", "-e")).isEmpty();
-        assertThat(node.run("groups", "describe", "idle")).containsPattern("idle +0 +0 +0");
+        assertThat(node.commands().output("consume", "idle", "--share", "idle", "-e")).isEmpty();
+        assertThat(node.commands().output("groups", "describe", "idle"))
+                .containsPattern("idle +0 +0 +0");
     }
 }

@@ -1,19 +1,18 @@
 package io.moldau.broker.app;
 
-import static io.moldau.broker.app.ThreeNodes.TIMEOUT;
+import static io.moldau.broker.app.TestNodes.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.moldau.cli.CommandResult;
+import io.moldau.testing.TestClients;
 import io.moldau.testing.Tier;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.clients.admin.NewTopic;
-import org.apache.kafka.clients.consumer.KafkaShareConsumer;
 import org.apache.kafka.common.errors.NotLeaderOrFollowerException;
-import org.apache.kafka.common.serialization.StringDeserializer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -27,8 +26,8 @@ class ShareWithoutQuorumTest {
 
     @Test
     void anAcknowledgementFailsBeforeItsSaveTimesOut() throws Exception {
-        try (var nodes = new ThreeNodes(root, Map.of(), id -> List.of(root.resolve("d" + id)))) {
-            var leader = nodes.get(1);
+        try (var nodes = TestNodes.three(root, Map.of(), id -> List.of(root.resolve("d" + id)))) {
+            var leader = nodes.node(1);
             var bootstrap = "127.0.0.1:" + leader.listeners().getFirst().port();
             DataFixture.createTopic(leader, new NewTopic("jobs", Map.of(0, List.of(1))));
             DataFixture.produce(leader, "jobs", 0, "first");
@@ -36,11 +35,7 @@ class ShareWithoutQuorumTest {
                             "configs set group workers share.auto.offset.reset=earliest -b "
                                     + bootstrap)
                     .assertSuccess();
-            var member =
-                    new KafkaShareConsumer<>(
-                            Map.of("bootstrap.servers", bootstrap, "group.id", "workers"),
-                            new StringDeserializer(),
-                            new StringDeserializer());
+            var member = TestClients.of(bootstrap).with("group.id", "workers").shareConsumer();
             try {
                 member.subscribe(List.of("jobs"));
                 await().pollInSameThread()

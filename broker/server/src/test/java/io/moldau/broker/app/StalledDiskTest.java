@@ -5,7 +5,7 @@ import static io.moldau.broker.app.DataFixture.createAndFill;
 import static io.moldau.broker.app.DataFixture.createTopic;
 import static io.moldau.broker.app.DataFixture.produce;
 import static io.moldau.broker.app.DataFixture.value;
-import static io.moldau.broker.app.ThreeNodes.TIMEOUT;
+import static io.moldau.broker.app.TestNodes.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -17,6 +17,7 @@ import io.moldau.env.Disk;
 import io.moldau.metadata.FeatureLevel;
 import io.moldau.metadata.PartitionId;
 import io.moldau.metadata.PartitionImage;
+import io.moldau.testing.TestClients;
 import java.io.PrintStream;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -34,7 +35,6 @@ import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -174,9 +174,9 @@ class StalledDiskTest {
     void impairedNodeThatStillLeadsKeepsItsClientsDuringAShortStall() throws Exception {
         // given
         var settings = Map.of("broker.stall.timeout.ms", "1600");
-        try (var nodes = new ThreeNodes(root, settings, id -> logDirs(id, 1))) {
+        try (var nodes = TestNodes.three(root, settings, id -> logDirs(id, 1))) {
             nodes.allowOverdueRequests();
-            var node = nodes.get(1);
+            var node = nodes.node(1);
             await().atMost(TIMEOUT).until(() -> node.image().supports(FeatureLevel.IMPAIRMENTS));
             createTopic(node, new NewTopic(TOPIC, Map.of(0, List.of(1))));
             produce(node, TOPIC, 0, "before");
@@ -249,31 +249,31 @@ class StalledDiskTest {
     void producerContinuesOnAnotherNode(int directories) throws Exception {
         // given
         var settings = Map.of("broker.stall.timeout.ms", "1000", "broker.recovery.time.ms", "1000");
-        try (var nodes = new ThreeNodes(root, settings, id -> logDirs(id, directories));
-                var producer = patientProducer(nodes.get(2))) {
+        try (var nodes = TestNodes.three(root, settings, id -> logDirs(id, directories));
+                var producer = patientProducer(nodes.node(2))) {
             nodes.allowOverdueRequests();
             await().atMost(TIMEOUT)
-                    .until(() -> nodes.get(2).image().supports(FeatureLevel.IMPAIRMENTS));
+                    .until(() -> nodes.node(2).image().supports(FeatureLevel.IMPAIRMENTS));
             var replicas = List.of(1, 2, 3);
-            createTopic(nodes.get(2), new NewTopic(TOPIC, Map.of(0, replicas, 1, replicas)));
+            createTopic(nodes.node(2), new NewTopic(TOPIC, Map.of(0, replicas, 1, replicas)));
             producer.send(new ProducerRecord<>(TOPIC, 0, null, "before")).get();
 
             // when
-            try (var disk = new HungDisk(nodes.get(1), 0)) {
+            try (var disk = new HungDisk(nodes.node(1), 0)) {
                 producer.send(new ProducerRecord<>(TOPIC, 0, null, "during"))
                         .get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
 
                 // then
-                assertThat(partition(nodes.get(2), 0).isr()).doesNotContain(1);
-                assertThat(partition(nodes.get(2), 1).isr().contains(1))
+                assertThat(partition(nodes.node(2), 0).isr()).doesNotContain(1);
+                assertThat(partition(nodes.node(2), 1).isr().contains(1))
                         .isEqualTo(directories == 2);
-                assertThat(nodes.get(2).image().node(1).describeImpairments())
+                assertThat(nodes.node(2).image().node(1).describeImpairments())
                         .anyMatch(text -> text.contains(disk.directory.toString()));
-                assertThat(PartitionStats.of(nodes.get(1).storage().replicaManager()))
+                assertThat(PartitionStats.of(nodes.node(1).storage().replicaManager()))
                         .succeedsWithin(TIMEOUT);
             }
-            await().atMost(TIMEOUT).until(() -> partition(nodes.get(2), 0).isr().contains(1));
-            assertThat(consume(nodes.get(1), TOPIC, 0)).containsExactly("before", "during");
+            await().atMost(TIMEOUT).until(() -> partition(nodes.node(2), 0).isr().contains(1));
+            assertThat(consume(nodes.node(1), TOPIC, 0)).containsExactly("before", "during");
         }
     }
 
@@ -329,7 +329,7 @@ class StalledDiskTest {
                         false,
                         "request.timeout.ms",
                         100_000);
-        return new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer());
+        return TestClients.of(settings).producer();
     }
 
     private static PartitionImage partition(BrokerNode node, int index) {

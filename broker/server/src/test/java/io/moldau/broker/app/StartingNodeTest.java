@@ -8,6 +8,7 @@ import io.moldau.cli.node.InitialUserOptions;
 import io.moldau.env.Clock;
 import io.moldau.env.FreePorts;
 import io.moldau.metadata.UserImage;
+import io.moldau.testing.TestClients;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -101,17 +102,24 @@ class StartingNodeTest {
     }
 
     private Admin adminWithoutBackoff() {
-        return Admin.create(
-                Map.of(
-                        "bootstrap.servers", address,
-                        "reconnect.backoff.ms", "1",
-                        "reconnect.backoff.max.ms", "1",
-                        "retry.backoff.ms", "1",
-                        "retry.backoff.max.ms", "1",
-                        "security.protocol", "SASL_PLAINTEXT",
-                        "sasl.mechanism", "SCRAM-SHA-512",
-                        "sasl.jaas.config",
+        return TestClients.of(address)
+                .with(
+                        Map.of(
+                                "reconnect.backoff.ms",
+                                "1",
+                                "reconnect.backoff.max.ms",
+                                "1",
+                                "retry.backoff.ms",
+                                "1",
+                                "retry.backoff.max.ms",
+                                "1",
+                                "security.protocol",
+                                "SASL_PLAINTEXT",
+                                "sasl.mechanism",
+                                "SCRAM-SHA-512",
+                                "sasl.jaas.config",
                                 ScramLoginModule.class.getName()
-                                        + " required username=kim password=secret;"));
+                                        + " required username=kim password=secret;"))
+                .admin();
     }
 }

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.moldau.env.MemoryUse;
 import io.moldau.testing.LiveHeap;
+import io.moldau.testing.TestClients;
 import io.moldau.testing.Tier;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -15,10 +16,8 @@ import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
-import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.errors.PolicyViolationException;
-import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -65,8 +64,7 @@ class StateHeapTest {
     private void produce(String topic, int partitions) throws Exception {
         var settings = new HashMap<>(client());
         settings.put("batch.size", 0); // The client's buffers are in the same heap.
-        try (var producer =
-                new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer())) {
+        try (var producer = TestClients.of(settings).producer()) {
             for (int i = 1; i < partitions; i++) {
                 var _ = producer.send(new ProducerRecord<>(topic, i, "k", "v"));
             }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import io.moldau.testing.TestClients;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -47,8 +48,6 @@ import org.apache.kafka.common.quota.ClientQuotaEntity;
 import org.apache.kafka.common.resource.PatternType;
 import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourceType;
-import org.apache.kafka.common.serialization.ByteArrayDeserializer;
-import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -123,14 +122,11 @@ class StateLimitsTest {
     }
 
     private KafkaProducer<byte[], byte[]> producer(String... pairs) {
-        return new KafkaProducer<>(
-                client(pairs), new ByteArraySerializer(), new ByteArraySerializer());
+        return TestClients.of(client(pairs)).bytesProducer();
     }
 
     private KafkaConsumer<byte[], byte[]> consumer(String... pairs) {
-        var consumer =
-                new KafkaConsumer<>(
-                        client(pairs), new ByteArrayDeserializer(), new ByteArrayDeserializer());
+        var consumer = TestClients.of(client(pairs)).bytesConsumer();
         consumer.subscribe(List.of(PARTITION.topic()));
         return consumer;
     }

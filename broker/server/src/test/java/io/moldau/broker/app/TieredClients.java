@@ -3,6 +3,7 @@ package io.moldau.broker.app;
 import static org.awaitility.Awaitility.await;
 
 import io.moldau.testing.LiveFiles;
+import io.moldau.testing.TestClients;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -39,7 +40,7 @@ record TieredClients(String bootstrap, Admin admin) implements AutoCloseable {
             addresses.add("127.0.0.1:" + node.listeners().getFirst().port());
         }
         var bootstrap = String.join(",", addresses);
-        return new TieredClients(bootstrap, Admin.create(Map.of("bootstrap.servers", bootstrap)));
+        return new TieredClients(bootstrap, TestClients.of(bootstrap).admin());
     }
 
     /// Creates the directory of a store, and returns the settings of a node that uses it.

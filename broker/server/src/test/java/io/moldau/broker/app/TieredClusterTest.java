@@ -27,21 +27,21 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag(Tier.FULL)
 class TieredClusterTest {
     @TempDir static Path directory;
-    private static ThreeNodes nodes;
+    private static InProcessNodes nodes;
     private static TieredClients clients;
 
     @BeforeAll
     static void start() throws Exception {
         nodes =
-                new ThreeNodes(
+                TestNodes.three(
                         directory,
                         TieredClients.settings(directory.resolve("store")),
                         id -> List.of(directory.resolve("data" + id)));
-        clients = TieredClients.of(nodes.get(1), nodes.get(2), nodes.get(3));
+        clients = TieredClients.of(nodes.node(1), nodes.node(2), nodes.node(3));
         until(() ->
                 IntStream.rangeClosed(1, 3)
-                        .allMatch(
-                                id -> nodes.get(id).image().supports(FeatureLevel.TIERED_STORAGE)));
+                        .allMatch(id ->
+                                nodes.node(id).image().supports(FeatureLevel.TIERED_STORAGE)));
     }
 
     @AfterAll
@@ -51,7 +51,7 @@ class TieredClusterTest {
     }
 
     private static PartitionImage partition(String topic) {
-        return nodes.get(3).image().partition(topic, 0);
+        return nodes.node(3).image().partition(topic, 0);
     }
 
     private static void move(String topic, int node) throws Exception {
@@ -113,7 +113,7 @@ class TieredClusterTest {
         nodes.stop(2);
 
         nodes.start(1);
-        try (var current = TieredClients.of(nodes.get(1), nodes.get(3))) {
+        try (var current = TieredClients.of(nodes.node(1), nodes.node(3))) {
             until(() -> partition("unclean").leader() == 1);
             current.produce("unclean", 100, 115);
             current.awaitLocalStart("unclean", 40);

@@ -106,7 +106,7 @@ class TieredRestartTest {
         stop();
         try (var load = new BlockedLoad()) {
             start(store, Map.of("num.io.threads", "1"), load);
-            assertThat(load.reached).succeedsWithin(ThreeNodes.TIMEOUT);
+            assertThat(load.reached).succeedsWithin(TestNodes.TIMEOUT);
 
             DataFixture.createAndFill(node, "other", "during");
 

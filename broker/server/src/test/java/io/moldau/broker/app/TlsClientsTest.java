@@ -8,6 +8,7 @@ import io.moldau.broker.config.BrokerConfig;
 import io.moldau.broker.setting.InvalidSettingException;
 import io.moldau.env.Clock;
 import io.moldau.env.TestCertificateAuthority;
+import io.moldau.testing.TestClients;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.net.InetAddress;
@@ -28,13 +29,9 @@ import javax.net.ssl.SSLSocket;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.X509TrustManager;
 import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.consumer.KafkaConsumer;
-import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.SslAuthenticationException;
-import org.apache.kafka.common.serialization.ByteArrayDeserializer;
-import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -115,18 +112,14 @@ class TlsClientsTest {
         // when
         var sent = sizes.stream().map(bytes -> bytes(random, bytes)).toList();
         var partition = new TopicPartition("sizes-" + protocol, 0);
-        try (var producer =
-                new KafkaProducer<>(
-                        settings, new ByteArraySerializer(), new ByteArraySerializer())) {
+        try (var producer = TestClients.of(settings).bytesProducer()) {
             for (var value : sent) {
                 producer.send(new ProducerRecord<>(partition.topic(), 0, null, value)).get();
             }
         }
 
         // then
-        try (var consumer =
-                new KafkaConsumer<>(
-                        settings, new ByteArrayDeserializer(), new ByteArrayDeserializer())) {
+        try (var consumer = TestClients.of(settings).bytesConsumer()) {
             consumer.assign(List.of(partition));
             consumer.seekToBeginning(List.of(partition));
             for (int seen = 0; seen < sent.size(); ) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.moldau.testing.TestClients;
 import java.nio.file.Path;
 import java.util.Locale;
 import java.util.Map;
@@ -58,16 +59,16 @@ class TokenClientsTest {
     }
 
     private static Admin client(String mechanism, String jaas) {
-        return Admin.create(
-                Map.of(
-                        "bootstrap.servers",
-                        "127.0.0.1:" + node.listeners().getFirst().port(),
-                        "security.protocol",
-                        "SASL_PLAINTEXT",
-                        "sasl.mechanism",
-                        mechanism,
-                        "sasl.jaas.config",
-                        jaas));
+        return TestClients.of("127.0.0.1:" + node.listeners().getFirst().port())
+                .with(
+                        Map.of(
+                                "security.protocol",
+                                "SASL_PLAINTEXT",
+                                "sasl.mechanism",
+                                mechanism,
+                                "sasl.jaas.config",
+                                jaas))
+                .admin();
     }
 
     private static Admin ann() {

@@ -3,7 +3,8 @@ package io.moldau.broker.net;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.moldau.cli.MonitoredNodeFixture;
+import io.moldau.broker.app.InProcessNodes;
+import io.moldau.broker.app.TestNodes;
 import io.moldau.env.Clock;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -97,14 +98,14 @@ import org.junit.jupiter.params.provider.CsvSource;
 /// Checks details of a node's responses that the Java clients hide.
 class ResponseDetailsTest {
     @TempDir static Path directory;
-    private static MonitoredNodeFixture node;
+    private static InProcessNodes node;
     private static Admin admin;
     private static RawFrameClient client;
 
     @BeforeAll
     static void start() throws Exception {
         node =
-                new MonitoredNodeFixture(
+                TestNodes.monitored(
                         directory,
                         Clock.system(),
                         Map.of(
@@ -116,10 +117,10 @@ class ResponseDetailsTest {
                                 "0",
                                 "offsets.topic.num.partitions",
                                 "1"));
-        admin = node.admin();
-        client = RawFrameClient.connect(Utils.getPort(node.broker()));
+        admin = node.clients().admin();
+        client = RawFrameClient.connect(Utils.getPort(node.bootstrap()));
         create("t", Map.of());
-        node.commit("first", "t", 0);
+        node.clients().commit("first", "t", 0);
     }
 
     @AfterAll
@@ -160,7 +161,7 @@ class ResponseDetailsTest {
 
     @Test
     void aGroupOutlastsItsOffsets() throws Exception {
-        node.commit("manual", "t", 0);
+        node.clients().commit("manual", "t", 0);
 
         admin.deleteConsumerGroupOffsets("manual", Set.of(new TopicPartition("t", 0))).all().get();
 
@@ -551,7 +552,7 @@ class ResponseDetailsTest {
                                 .errorCode()
                         == 0);
         // Commands are applied in order.
-        node.commit("first", "t", 0);
+        node.clients().commit("first", "t", 0);
         return topic;
     }
 

@@ -2,7 +2,7 @@ package io.moldau.cli.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.moldau.cli.CliFixture;
+import io.moldau.broker.app.TestNodes;
 import io.moldau.cli.CommandResult;
 import io.moldau.cli.common.ExitStatus;
 import java.nio.file.Path;
@@ -12,8 +12,8 @@ import org.junit.jupiter.api.io.TempDir;
 class CheckClusterCommandTest {
     @Test
     void aSingleNodeIsNotReadyAndEveryCheckIsMade(@TempDir Path data) {
-        try (var node = new CliFixture(data)) {
-            var result = CommandResult.of("cluster check -b " + node.address());
+        try (var node = TestNodes.standalone(data)) {
+            var result = CommandResult.of("cluster check -b " + node.bootstrap());
 
             assertThat(result.status()).as(result.text()).isEqualTo(ExitStatus.NOT_READY);
             assertThat(result.text())

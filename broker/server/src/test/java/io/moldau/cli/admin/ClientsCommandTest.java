@@ -9,6 +9,7 @@ import io.moldau.cli.Main;
 import io.moldau.cli.common.CliSession;
 import io.moldau.env.BuildInfo;
 import io.moldau.env.FreePorts;
+import io.moldau.testing.TestClients;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -16,9 +17,7 @@ import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Map;
-import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
-import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -61,10 +60,7 @@ class ClientsCommandTest {
 
     @Test
     void listsConnectedClientsWithTheirLibrary() throws Exception {
-        Map<String, Object> settings =
-                Map.of("bootstrap.servers", broker(), "client.id", "billing");
-        try (var producer =
-                new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer())) {
+        try (var producer = TestClients.of(broker()).with("client.id", "billing").producer()) {
             producer.send(new ProducerRecord<>("orders", "one")).get();
 
             var table = run("clients --seconds 0.1");

@@ -2,7 +2,7 @@ package io.moldau.cli.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.moldau.cli.MonitoredNodeFixture;
+import io.moldau.broker.app.TestNodes;
 import io.moldau.cli.admin.NodeSecurityStatus.Certificate;
 import io.moldau.env.BuildInfo;
 import java.nio.file.Path;
@@ -17,10 +17,10 @@ import org.junit.jupiter.api.io.TempDir;
 class ClusterInfoTest {
     @Test
     void reportsTheBuildAndCertificateExpiry(@TempDir Path directory) throws Exception {
-        try (var node = new MonitoredNodeFixture(directory)) {
+        try (var node = TestNodes.monitored(directory)) {
             // when
-            var text = node.run("cluster", "info");
-            var json = node.run("cluster", "info", "--format", "json");
+            var text = node.commands().output("cluster", "info");
+            var json = node.commands().output("cluster", "info", "--format", "json");
 
             // then
             assertThat(text)

@@ -3,7 +3,10 @@ package io.moldau.cli.admin;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.moldau.cli.MonitoredNodeFixture;
+import io.moldau.broker.app.InProcessNodes;
+import io.moldau.broker.app.TestNodes;
+import io.moldau.cli.AgedRecords;
+import io.moldau.cli.TestCommands;
 import io.moldau.env.Clock;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -65,14 +68,14 @@ class DashboardMetricsTest {
             Pattern.compile("\\b(?:kafka|moldau|jvm|process)_[a-z0-9_]+\\b(?=[{ \\[)])");
 
     @TempDir static Path directory;
-    private static MonitoredNodeFixture node;
+    private static InProcessNodes node;
     private static Set<String> exported;
     private static Set<String> declared;
 
     @BeforeAll
     static void start() throws Exception {
         node =
-                new MonitoredNodeFixture(
+                TestNodes.monitored(
                         directory,
                         Clock.system(),
                         Map.of(
@@ -84,9 +87,17 @@ class DashboardMetricsTest {
                                 "20",
                                 "audit.log.file",
                                 directory.resolve("audit.jsonl").toString()));
-        node.run("topics", "create", "orders", "-p", "1", "-c", "remote.storage.enable=true");
-        node.produce("orders", 0, false);
-        node.commit("billing", "orders", 5);
+        node.commands()
+                .output(
+                        "topics",
+                        "create",
+                        "orders",
+                        "-p",
+                        "1",
+                        "-c",
+                        "remote.storage.enable=true");
+        AgedRecords.produce(node, "orders", 0, false);
+        node.clients().commit("billing", "orders", 5);
         await().until(() ->
                 node.metrics().stream()
                         .anyMatch(line -> line.startsWith("moldau_remote_local_bytes{")));
@@ -124,7 +135,7 @@ class DashboardMetricsTest {
 
     @Test
     void exportsTheMetricsOfTheGeneratedDashboard() {
-        var names = namesIn(MonitoredNodeFixture.outputOf("generate", "grafana"));
+        var names = namesIn(TestCommands.outputOf("generate", "grafana"));
 
         assertThat(names).hasSizeGreaterThan(20);
         assertThat(exported).containsAll(names);
@@ -132,7 +143,7 @@ class DashboardMetricsTest {
 
     @Test
     void declaresTheMetricsOfTheAlerts() {
-        var names = namesIn(MonitoredNodeFixture.outputOf("generate", "alerts"));
+        var names = namesIn(TestCommands.outputOf("generate", "alerts"));
 
         names.removeAll(exported);
 
@@ -142,9 +153,7 @@ class DashboardMetricsTest {
 
     @Test
     void thePrometheusConfigurationListsEveryNode() {
-        assertThat(
-                        MonitoredNodeFixture.outputOf(
-                                "generate", "prometheus", "kafka1:9644", "kafka2:9644"))
+        assertThat(TestCommands.outputOf("generate", "prometheus", "kafka1:9644", "kafka2:9644"))
                 .contains("- targets: [\"kafka1:9644\", \"kafka2:9644\"]");
     }
 }

@@ -2,7 +2,7 @@ package io.moldau.cli.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.moldau.cli.MonitoredNodeFixture;
+import io.moldau.cli.TestCommands;
 import io.moldau.testing.Checkout;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -36,37 +36,34 @@ class DeployedMonitoringFilesTest {
     void prometheusScrapesTheNodesOfTheComposeFile() throws IOException {
         assertDeployed(
                 "prometheus.yml",
-                MonitoredNodeFixture.outputOf(
+                TestCommands.outputOf(
                         "generate", "prometheus", "kafka1:9644", "kafka2:9644", "kafka3:9644"));
     }
 
     @Test
     void theAlertingRulesAreCurrent() throws IOException {
-        assertDeployed("moldau-alerts.yml", MonitoredNodeFixture.outputOf("generate", "alerts"));
+        assertDeployed("moldau-alerts.yml", TestCommands.outputOf("generate", "alerts"));
     }
 
     @Test
     void thePrometheusOperatorRulesAreCurrent() throws IOException {
-        assertDeployed(
-                "rules.yaml",
-                RULES + MonitoredNodeFixture.outputOf("generate", "alerts").indent(2));
+        assertDeployed("rules.yaml", RULES + TestCommands.outputOf("generate", "alerts").indent(2));
     }
 
     @Test
     void theFilesOfTheHelmChartAreCurrent() throws IOException {
         assertDeployed(
-                "../helm/moldau/files/alerts.yml",
-                MonitoredNodeFixture.outputOf("generate", "alerts"));
+                "../helm/moldau/files/alerts.yml", TestCommands.outputOf("generate", "alerts"));
         assertDeployed(
                 "../helm/moldau/files/dashboard.json",
-                MonitoredNodeFixture.outputOf("generate", "grafana"));
+                TestCommands.outputOf("generate", "grafana"));
     }
 
     @Test
     void everyAlertIsDocumented() throws IOException {
         var alerts =
                 Pattern.compile("alert: (\\w+)")
-                        .matcher(MonitoredNodeFixture.outputOf("generate", "alerts"))
+                        .matcher(TestCommands.outputOf("generate", "alerts"))
                         .results()
                         .map(found -> "| " + found.group(1) + " |")
                         .toList();
@@ -76,6 +73,6 @@ class DeployedMonitoringFilesTest {
 
     @Test
     void theGrafanaDashboardIsCurrent() throws IOException {
-        assertDeployed("moldau.json", MonitoredNodeFixture.outputOf("generate", "grafana"));
+        assertDeployed("moldau.json", TestCommands.outputOf("generate", "grafana"));
     }
 }

@@ -3,7 +3,9 @@ package io.moldau.cli.admin;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.moldau.cli.MonitoredNodeFixture;
+import io.moldau.broker.app.InProcessNodes;
+import io.moldau.broker.app.TestNodes;
+import io.moldau.cli.AgedRecords;
 import io.moldau.env.Clock;
 import java.nio.file.Path;
 import java.util.Map;
@@ -20,7 +22,7 @@ class GroupHistoryCommandTest {
 
     private final AtomicLong aheadMs = new AtomicLong();
 
-    private MonitoredNodeFixture node() throws Exception {
+    private InProcessNodes node() throws Exception {
         var clock =
                 new Clock() {
                     @Override
@@ -33,36 +35,50 @@ class GroupHistoryCommandTest {
                         return Clock.system().monotonicNanos();
                     }
                 };
-        return new MonitoredNodeFixture(directory, clock, Map.of());
+        return TestNodes.monitored(directory, clock, Map.of());
     }
 
     @Test
     void resetsOffsetsToAHistoryEntry() throws Exception {
         try (var node = node()) {
-            node.run("topics", "create", "orders", "-p", "1");
-            node.produce("orders", 0, false);
+            node.commands().output("topics", "create", "orders", "-p", "1");
+            AgedRecords.produce(node, "orders", 0, false);
             // A new cluster keeps no history for a short time after it starts.
-            await().untilAsserted(() -> node.run("groups", "history", "billing"));
-            node.commit("billing", "orders", 4);
+            await().untilAsserted(() -> node.commands().output("groups", "history", "billing"));
+            node.clients().commit("billing", "orders", 4);
             aheadMs.addAndGet(TimeUnit.MINUTES.toMillis(2));
-            node.commit("billing", "orders", 9);
+            node.clients().commit("billing", "orders", 9);
 
-            var history = node.run("groups", "history", "billing");
+            var history = node.commands().output("groups", "history", "billing");
             var entry = RESET_TARGET.matcher(history);
             assertThat(entry.find()).as(history).isTrue();
             assertThat(history).containsPattern("orders +1 +5\\b");
-            assertThat(node.run("groups", "history", "billing", "--partitions"))
+            assertThat(node.commands().output("groups", "history", "billing", "--partitions"))
                     .containsPattern("orders +0 +4\\b");
 
             var legacyTarget = entry.group().replace("history@", "was@");
-            assertThat(node.run("groups", "history", "billing", "--format", "json"))
+            assertThat(node.commands().output("groups", "history", "billing", "--format", "json"))
                     .contains("\"resetTarget\":\"" + entry.group(), "\"place\":\"" + legacyTarget);
-            assertThat(node.run("groups", "reset-offsets", "billing", "--to", legacyTarget))
+            assertThat(
+                            node.commands()
+                                    .output(
+                                            "groups",
+                                            "reset-offsets",
+                                            "billing",
+                                            "--to",
+                                            legacyTarget))
                     .containsPattern("orders +0 +9 +4\\b");
 
-            node.run("groups", "reset-offsets", "billing", "--to", entry.group(), "--execute");
+            node.commands()
+                    .output(
+                            "groups",
+                            "reset-offsets",
+                            "billing",
+                            "--to",
+                            entry.group(),
+                            "--execute");
 
-            assertThat(node.run("groups", "describe", "billing"))
+            assertThat(node.commands().output("groups", "describe", "billing"))
                     .containsPattern("orders +0 +4\\b");
         }
     }

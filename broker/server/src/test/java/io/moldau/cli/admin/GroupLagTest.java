@@ -2,8 +2,11 @@ package io.moldau.cli.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.moldau.broker.app.InProcessNodes;
+import io.moldau.broker.app.TestNodes;
+import io.moldau.cli.AgedRecords;
 import io.moldau.cli.CommandResult;
-import io.moldau.cli.MonitoredNodeFixture;
+import io.moldau.testing.TestClients;
 import io.moldau.testing.Tier;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -13,11 +16,9 @@ import java.util.List;
 import java.util.Map;
 import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.clients.consumer.CloseOptions;
-import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.quota.ClientQuotaAlteration;
 import org.apache.kafka.common.quota.ClientQuotaEntity;
-import org.apache.kafka.common.serialization.StringDeserializer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -30,11 +31,11 @@ class GroupLagTest {
     private static final long HOUR_MS = 3_600_000;
 
     @TempDir static Path directory;
-    private static MonitoredNodeFixture node;
+    private static InProcessNodes node;
 
     @BeforeAll
     static void start() throws Exception {
-        node = new MonitoredNodeFixture(directory);
+        node = TestNodes.monitored(directory);
     }
 
     @AfterAll
@@ -56,16 +57,16 @@ class GroupLagTest {
     @Test
     void reportsTheUnreadRecordsAndTheAgeOfTheFirst() throws Exception {
         // given
-        node.run("topics", "create", "plain", "-p", "1");
-        node.produce("plain", HOUR_MS, false);
+        node.commands().output("topics", "create", "plain", "-p", "1");
+        AgedRecords.produce(node, "plain", HOUR_MS, false);
 
         // when
-        node.commit("of-plain", "plain", 4);
+        node.clients().commit("of-plain", "plain", 4);
 
         // then
         assertThat(metric("kafka_consumergroup_lag", "plain")).isEqualTo(6);
         assertThat(metric("kafka_consumergroup_lag_seconds", "plain")).isBetween(3_599.0, 3_700.0);
-        assertThat(node.run("groups", "describe", "of-plain", "--format", "json"))
+        assertThat(node.commands().output("groups", "describe", "of-plain", "--format", "json"))
                 .contains("\"lag\":6")
                 .containsPattern("\"lagSeconds\":3[67]\\d\\d");
     }
@@ -73,24 +74,19 @@ class GroupLagTest {
     @Test
     void isUnknownBeforeTheFirstCommit() throws Exception {
         // given
-        node.run("topics", "create", "assigned", "-p", "1");
-        var settings =
-                Map.<String, Object>of(
-                        "bootstrap.servers",
-                        node.broker(),
-                        "group.id",
-                        "of-assigned",
-                        "enable.auto.commit",
-                        false);
+        node.commands().output("topics", "create", "assigned", "-p", "1");
         try (var consumer =
-                new KafkaConsumer<>(settings, new StringDeserializer(), new StringDeserializer())) {
+                TestClients.of(node.bootstrap())
+                        .with(Map.of("group.id", "of-assigned", "enable.auto.commit", false))
+                        .consumer()) {
             consumer.subscribe(List.of("assigned"));
             while (consumer.assignment().isEmpty()) {
                 consumer.poll(Duration.ofMillis(50));
             }
 
             // when
-            var json = node.run("groups", "describe", "of-assigned", "--format", "json");
+            var json =
+                    node.commands().output("groups", "describe", "of-assigned", "--format", "json");
 
             // then
             assertThat(json).contains("\"currentOffset\":null").contains("\"lag\":null");
@@ -100,18 +96,18 @@ class GroupLagTest {
     @Test
     void growsWhileTheGroupIsIdleAndFallsWhenItCommits() throws Exception {
         // given
-        node.run("topics", "create", "growing", "-p", "1");
-        node.produce("growing", HOUR_MS, false);
-        node.commit("of-growing", "growing", 10);
+        node.commands().output("topics", "create", "growing", "-p", "1");
+        AgedRecords.produce(node, "growing", HOUR_MS, false);
+        node.clients().commit("of-growing", "growing", 10);
         assertThat(metric("kafka_consumergroup_lag", "growing")).isZero();
 
         // when
-        node.produce("growing", HOUR_MS, false);
+        AgedRecords.produce(node, "growing", HOUR_MS, false);
         double first = metric("kafka_consumergroup_lag", "growing");
-        node.produce("growing", 0, false);
+        AgedRecords.produce(node, "growing", 0, false);
         double second = metric("kafka_consumergroup_lag", "growing");
         double age = metric("kafka_consumergroup_lag_seconds", "growing");
-        node.commit("of-growing", "growing", 20);
+        node.clients().commit("of-growing", "growing", 20);
 
         // then
         assertThat(first).isEqualTo(10);
@@ -124,16 +120,16 @@ class GroupLagTest {
     @Test
     void isZeroIfOnlyATransactionMarkerIsUnread() throws Exception {
         // given
-        node.run("topics", "create", "moved", "-p", "1");
-        node.produce("moved", HOUR_MS, true);
+        node.commands().output("topics", "create", "moved", "-p", "1");
+        AgedRecords.produce(node, "moved", HOUR_MS, true);
 
         // when
-        node.commit("of-moved", "moved", 10);
+        node.clients().commit("of-moved", "moved", 10);
 
         // then
         assertThat(metric("kafka_consumergroup_lag", "moved")).isZero();
         assertThat(metric("kafka_consumergroup_lag_seconds", "moved")).isZero();
-        assertThat(node.run("groups", "describe", "of-moved", "--format", "json"))
+        assertThat(node.commands().output("groups", "describe", "of-moved", "--format", "json"))
                 .contains("\"logEndOffset\":11,\"lag\":0")
                 .contains("\"lagSeconds\":0");
     }
@@ -141,12 +137,12 @@ class GroupLagTest {
     @Test
     void excludesDeletedRecords() throws Exception {
         // given
-        node.run("topics", "create", "deleted", "-p", "1");
-        node.produce("deleted", HOUR_MS, false);
-        node.commit("of-deleted", "deleted", 2);
+        node.commands().output("topics", "create", "deleted", "-p", "1");
+        AgedRecords.produce(node, "deleted", HOUR_MS, false);
+        node.clients().commit("of-deleted", "deleted", 2);
 
         // when
-        try (var admin = node.admin()) {
+        try (var admin = node.clients().admin()) {
             admin.deleteRecords(
                             Map.of(
                                     new TopicPartition("deleted", 0),
@@ -160,21 +156,21 @@ class GroupLagTest {
     }
 
     private static CommandResult run(String line) {
-        return CommandResult.of(line + " -b " + node.broker());
+        return CommandResult.of(line + " -b " + node.bootstrap());
     }
 
     /// Creates a topic whose partition 0 has ten records that are three hours old, and ten new
     /// ones.
     private static void createWithOldRecords(String topic) {
-        node.run("topics", "create", topic, "-p", "2");
-        node.produce(topic, 3 * HOUR_MS, false);
-        node.produce(topic, 0, false);
+        node.commands().output("topics", "create", topic, "-p", "2");
+        AgedRecords.produce(node, topic, 3 * HOUR_MS, false);
+        AgedRecords.produce(node, topic, 0, false);
     }
 
     @Test
     void resetsToATimeInSecondsOrBeforeNow() throws Exception {
         createWithOldRecords("reset");
-        node.commit("of-reset", "reset", 20);
+        node.clients().commit("of-reset", "reset", 20);
 
         for (var time : List.of("@-1h", "@" + (System.currentTimeMillis() - HOUR_MS) / 1000)) {
             assertThat(
@@ -187,8 +183,8 @@ class GroupLagTest {
     @Test
     void previewsATrimWithTheGroupsThatHaveNotReadTheRecords() throws Exception {
         createWithOldRecords("preview");
-        node.commit("behind", "preview", 4);
-        node.commit("ahead", "preview", 12);
+        node.clients().commit("behind", "preview", 4);
+        node.clients().commit("ahead", "preview", 12);
 
         var preview = run("topics trim preview --before @-1h --format json").assertSuccess();
 
@@ -215,7 +211,7 @@ class GroupLagTest {
     @Test
     void rejectsATrimThatCouldDeleteOtherRecordsThanIntended() {
         createWithOldRecords("kept");
-        node.run("topics", "create", "table", "-c", "cleanup.policy=compact");
+        node.commands().output("topics", "create", "table", "-c", "cleanup.policy=compact");
 
         Map.of(
                         "trim kept --before 5", "has its own offsets",
@@ -234,11 +230,11 @@ class GroupLagTest {
 
     @Test
     void sendsSettingsWithUnitsAsPlainNumbers() {
-        node.run("topics", "create", "units", "-c", "retention.ms=7d");
-        node.run("topics", "alter", "units", "-c", "retention.bytes=10GiB");
-        node.run("configs", "set", "topic", "units", "segment.ms=90m");
+        node.commands().output("topics", "create", "units", "-c", "retention.ms=7d");
+        node.commands().output("topics", "alter", "units", "-c", "retention.bytes=10GiB");
+        node.commands().output("configs", "set", "topic", "units", "segment.ms=90m");
 
-        assertThat(node.run("topics", "describe", "units"))
+        assertThat(node.commands().output("topics", "describe", "units"))
                 .contains(
                         "retention.ms=604800000",
                         "retention.bytes=10737418240",
@@ -271,25 +267,20 @@ class GroupLagTest {
     @Test
     @Tag(Tier.FULL)
     void saysThatAQuotaHidesTheAgeAndShowsTheThrottledClient() throws Exception {
-        node.run("topics", "create", "slow", "-p", "1");
-        node.produce("slow", HOUR_MS, false);
-        node.commit("of-slow", "slow", 4);
+        node.commands().output("topics", "create", "slow", "-p", "1");
+        AgedRecords.produce(node, "slow", HOUR_MS, false);
+        node.clients().commit("of-slow", "slow", 4);
         var settings = Files.writeString(directory.resolve("slow.properties"), "client.id=slow");
         var describe = "groups describe of-slow --format json --command-config " + settings;
         assertThat(run("clients --seconds 0.01").text()).doesNotContain("THROTTLE");
-        try (var admin = node.admin()) {
+        try (var admin = node.clients().admin()) {
             var entity = new ClientQuotaEntity(Map.of(ClientQuotaEntity.CLIENT_ID, "slow"));
             var rate = new ClientQuotaAlteration.Op("consumer_byte_rate", 1.0);
             admin.alterClientQuotas(List.of(new ClientQuotaAlteration(entity, List.of(rate))))
                     .all()
                     .get();
         }
-        try (var consumer =
-                new KafkaConsumer<>(
-                        Map.<String, Object>of(
-                                "bootstrap.servers", node.broker(), "client.id", "slow"),
-                        new StringDeserializer(),
-                        new StringDeserializer())) {
+        try (var consumer = TestClients.of(node.bootstrap()).with("client.id", "slow").consumer()) {
             consumer.assign(List.of(new TopicPartition("slow", 0)));
             consumer.seek(new TopicPartition("slow", 0), 0);
             assertThat(consumer.poll(Duration.ofSeconds(60))).isNotEmpty();

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.moldau.broker.admin.model.ClusterModel.Problem;
 import io.moldau.broker.admin.model.ProblemKind;
 import io.moldau.broker.admin.model.ProblemList;
-import io.moldau.broker.admin.resource.ApiNodes;
-import io.moldau.cli.MonitoredNodeFixture;
+import io.moldau.broker.app.TestNodes;
+import io.moldau.cli.TestCommands;
 import java.nio.file.Path;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -35,11 +35,11 @@ class HealthCommandTest {
     @Test
     void aWarningLeavesTheClusterHealthyAndNeedsNoAdminEndpoint(@TempDir Path directory)
             throws Exception {
-        var settings = ApiNodes.expiringCertificate(directory);
+        var settings = TestNodes.expiringCertificate(directory);
         settings.put("admin.listen", "none");
-        try (var nodes = new ApiNodes(directory, 1, settings)) {
+        try (var nodes = TestNodes.withApi(directory, 1, settings)) {
             assertThat(
-                            MonitoredNodeFixture.outputOf(
+                            TestCommands.outputOf(
                                     "cluster", "health", "--wait", "60", "-b", nodes.bootstrap()))
                     .startsWith("The cluster is healthy.")
                     .containsPattern("warning +certificates +1 +A certificate of node 1 expires");

@@ -3,7 +3,7 @@ package io.moldau.cli.admin;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.moldau.cli.MonitoredNodeFixture;
+import io.moldau.broker.app.TestNodes;
 import io.moldau.env.Clock;
 import java.nio.file.Path;
 import java.util.Map;
@@ -37,10 +37,10 @@ class OffsetExpiryNoticeTest {
     void isReportedByMetricsAndByGroupsDescribe() throws Exception {
         var aheadMs = new AtomicLong();
         var frequentChecks = Map.of("offsets.retention.check.interval.ms", "50");
-        try (var node = new MonitoredNodeFixture(directory, clock(aheadMs), frequentChecks)) {
-            node.run("topics", "create", "orders", "-p", "1");
-            node.commit("billing", "orders", 0);
-            var before = node.run("groups", "describe", "billing");
+        try (var node = TestNodes.monitored(directory, clock(aheadMs), frequentChecks)) {
+            node.commands().output("topics", "create", "orders", "-p", "1");
+            node.clients().commit("billing", "orders", 0);
+            var before = node.commands().output("groups", "describe", "billing");
 
             aheadMs.set(ALMOST_A_WEEK_MS);
 
@@ -51,11 +51,11 @@ class OffsetExpiryNoticeTest {
                                             "moldau_consumergroup_offsets_expire_seconds\\{consumergroup=\"billing\"}"
                                                     + " 4\\d{4}\\.\\d+")));
             assertThat(before).doesNotContain("expire");
-            assertThat(node.run("groups", "describe", "billing"))
+            assertThat(node.commands().output("groups", "describe", "billing"))
                     .contains(
                             "1 of its offsets expires in 11 hours unless a member resumes"
                                     + " consuming.");
-            assertThat(node.run("groups", "describe", "billing", "--format", "json"))
+            assertThat(node.commands().output("groups", "describe", "billing", "--format", "json"))
                     .containsPattern("\"offsetsExpireInMs\":4\\d{7}\\b");
         }
     }

@@ -3,18 +3,19 @@ package io.moldau.cli.admin;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.moldau.cli.CliFixture;
+import io.moldau.broker.app.InProcessNodes;
+import io.moldau.broker.app.TestNodes;
+import io.moldau.cli.TestCommands;
 import io.moldau.cli.common.CliSession;
 import io.moldau.cli.common.ExitStatus;
+import io.moldau.testing.TestClients;
 import java.io.ByteArrayOutputStream;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.util.Map;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.KafkaException;
-import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -23,11 +24,11 @@ import org.junit.jupiter.api.io.TempDir;
 /// `moldau transactions` and `moldau consume` with a transactional producer.
 class TransactionsCommandTest {
     @TempDir static Path directory;
-    private static CliFixture node;
+    private static InProcessNodes node;
 
     @BeforeAll
     static void start() {
-        node = new CliFixture(directory);
+        node = TestNodes.standalone(directory);
     }
 
     @AfterAll
@@ -38,7 +39,7 @@ class TransactionsCommandTest {
     @Test
     void consumeSkipsAbortedRecords() throws Exception {
         // given
-        node.run("topics create orders -p 1");
+        node.commands().run("topics create orders -p 1");
         try (var producer = producer("shop")) {
             producer.initTransactions();
             send(producer, "orders", "kept");
@@ -48,8 +49,8 @@ class TransactionsCommandTest {
         }
 
         // when
-        var committed = node.run("consume orders -e");
-        var all = node.run("consume orders -e -X isolation.level=read_uncommitted");
+        var committed = node.commands().run("consume orders -e");
+        var all = node.commands().run("consume orders -e -X isolation.level=read_uncommitted");
 
         // then
         assertThat(committed).containsExactly("kept");
@@ -59,15 +60,15 @@ class TransactionsCommandTest {
     @Test
     void anOpenTransactionIsListedAndCanBeAborted() throws Exception {
         // given
-        node.run("topics create bills -p 1");
+        node.commands().run("topics create bills -p 1");
         try (var producer = producer("billing")) {
             producer.initTransactions();
             send(producer, "bills", "never paid");
 
             // when
-            var open = node.run("transactions list --open --format json");
-            var described = node.run("transactions describe billing");
-            node.run("transactions abort billing");
+            var open = node.commands().run("transactions list --open --format json");
+            var described = node.commands().run("transactions describe billing");
+            node.commands().run("transactions abort billing");
 
             // then
             assertThat(open)
@@ -75,9 +76,10 @@ class TransactionsCommandTest {
                     .asString()
                     .contains("\"transactionalId\":\"billing\",\"state\":\"Ongoing\"");
             assertThat(described).last().asString().contains("Ongoing").contains("bills");
-            assertThat(node.run("transactions list --open --format json")).containsExactly("[]");
+            assertThat(node.commands().run("transactions list --open --format json"))
+                    .containsExactly("[]");
             assertThatThrownBy(producer::commitTransaction).isInstanceOf(KafkaException.class);
-            assertThat(node.run("consume bills -e")).isEmpty();
+            assertThat(node.commands().run("consume bills -e")).isEmpty();
         }
     }
 
@@ -88,13 +90,14 @@ class TransactionsCommandTest {
 
         // when
         int status =
-                node.status(
-                        new CliSession(
-                                InputStream.nullInputStream(),
-                                CliFixture.printingTo(err),
-                                CliFixture.printingTo(err),
-                                false),
-                        "transactions abort biling");
+                node.commands()
+                        .status(
+                                new CliSession(
+                                        InputStream.nullInputStream(),
+                                        TestCommands.printingTo(err),
+                                        TestCommands.printingTo(err),
+                                        false),
+                                "transactions abort biling");
 
         // then
         assertThat(status).isEqualTo(ExitStatus.FAILURE);
@@ -103,10 +106,9 @@ class TransactionsCommandTest {
     }
 
     private static KafkaProducer<String, String> producer(String transactionalId) {
-        return new KafkaProducer<>(
-                Map.of("bootstrap.servers", node.address(), "transactional.id", transactionalId),
-                new StringSerializer(),
-                new StringSerializer());
+        return TestClients.of(node.bootstrap())
+                .with("transactional.id", transactionalId)
+                .producer();
     }
 
     private static void send(KafkaProducer<String, String> producer, String topic, String value)

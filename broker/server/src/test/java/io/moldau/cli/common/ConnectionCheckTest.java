@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.broker.app.BrokerNode;
 import io.moldau.broker.app.InProcessNodes;
-import io.moldau.cli.CliFixture;
 import io.moldau.cli.Main;
+import io.moldau.cli.TestCommands;
 import io.moldau.cli.node.InitialUserOptions;
 import io.moldau.env.FreePorts;
 import io.moldau.env.TestCertificateAuthority;
@@ -168,7 +168,7 @@ class ConnectionCheckTest {
         }
         arguments.addAll(List.of("--bootstrap-server", ADDRESSES.get(listener)));
         var bytes = new ByteArrayOutputStream();
-        var stream = CliFixture.printingTo(bytes);
+        var stream = TestCommands.printingTo(bytes);
         int status =
                 Main.run(
                         new CliSession(InputStream.nullInputStream(), stream, stream, false),

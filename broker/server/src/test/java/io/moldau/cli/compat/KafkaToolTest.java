@@ -3,12 +3,15 @@ package io.moldau.cli.compat;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.moldau.cli.CliFixture;
+import io.moldau.broker.app.InProcessNodes;
+import io.moldau.broker.app.TestNodes;
 import io.moldau.cli.CommandResult;
 import io.moldau.cli.Main;
+import io.moldau.cli.TestCommands;
 import io.moldau.cli.common.CliSession;
 import io.moldau.cli.common.ExitStatus;
 import io.moldau.env.FreePorts;
+import io.moldau.testing.TestClients;
 import io.moldau.testing.Tier;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -23,7 +26,6 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.consumer.CloseOptions;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
-import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.assertj.core.api.SoftAssertions;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -36,11 +38,11 @@ class KafkaToolTest {
     private static final String SORTED = " | sort";
 
     private final List<KafkaConsumer<?, ?>> members = new ArrayList<>();
-    private CliFixture node;
+    private InProcessNodes node;
 
     @BeforeEach
     void start(@TempDir Path directory) {
-        node = new CliFixture(directory);
+        node = TestNodes.standalone(directory);
     }
 
     @AfterEach
@@ -145,7 +147,7 @@ class KafkaToolTest {
                 new HashMap<String, Object>(
                         Map.of(
                                 "bootstrap.servers",
-                                node.address(),
+                                node.bootstrap(),
                                 "client.id",
                                 "app",
                                 "enable.auto.commit",
@@ -155,9 +157,7 @@ class KafkaToolTest {
         if (words.length > 4) {
             settings.put("group.instance.id", words[4]);
         }
-        var member =
-                new KafkaConsumer<>(
-                        settings, new ByteArrayDeserializer(), new ByteArrayDeserializer());
+        var member = TestClients.of(settings).bytesConsumer();
         members.add(member);
         member.subscribe(List.of(words[3].split(",", -1)));
         await().pollInSameThread()
@@ -173,10 +173,10 @@ class KafkaToolTest {
         var session =
                 new CliSession(
                         new ByteArrayInputStream(input.getBytes(StandardCharsets.UTF_8)),
-                        CliFixture.printingTo(out),
-                        CliFixture.printingTo(new ByteArrayOutputStream()),
+                        TestCommands.printingTo(out),
+                        TestCommands.printingTo(new ByteArrayOutputStream()),
                         false);
-        var arguments = command.replace(SORTED, "") + " --bootstrap-server " + node.address();
+        var arguments = command.replace(SORTED, "") + " --bootstrap-server " + node.bootstrap();
         int status = Main.run(session, arguments.split(" ", -1));
         var lines = new ArrayList<String>();
         out.toString(StandardCharsets.UTF_8)

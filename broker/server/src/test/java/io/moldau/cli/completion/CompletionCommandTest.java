@@ -1,6 +1,6 @@
 package io.moldau.cli.completion;
 
-import static io.moldau.cli.CliFixture.printingTo;
+import static io.moldau.cli.TestCommands.printingTo;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,12 +1,14 @@
 package io.moldau.cli.completion;
 
-import static io.moldau.cli.CliFixture.printingTo;
+import static io.moldau.cli.TestCommands.printingTo;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.moldau.cli.CliFixture;
+import io.moldau.broker.app.InProcessNodes;
+import io.moldau.broker.app.TestNodes;
 import io.moldau.cli.Main;
 import io.moldau.cli.common.CliSession;
+import io.moldau.testing.TestClients;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.net.InetAddress;
@@ -14,7 +16,6 @@ import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.AfterAll;
@@ -26,13 +27,13 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class NameLookupTest {
     @TempDir static Path directory;
-    private static CliFixture node;
+    private static InProcessNodes node;
 
     @BeforeAll
     static void start() throws Exception {
-        node = new CliFixture(directory);
-        node.run("topics create orders");
-        try (var admin = Admin.create(Map.of("bootstrap.servers", node.address()))) {
+        node = TestNodes.standalone(directory);
+        node.commands().run("topics create orders");
+        try (var admin = TestClients.of(node.bootstrap()).admin()) {
             for (var group : List.of("app:1", "a $(b)'", "-bother:9092", "a\nb", "a\u001b[2J")) {
                 var offsets = Map.of(new TopicPartition("orders", 0), new OffsetAndMetadata(0));
                 admin.alterConsumerGroupOffsets(group, offsets).all().get();
@@ -47,7 +48,7 @@ class NameLookupTest {
 
     /// @param line has a `|` before and after the text that the shell replaces
     private static List<String> names(String shell, String line, int timeoutMs) {
-        var request = ("moldau " + line).replace("NODE", node.address()).replace('|', '\0');
+        var request = ("moldau " + line).replace("NODE", node.bootstrap()).replace('|', '\0');
         var bytes = new ByteArrayOutputStream();
         var out = printingTo(bytes);
         var session =

@@ -2,7 +2,8 @@ package io.moldau.cli.endpoint;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.moldau.broker.admin.resource.ApiNodes;
+import io.moldau.broker.app.InProcessNodes;
+import io.moldau.broker.app.TestNodes;
 import io.moldau.cli.CommandResult;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -16,8 +17,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 class CommandsWithoutAdminTlsTest {
     @TempDir Path directory;
 
-    private CommandResult run(ApiNodes nodes, String user, String line) throws IOException {
-        var password = Files.writeString(directory.resolve("password"), ApiNodes.PASSWORD);
+    private CommandResult run(InProcessNodes nodes, String user, String line) throws IOException {
+        var password = Files.writeString(directory.resolve("password"), TestNodes.PASSWORD);
         return CommandResult.of(
                 "%s -b %s --user %s --user-password-file %s"
                         .formatted(line, nodes.bootstrap(), user, password));
@@ -26,10 +27,10 @@ class CommandsWithoutAdminTlsTest {
     @ParameterizedTest
     @ValueSource(strings = {"127.0.0.1:0", "none"})
     void theTrashIsListedAndPurgedWithTheUsersPermissions(String adminListen) throws IOException {
-        var settings = new HashMap<>(ApiNodes.SECURED);
+        var settings = new HashMap<>(TestNodes.SECURED);
         settings.put("admin.listen", adminListen);
         settings.put("topic.trash.retention.ms", "3600000");
-        try (var nodes = new ApiNodes(directory, 1, settings)) {
+        try (var nodes = TestNodes.withApi(directory, 1, settings)) {
             run(nodes, "root", "topics create orders").assertSuccess();
             run(nodes, "root", "topics delete orders").assertSuccess();
 

@@ -3,8 +3,8 @@ package io.moldau.cli.endpoint;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.moldau.broker.admin.resource.ApiNodes;
-import io.moldau.cli.MonitoredNodeFixture;
+import io.moldau.broker.app.TestNodes;
+import io.moldau.cli.TestCommands;
 import io.moldau.testing.Tier;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -14,8 +14,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.UnaryOperator;
-import org.apache.kafka.clients.consumer.KafkaConsumer;
-import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
@@ -31,26 +29,27 @@ class DiagnosticsTest {
     @ValueSource(booleans = {false, true})
     void commandsWorkWithAndWithoutAuthentication(boolean isSecured) throws Exception {
         var settings = settings(isSecured);
-        try (var nodes = new ApiNodes(directory, 1, settings)) {
-            var password = Files.writeString(directory.resolve("password"), ApiNodes.PASSWORD);
+        try (var nodes = TestNodes.withApi(directory, 1, settings)) {
+            var password = Files.writeString(directory.resolve("password"), TestNodes.PASSWORD);
             var options =
                     " --format json -b "
                             + nodes.bootstrap()
                             + (isSecured ? " --user root --user-password-file " + password : "");
             UnaryOperator<String> moldau =
-                    line -> MonitoredNodeFixture.outputOf((line + options).split(" ", -1));
+                    line -> TestCommands.outputOf((line + options).split(" ", -1));
             var _ = moldau.apply("topics create orders");
-            try (var producer = new KafkaProducer<String, String>(nodes.kafka(Map.of()));
+            try (var producer = nodes.clients().producer();
                     var consumer =
-                            new KafkaConsumer<String, String>(
-                                    nodes.kafka(
+                            nodes.clients()
+                                    .with(
                                             Map.of(
                                                     "group.id",
                                                     "billing",
                                                     "client.id",
                                                     "reader",
                                                     "auto.offset.reset",
-                                                    "earliest")))) {
+                                                    "earliest"))
+                                    .consumer()) {
                 producer.send(new ProducerRecord<>("orders", "one")).get();
                 consumer.subscribe(List.of("orders"));
                 await().atMost(Duration.ofMinutes(1))
@@ -78,8 +77,8 @@ class DiagnosticsTest {
             assertThat(moldau.apply("top --seconds 0.1 --admin " + settings.get("admin.listen")))
                     .contains("orders", "\"threadPercent\"");
             if (isSecured) {
-                nodes.client(1)
-                        .login("guest", ApiNodes.PASSWORD)
+                nodes.api(1)
+                        .login("guest", TestNodes.PASSWORD)
                         .send("GET", "/api/v1/topics/orders", "");
                 assertThat(moldau.apply("acls denials"))
                         .contains(
@@ -90,8 +89,8 @@ class DiagnosticsTest {
     }
 
     private static Map<String, String> settings(boolean isSecured) throws IOException {
-        var settings = new HashMap<>(isSecured ? ApiNodes.SECURED : Map.<String, String>of());
-        settings.put("admin.listen", ApiNodes.freeAddresses(1).getFirst());
+        var settings = new HashMap<>(isSecured ? TestNodes.SECURED : Map.<String, String>of());
+        settings.put("admin.listen", TestNodes.freeAddresses(1).getFirst());
         settings.put("admin.metrics.login.required", Boolean.toString(isSecured));
         return settings;
     }

@@ -8,9 +8,9 @@ import io.moldau.broker.app.InProcessNodes;
 import io.moldau.broker.app.StartOptions;
 import io.moldau.cli.CommandResult;
 import io.moldau.env.Clock;
+import io.moldau.testing.TestClients;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -22,8 +22,6 @@ import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.serialization.StringDeserializer;
-import org.apache.kafka.common.serialization.StringSerializer;
 import org.awaitility.core.ConditionFactory;
 
 /// A node in this process, with clients for partition 0 of its topics.
@@ -110,8 +108,7 @@ public final class LinkNode implements AutoCloseable {
     }
 
     KafkaProducer<String, String> producer(Map<String, String> overrides) {
-        return new KafkaProducer<>(
-                client(overrides), new StringSerializer(), new StringSerializer());
+        return TestClients.of(client(overrides)).producer();
     }
 
     static long send(KafkaProducer<String, String> producer, String topic, String value)
@@ -147,22 +144,14 @@ public final class LinkNode implements AutoCloseable {
         var settings = client(overrides);
         settings.put("isolation.level", "read_committed");
         settings.put("fetch.max.wait.ms", "10");
-        return new KafkaConsumer<>(settings, new StringDeserializer(), new StringDeserializer());
+        return TestClients.of(settings).consumer();
     }
 
     /// Returns the committed records as `offset=value`.
     public List<String> read(String topic) {
-        var partition = new TopicPartition(topic, 0);
-        var records = new ArrayList<String>();
-        try (var consumer = consumer(Map.of("auto.offset.reset", "earliest"))) {
-            consumer.assign(List.of(partition));
-            long end = consumer.endOffsets(List.of(partition)).get(partition);
-            while (consumer.position(partition) < end) {
-                consumer.poll(Duration.ofMillis(20))
-                        .forEach(record -> records.add(record.offset() + "=" + record.value()));
-            }
-        }
-        return records;
+        return TestClients.of(address()).readCommitted().read(new TopicPartition(topic, 0)).stream()
+                .map(record -> record.offset() + "=" + record.value())
+                .toList();
     }
 
     void awaitRecords(String topic, String... expected) {

@@ -4,6 +4,7 @@ import static io.moldau.cli.link.LinkNode.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.env.FreePorts;
+import io.moldau.testing.TestClients;
 import io.moldau.testing.Tier;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -12,8 +13,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.apache.kafka.clients.consumer.AcknowledgeType;
-import org.apache.kafka.clients.consumer.KafkaShareConsumer;
-import org.apache.kafka.common.serialization.StringDeserializer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -59,21 +58,19 @@ class LinkedShareGroupTest {
     }
 
     private static void rejectFirstRecord(LinkNode node) {
-        var settings =
-                Map.<String, Object>of(
-                        "bootstrap.servers",
-                        node.address(),
-                        "group.id",
-                        "workers",
-                        "share.acknowledgement.mode",
-                        "explicit",
-                        "share.acquire.mode",
-                        "record_limit",
-                        "max.poll.records",
-                        1);
         try (var member =
-                new KafkaShareConsumer<>(
-                        settings, new StringDeserializer(), new StringDeserializer())) {
+                TestClients.of(node.address())
+                        .with(
+                                Map.of(
+                                        "group.id",
+                                        "workers",
+                                        "share.acknowledgement.mode",
+                                        "explicit",
+                                        "share.acquire.mode",
+                                        "record_limit",
+                                        "max.poll.records",
+                                        1))
+                        .shareConsumer()) {
             member.subscribe(List.of("jobs"));
             eventually()
                     .until(() -> member.poll(Duration.ofMillis(20)), records -> !records.isEmpty())

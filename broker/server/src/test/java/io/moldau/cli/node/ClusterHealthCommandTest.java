@@ -1,11 +1,11 @@
 package io.moldau.cli.node;
 
-import static io.moldau.cli.CliFixture.printingTo;
+import static io.moldau.cli.TestCommands.printingTo;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.moldau.cli.CliFixture;
+import io.moldau.broker.app.TestNodes;
 import io.moldau.cli.Main;
 import io.moldau.cli.common.CliSession;
 import io.moldau.cli.common.ExitStatus;
@@ -43,10 +43,11 @@ class ClusterHealthCommandTest {
 
     @Test
     void aSingleNodeIsHealthy() {
-        try (var node = new CliFixture(directory)) {
-            node.run("topics create orders");
+        try (var node = TestNodes.standalone(directory)) {
+            node.commands().run("topics create orders");
 
-            assertThat(node.run("cluster health --wait 10")).startsWith("The cluster is healthy.");
+            assertThat(node.commands().run("cluster health --wait 10"))
+                    .startsWith("The cluster is healthy.");
         }
     }
 

@@ -3,9 +3,9 @@ package io.moldau.cli.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.moldau.cli.CliFixture;
 import io.moldau.cli.CommandResult;
 import io.moldau.cli.Main;
+import io.moldau.cli.TestCommands;
 import io.moldau.cli.common.CliSession;
 import io.moldau.cli.common.ExitStatus;
 import io.moldau.env.TestCertificateAuthority;
@@ -53,8 +53,8 @@ class ConfigCheckCommandTest {
         var session =
                 new CliSession(
                         InputStream.nullInputStream(),
-                        CliFixture.printingTo(out),
-                        CliFixture.printingTo(err),
+                        TestCommands.printingTo(out),
+                        TestCommands.printingTo(err),
                         false);
         var args =
                 Stream.concat(

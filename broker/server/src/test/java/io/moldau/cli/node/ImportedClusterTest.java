@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.moldau.broker.kafkaimport.PendingImport;
 import io.moldau.cli.CommandResult;
+import io.moldau.testing.TestClients;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -16,12 +17,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
-import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewPartitionReassignment;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.admin.ProducerState;
-import org.apache.kafka.clients.consumer.KafkaConsumer;
-import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.compress.Compression;
@@ -30,8 +28,6 @@ import org.apache.kafka.common.metadata.PartitionChangeRecord;
 import org.apache.kafka.common.metadata.RegisterBrokerRecord;
 import org.apache.kafka.common.record.internal.ControlRecordType;
 import org.apache.kafka.common.record.internal.MemoryRecords;
-import org.apache.kafka.common.serialization.StringDeserializer;
-import org.apache.kafka.common.serialization.StringSerializer;
 import org.apache.kafka.coordinator.transaction.generated.TransactionLogValue;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -72,17 +68,11 @@ class ImportedClusterTest {
 
     /// Reads the committed records below `endOffset`, as `offset=value`.
     private List<String> read(int nodeId, TopicPartition partition, long endOffset) {
-        Map<String, Object> settings =
-                Map.of(
-                        "bootstrap.servers",
-                        nodes.clientAddress(nodeId),
-                        "isolation.level",
-                        "read_committed",
-                        "fetch.max.wait.ms",
-                        10);
         var values = new ArrayList<String>();
         try (var consumer =
-                new KafkaConsumer<>(settings, new StringDeserializer(), new StringDeserializer())) {
+                TestClients.of(nodes.clientAddress(nodeId))
+                        .with(Map.of("isolation.level", "read_committed", "fetch.max.wait.ms", 10))
+                        .consumer()) {
             consumer.assign(List.of(partition));
             consumer.seek(partition, 0);
             await().atMost(Duration.ofSeconds(60))
@@ -99,7 +89,7 @@ class ImportedClusterTest {
     }
 
     private long committed(int nodeId, String group) throws Exception {
-        try (var admin = Admin.create(Map.of("bootstrap.servers", nodes.clientAddress(nodeId)))) {
+        try (var admin = TestClients.of(nodes.clientAddress(nodeId)).admin()) {
             return admin.listConsumerGroupOffsets(group)
                     .partitionsToOffsetAndMetadata()
                     .get()
@@ -199,7 +189,7 @@ class ImportedClusterTest {
 
         assertThat(read(1, ORDERS, 2)).containsExactly("0=a", "1=not replicated yet");
         assertThat(committed(1, "billing")).isEqualTo(2);
-        try (var admin = Admin.create(Map.of("bootstrap.servers", nodes.clientAddress(1)))) {
+        try (var admin = TestClients.of(nodes.clientAddress(1)).admin()) {
             var orders = new ConfigResource(ConfigResource.Type.TOPIC, "orders");
             assertThat(
                             admin.describeConfigs(List.of(orders))
@@ -234,7 +224,7 @@ class ImportedClusterTest {
                 2, "broker", nodes.voters(1), "cluster.listen=" + nodes.controllerAddress(2));
         nodes.start(1, 2);
 
-        try (var admin = Admin.create(Map.of("bootstrap.servers", nodes.clientAddress(2)))) {
+        try (var admin = TestClients.of(nodes.clientAddress(2)).admin()) {
             await().atMost(Duration.ofSeconds(60))
                     .until(() -> admin.describeCluster().nodes().get().size() == 2);
             var move = Optional.of(new NewPartitionReassignment(List.of(2)));
@@ -444,14 +434,9 @@ class ImportedClusterTest {
         assertThat(committed(1, "restarted")).isEqualTo(2);
         assertThat(committed(1, "blocked")).isEqualTo(1);
         try (var producer =
-                new KafkaProducer<>(
-                        Map.<String, Object>of(
-                                "bootstrap.servers",
-                                nodes.clientAddress(1),
-                                "transactional.id",
-                                "blocked"),
-                        new StringSerializer(),
-                        new StringSerializer())) {
+                TestClients.of(nodes.clientAddress(1))
+                        .with("transactional.id", "blocked")
+                        .producer()) {
             producer.initTransactions();
             producer.beginTransaction();
             producer.send(new ProducerRecord<>("online", "new")).get();

@@ -1,7 +1,7 @@
 package io.moldau.cli.node;
 
-import io.moldau.cli.CliFixture;
 import io.moldau.cli.Main;
+import io.moldau.cli.TestCommands;
 import io.moldau.cli.common.CliSession;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -66,7 +66,7 @@ final class KafkaDirectoryFixture {
 
     static Result moldau(String... args) {
         var out = new ByteArrayOutputStream();
-        var stream = CliFixture.printingTo(out);
+        var stream = TestCommands.printingTo(out);
         int status =
                 Main.run(
                         new CliSession(InputStream.nullInputStream(), stream, stream, false), args);

@@ -5,12 +5,12 @@ import static io.moldau.cli.node.KafkaDirectoryFixture.moldau;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.moldau.broker.app.TestNodes;
 import io.moldau.broker.kafkaimport.ImportPlan;
 import io.moldau.broker.kafkaimport.ImportPlanner;
 import io.moldau.broker.kafkaimport.ImportTargets;
 import io.moldau.broker.kafkaimport.ImportWriter;
 import io.moldau.broker.kafkaimport.KafkaNode;
-import io.moldau.cli.CliFixture;
 import io.moldau.cli.node.KafkaDirectoryFixture.Result;
 import io.moldau.testing.CaseInsensitiveMount;
 import io.moldau.testing.Tier;
@@ -120,10 +120,10 @@ class KafkaImportCommandTest {
             var result = kafka.importTo(target);
 
             assertThat(result.status()).as(result.output()).isZero();
-            try (var node = new CliFixture(target)) {
-                assertThat(node.run("consume orders --offset beginning --exit"))
+            try (var node = TestNodes.standalone(target)) {
+                assertThat(node.commands().run("consume orders --offset beginning --exit"))
                         .containsExactly("a", "b", "c");
-                assertThat(node.run("consume Orders --offset beginning --exit"))
+                assertThat(node.commands().run("consume Orders --offset beginning --exit"))
                         .containsExactly("other");
             }
         }

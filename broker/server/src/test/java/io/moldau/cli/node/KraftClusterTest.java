@@ -4,10 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.moldau.cli.CliFixture;
 import io.moldau.cli.Main;
+import io.moldau.cli.TestCommands;
 import io.moldau.cli.admin.ClusterState;
 import io.moldau.cli.common.CliSession;
+import io.moldau.testing.TestClients;
 import java.io.ByteArrayOutputStream;
 import java.io.InputStream;
 import java.net.HttpURLConnection;
@@ -16,7 +17,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
@@ -205,7 +205,7 @@ class KraftClusterTest {
     }
 
     private Admin admin(int id) {
-        return Admin.create(Map.of("bootstrap.servers", nodes.clientAddress(id)));
+        return TestClients.of(nodes.clientAddress(id)).admin();
     }
 
     private static List<Integer> brokers(Admin admin) throws Exception {
@@ -258,7 +258,7 @@ class KraftClusterTest {
     /// Standard output and standard error of a command.
     private String run(String line, int id) {
         var out = new ByteArrayOutputStream();
-        var printing = CliFixture.printingTo(out);
+        var printing = TestCommands.printingTo(out);
         var session = new CliSession(InputStream.nullInputStream(), printing, printing, false);
         var _ = Main.run(session, (line + " -b " + nodes.clientAddress(id)).split(" ", -1));
         printing.flush();

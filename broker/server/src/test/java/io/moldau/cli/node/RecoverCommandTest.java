@@ -3,8 +3,9 @@ package io.moldau.cli.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.moldau.cli.CliFixture;
+import io.moldau.broker.app.TestNodes;
 import io.moldau.cli.Main;
+import io.moldau.cli.TestCommands;
 import io.moldau.cli.common.CliSession;
 import io.moldau.cli.common.ExitStatus;
 import io.moldau.testing.Tier;
@@ -27,14 +28,14 @@ class RecoverCommandTest {
 
     @BeforeEach
     void createTopic() {
-        try (var node = new CliFixture(data)) {
-            node.run("topics create orders");
+        try (var node = TestNodes.standalone(data)) {
+            node.commands().run("topics create orders");
         }
     }
 
     private int recover(String... options) {
         output.reset();
-        var out = CliFixture.printingTo(output);
+        var out = TestCommands.printingTo(output);
         var arguments =
                 Stream.concat(Stream.of("recover", "--data", data.toString()), Stream.of(options));
         return Main.run(
@@ -43,8 +44,9 @@ class RecoverCommandTest {
     }
 
     private void assertTopicExists() {
-        try (var node = new CliFixture(data)) {
-            assertThat(node.run("topics list")).anyMatch(line -> line.contains("orders"));
+        try (var node = TestNodes.standalone(data)) {
+            assertThat(node.commands().run("topics list"))
+                    .anyMatch(line -> line.contains("orders"));
         }
     }
 
@@ -77,7 +79,7 @@ class RecoverCommandTest {
     void completesARecoveryThatWasInterruptedBetweenItsRenames() throws IOException {
         recover("--yes");
         Files.move(data.resolve("quorum"), data.resolve("quorum.recovering"));
-        assertThatThrownBy(() -> new CliFixture(data).close())
+        assertThatThrownBy(() -> TestNodes.standalone(data).close())
                 .hasMessageContaining("moldau recover was interrupted");
 
         assertThat(recover()).isEqualTo(ExitStatus.OK);
@@ -89,7 +91,8 @@ class RecoverCommandTest {
     void aRejoiningNodeDoesNotBootstrapACluster() {
         assertThat(recover("--rejoin", "--yes")).isEqualTo(ExitStatus.OK);
 
-        assertThatThrownBy(() -> new CliFixture(data).close()).hasMessageContaining("set --join");
+        assertThatThrownBy(() -> TestNodes.standalone(data).close())
+                .hasMessageContaining("set --join");
         assertThat(data.resolve("orders-0")).exists();
     }
 }

@@ -2,8 +2,9 @@ package io.moldau.cli.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.moldau.cli.CliFixture;
+import io.moldau.broker.app.TestNodes;
 import io.moldau.cli.Main;
+import io.moldau.cli.TestCommands;
 import io.moldau.cli.common.CliSession;
 import io.moldau.cli.common.ExitStatus;
 import io.moldau.env.Clock;
@@ -53,7 +54,7 @@ class StraysCommandTest {
     }
 
     private int run(String... args) {
-        var stream = CliFixture.printingTo(out);
+        var stream = TestCommands.printingTo(out);
         int status =
                 Main.run(
                         new CliSession(InputStream.nullInputStream(), stream, stream, false), args);
@@ -105,11 +106,13 @@ class StraysCommandTest {
         batches.forEach(batch -> bytes.writeBytes(Utils.toArray(batch.buffer())));
         Files.write(segment, bytes.toByteArray());
 
-        try (var node = new CliFixture(nodeData)) {
-            node.run("topics create recovered --partitions 1");
-            assertThat(node.run("strays replay %s recovered".formatted(strays.getFirst())))
+        try (var node = TestNodes.standalone(nodeData)) {
+            node.commands().run("topics create recovered --partitions 1");
+            assertThat(
+                            node.commands()
+                                    .run("strays replay %s recovered".formatted(strays.getFirst())))
                     .containsExactly("Produced 2 records to recovered.");
-            assertThat(node.run("consume recovered --offset beginning --exit"))
+            assertThat(node.commands().run("consume recovered --offset beginning --exit"))
                     .containsExactly("plain", "committed");
 
             bytes.writeBytes(new byte[30]);
@@ -121,7 +124,7 @@ class StraysCommandTest {
                                     strays.getFirst().toString(),
                                     "recovered",
                                     "-b",
-                                    node.address()))
+                                    node.bootstrap()))
                     .isEqualTo(1);
         }
         assertThat(output()).contains("Produced 2 records", segment.toString());

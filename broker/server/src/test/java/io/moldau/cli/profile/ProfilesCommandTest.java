@@ -1,12 +1,12 @@
 package io.moldau.cli.profile;
 
-import static io.moldau.cli.CliFixture.printingTo;
+import static io.moldau.cli.TestCommands.printingTo;
 import static java.nio.charset.StandardCharsets.UTF_16;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.moldau.cli.CliFixture;
+import io.moldau.broker.app.TestNodes;
 import io.moldau.cli.Main;
 import io.moldau.cli.common.CliSession;
 import io.moldau.cli.common.ClientOptions;
@@ -57,21 +57,21 @@ class ProfilesCommandTest {
     void aCommandUsesTheProfileUnlessAnOptionOverridesIt() throws IOException {
         var settings =
                 Files.writeString(directory.resolve("클라이언트 ${HOME}.properties"), "client.id=a");
-        try (var node = new CliFixture(directory.resolve("data"))) {
-            node.run("topics create orders");
+        try (var node = TestNodes.standalone(directory.resolve("data"))) {
+            node.commands().run("topics create orders");
             run(
                     "profiles",
                     "set",
                     "here",
                     "-b",
-                    node.address(),
+                    node.bootstrap(),
                     "--command-config",
                     settings.toString());
             run("profiles", "set", "gone", "-b", "127.0.0.1:1");
 
             assertThat(run("topics", "list", "--profile", "here").output()).contains("orders");
             assertThat(run("topics", "list", "--profile", "gone").output()).contains("127.0.0.1:1");
-            assertThat(run("topics", "list", "-b", node.address(), "--profile", "gone").output())
+            assertThat(run("topics", "list", "-b", node.bootstrap(), "--profile", "gone").output())
                     .contains("orders");
         }
     }

@@ -2,7 +2,8 @@ package io.moldau.cli.records;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.moldau.cli.CliFixture;
+import io.moldau.broker.app.InProcessNodes;
+import io.moldau.broker.app.TestNodes;
 import io.moldau.cli.common.CliSession;
 import io.moldau.cli.common.ExitStatus;
 import java.io.ByteArrayInputStream;
@@ -30,13 +31,13 @@ class ConsumeInGroupTest {
             IntStream.range(0, RECORDS).mapToObj(Integer::toString).toList();
 
     @TempDir static Path directory;
-    private static CliFixture node;
+    private static InProcessNodes node;
 
     @BeforeAll
     static void start() {
-        node = new CliFixture(directory);
-        node.run("topics create one -p 1");
-        node.run("topics create several -p 3");
+        node = TestNodes.standalone(directory);
+        node.commands().run("topics create one -p 1");
+        node.commands().run("topics create several -p 3");
         produce("one");
         produce("several");
     }
@@ -49,8 +50,8 @@ class ConsumeInGroupTest {
     @Test
     void theNextConsumerResumesAfterTheCountedRecords() {
         // when
-        var first = node.run("consume one -G count -c 10");
-        var second = node.run("consume one -G count -c 10");
+        var first = node.commands().run("consume one -G count -c 10");
+        var second = node.commands().run("consume one -G count -c 10");
 
         // then
         assertThat(first).isEqualTo(ALL.subList(0, 10));
@@ -60,9 +61,9 @@ class ConsumeInGroupTest {
     @Test
     void printsEveryRecordOfSeveralPartitionsOnce() {
         // when
-        var printed = new ArrayList<>(node.run("consume several -G partitions -c 700"));
-        printed.addAll(node.run("consume several -G partitions -c 1"));
-        printed.addAll(node.run("consume several -G partitions -e"));
+        var printed = new ArrayList<>(node.commands().run("consume several -G partitions -c 700"));
+        printed.addAll(node.commands().run("consume several -G partitions -c 1"));
+        printed.addAll(node.commands().run("consume several -G partitions -e"));
 
         // then
         assertThat(printed).containsExactlyInAnyOrderElementsOf(ALL);
@@ -71,24 +72,24 @@ class ConsumeInGroupTest {
     @Test
     void commitsForAGroupIdInTheClientSettings() {
         // when
-        node.run("consume one -X group.id=setting -c 10");
+        node.commands().run("consume one -X group.id=setting -c 10");
 
         // then
-        assertThat(node.run("consume one -G setting -c 1")).containsExactly("10");
+        assertThat(node.commands().run("consume one -G setting -c 1")).containsExactly("10");
     }
 
     @Test
     void commitsThePositionEvenIfNothingWasPrinted() {
         // given
-        node.run("topics create quiet -p 2");
+        node.commands().run("topics create quiet -p 2");
         var fromTheEnd = "consume quiet -G quiet -X auto.offset.reset=latest -e";
-        assertThat(node.run(fromTheEnd)).isEmpty();
+        assertThat(node.commands().run(fromTheEnd)).isEmpty();
 
         // when
         produce("quiet");
 
         // then
-        assertThat(node.run(fromTheEnd)).containsExactlyInAnyOrderElementsOf(ALL);
+        assertThat(node.commands().run(fromTheEnd)).containsExactlyInAnyOrderElementsOf(ALL);
     }
 
     @Test
@@ -97,18 +98,19 @@ class ConsumeInGroupTest {
         var reader = new ClosingPipe(5);
 
         // when
-        node.run(
-                new CliSession(
-                        InputStream.nullInputStream(),
-                        reader.out(),
-                        System.err,
-                        false,
-                        reader::unread),
-                "consume one -G pipe");
+        node.commands()
+                .run(
+                        new CliSession(
+                                InputStream.nullInputStream(),
+                                reader.out(),
+                                System.err,
+                                false,
+                                reader::unread),
+                        "consume one -G pipe");
 
         // then
         assertThat(reader.printed()).isEqualTo(ALL.subList(0, 5));
-        assertThat(node.run("consume one -G pipe -c 1")).containsExactly("5");
+        assertThat(node.commands().run("consume one -G pipe -c 1")).containsExactly("5");
     }
 
     @Test
@@ -128,13 +130,18 @@ class ConsumeInGroupTest {
 
         // when
         int status =
-                node.status(
-                        new CliSession(InputStream.nullInputStream(), failing, nullOutput(), false),
-                        "consume one -G format");
+                node.commands()
+                        .status(
+                                new CliSession(
+                                        InputStream.nullInputStream(),
+                                        failing,
+                                        nullOutput(),
+                                        false),
+                                "consume one -G format");
 
         // then
         assertThat(status).isEqualTo(ExitStatus.FAILURE);
-        assertThat(node.run("consume one -G format -c 1")).containsExactly("7");
+        assertThat(node.commands().run("consume one -G format -c 1")).containsExactly("7");
     }
 
     /// Reads lines as `head` does, then closes the pipe.
@@ -184,7 +191,8 @@ class ConsumeInGroupTest {
                         ALL.stream()
                                 .collect(Collectors.joining("\n"))
                                 .getBytes(StandardCharsets.UTF_8));
-        node.run(new CliSession(input, nullOutput(), System.err, false), "produce " + topic);
+        node.commands()
+                .run(new CliSession(input, nullOutput(), System.err, false), "produce " + topic);
     }
 
     private static PrintStream nullOutput() {

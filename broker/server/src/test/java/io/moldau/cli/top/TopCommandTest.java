@@ -3,7 +3,8 @@ package io.moldau.cli.top;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.moldau.cli.MonitoredNodeFixture;
+import io.moldau.broker.app.TestNodes;
+import io.moldau.cli.AgedRecords;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -18,15 +19,15 @@ class TopCommandTest {
 
     @Test
     void printsTheNodesMetricsOnce() throws Exception {
-        try (var node = new MonitoredNodeFixture(directory)) {
-            node.produce("orders", 0, false);
-            node.commit("billing", "orders", 4);
+        try (var node = TestNodes.monitored(directory)) {
+            AgedRecords.produce(node, "orders", 0, false);
+            node.clients().commit("billing", "orders", 4);
 
-            assertThat(node.run("top", "--seconds", "0.1"))
+            assertThat(node.commands().output("top", "--seconds", "0.1"))
                     .contains("1 node, ", "controller")
                     .containsPattern("\norders .*\n")
                     .containsPattern("\nbilling +0/s +6 ");
-            assertThat(node.run("top", "--seconds", "0.1", "--format", "json"))
+            assertThat(node.commands().output("top", "--seconds", "0.1", "--format", "json"))
                     .startsWith("{\"problems\":[")
                     .contains("{\"group\":\"billing\",\"recordsPerSecond\":0.0,\"lag\":6,");
         }
@@ -34,10 +35,10 @@ class TopCommandTest {
 
     @Test
     void namesAClientThatKeepsReconnecting() throws Exception {
-        try (var node = new MonitoredNodeFixture(directory)) {
+        try (var node = TestNodes.monitored(directory)) {
             var settings =
                     Map.<String, Object>of(
-                            "bootstrap.servers", node.broker(), "client.id", "short-lived");
+                            "bootstrap.servers", node.bootstrap(), "client.id", "short-lived");
             var stopped = new AtomicBoolean();
             var client =
                     Thread.startVirtualThread(() -> {
@@ -54,7 +55,14 @@ class TopCommandTest {
             try {
                 await().atMost(1, TimeUnit.MINUTES)
                         .untilAsserted(() ->
-                                assertThat(node.run("top", "--seconds", "0.6", "--format", "json"))
+                                assertThat(
+                                                node.commands()
+                                                        .output(
+                                                                "top",
+                                                                "--seconds",
+                                                                "0.6",
+                                                                "--format",
+                                                                "json"))
                                         .containsPattern(
                                                 "\\{\"clientId\":\"short-lived\",\"node\":1,\"threadPercent\":[0-9.]+,"
                                                         + "\"sharePercent\":[1-9][0-9.]*,\"memoryBytes\":\\d+,"

@@ -1,7 +1,7 @@
 package io.moldau.broker.admin.resource;
 
-import static io.moldau.broker.admin.resource.ApiNodes.PASSWORD;
 import static io.moldau.broker.admin.resource.ApiTestClient.FIRST_PAGE;
+import static io.moldau.broker.app.TestNodes.PASSWORD;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.broker.admin.model.AccessModel.AclEntry;
@@ -48,6 +48,8 @@ import io.moldau.broker.admin.resource.ApiTestClient.Response;
 import io.moldau.broker.admin.route.ApiRoute;
 import io.moldau.broker.admin.route.ApiRoutes;
 import io.moldau.broker.admin.route.Permission;
+import io.moldau.broker.app.InProcessNodes;
+import io.moldau.broker.app.TestNodes;
 import io.moldau.broker.deadletter.DeadLetter;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -195,7 +197,7 @@ class ApiAccessTest {
     private static final List<ApiRoute<?, ?>> NOT_AUDITED = List.of(ApiRoutes.REDRIVE);
 
     @TempDir static Path directory;
-    private static ApiNodes nodes;
+    private static InProcessNodes nodes;
     private static ApiTestClient root;
     private static KafkaProducer<String, String> producer;
 
@@ -207,11 +209,11 @@ class ApiAccessTest {
 
     @BeforeAll
     static void start() throws Exception {
-        var settings = new HashMap<>(ApiNodes.SECURED);
+        var settings = new HashMap<>(TestNodes.SECURED);
         settings.put("topic.trash.retention.ms", "86400000");
         settings.put("audit.log.file", directory.resolve("audit.jsonl").toString());
-        nodes = new ApiNodes(directory, 1, settings);
-        root = nodes.client(1).login("root", PASSWORD);
+        nodes = TestNodes.withApi(directory, 1, settings);
+        root = nodes.api(1).login("root", PASSWORD);
         root.createTopic(TOPIC, 1, 1, Map.of());
         for (var deleted : List.of("secret-restored", "secret-purged")) {
             root.createTopic(deleted, 1, 1, Map.of());
@@ -220,19 +222,20 @@ class ApiAccessTest {
         root.call(ApiRoutes.SET_PASSWORD, new SetPasswordRequest("secret-user", PASSWORD));
         root.call(ApiRoutes.CREATE_ACL, ACL);
         producer =
-                new KafkaProducer<>(
-                        nodes.kafka(
+                nodes.clients()
+                        .with(
                                 Map.of(
                                         "transactional.id",
                                         "secret-transaction",
                                         "transaction.timeout.ms",
-                                        900_000)));
+                                        900_000))
+                        .producer();
         producer.initTransactions();
         producer.beginTransaction();
         producer.send(new ProducerRecord<>(TOPIC, "secret-value")).get();
-        nodes.commit(GROUP, new TopicPartition(TOPIC, 0), 0);
+        nodes.clients().commit(GROUP, new TopicPartition(TOPIC, 0), 0);
         root.createTopic("dlq.secret", 1, 1, Map.of());
-        nodes.configureGroup(GROUP, Map.of(DeadLetter.TOPIC_CONFIG, "dlq.secret"));
+        nodes.clients().configureGroup(GROUP, Map.of(DeadLetter.TOPIC_CONFIG, "dlq.secret"));
     }
 
     @AfterAll
@@ -314,13 +317,13 @@ class ApiAccessTest {
     @Test
     void rejectsEveryRouteWithoutLogin() {
         assertRejected(
-                nodes.client(1), 401, ApiError.AUTHENTICATION_REQUIRED, SAMPLES, List.of(LOGOUT));
-        assertThat(nodes.client(1).call(ApiRoutes.SESSION, new Empty()).csrfToken()).isNull();
+                nodes.api(1), 401, ApiError.AUTHENTICATION_REQUIRED, SAMPLES, List.of(LOGOUT));
+        assertThat(nodes.api(1).call(ApiRoutes.SESSION, new Empty()).csrfToken()).isNull();
     }
 
     @Test
     void showsAndChangesNothingForAUserWithoutPermissions() {
-        var guest = nodes.client(1).login("guest", PASSWORD);
+        var guest = nodes.api(1).login("guest", PASSWORD);
         var before = state();
 
         for (var sample : SAMPLES) {
@@ -370,8 +373,7 @@ class ApiAccessTest {
 
     @Test
     void rejectsEveryChangeWithTheTokenOfAnotherSession() {
-        var other =
-                nodes.client(1).login("root", PASSWORD).headers().get(SessionModel.TOKEN_HEADER);
+        var other = nodes.api(1).login("root", PASSWORD).headers().get(SessionModel.TOKEN_HEADER);
         var changes =
                 SAMPLES.stream().filter(sample -> !sample.route().method().equals("GET")).toList();
 
@@ -393,7 +395,7 @@ class ApiAccessTest {
     void rejectsEveryRouteWithAnExpiredSession() {
         // A session from nine hours ago.
         nodes.advanceClock(Duration.ofHours(-9));
-        var expired = nodes.client(1).login("root", PASSWORD);
+        var expired = nodes.api(1).login("root", PASSWORD);
         nodes.advanceClock(Duration.ofHours(9));
 
         assertRejected(expired, 401, ApiError.AUTHENTICATION_REQUIRED, SAMPLES, List.of(LOGOUT));
@@ -401,8 +403,8 @@ class ApiAccessTest {
 
     @Test
     void logoutAndANewPasswordEndASession() {
-        var loggedOut = nodes.client(1).login("root", PASSWORD);
-        var changed = nodes.client(1).login("secret-user", PASSWORD);
+        var loggedOut = nodes.api(1).login("root", PASSWORD);
+        var changed = nodes.api(1).login("secret-user", PASSWORD);
 
         loggedOut.call(ApiRoutes.LOGOUT, new Empty());
         root.call(ApiRoutes.SET_PASSWORD, new SetPasswordRequest("secret-user", PASSWORD));
@@ -413,10 +415,9 @@ class ApiAccessTest {
 
     @Test
     void aWrongPasswordAndAnUnknownUserGetTheSameResponse() {
-        var wrong =
-                nodes.client(1).withPassword("guest", "wrong").send(ApiRoutes.USERS, FIRST_PAGE);
+        var wrong = nodes.api(1).withPassword("guest", "wrong").send(ApiRoutes.USERS, FIRST_PAGE);
         var unknown =
-                nodes.client(1).send(ApiRoutes.LOGIN, new LoginRequest("unknown", "wrong", null));
+                nodes.api(1).send(ApiRoutes.LOGIN, new LoginRequest("unknown", "wrong", null));
 
         assertThat(wrong.code()).isEqualTo(ApiError.AUTHENTICATION_FAILED);
         assertThat(unknown.body()).isEqualTo(wrong.body());
@@ -425,13 +426,9 @@ class ApiAccessTest {
     @Test
     void onlyClientsOtherThanBrowsersAreAskedForAPassword() {
         for (var path : List.of("/api/v1/users", "/admins")) {
-            assertThat(nodes.client(1).send("GET", path, "").headers())
+            assertThat(nodes.api(1).send("GET", path, "").headers())
                     .containsEntry("www-authenticate", BASIC_CHALLENGE);
-            assertThat(
-                            nodes.client(1)
-                                    .with("Sec-Fetch-Site", "none")
-                                    .send("GET", path, "")
-                                    .headers())
+            assertThat(nodes.api(1).with("Sec-Fetch-Site", "none").send("GET", path, "").headers())
                     .containsEntry("www-authenticate", "Session realm=\"Moldau\"");
         }
     }
@@ -448,7 +445,7 @@ class ApiAccessTest {
     @Test
     void thePasswordOfAProxyIsNoFailedLoginOfTheConsole() {
         var console =
-                nodes.client(1)
+                nodes.api(1)
                         .with(SessionModel.CLIENT_HEADER, "moldau-console")
                         .withPassword("root", "other");
 
@@ -460,7 +457,7 @@ class ApiAccessTest {
     @Test
     void aChangeWithThePasswordThatABrowserHasStoredNeedsTheToken() {
         var browser =
-                nodes.client(1)
+                nodes.api(1)
                         .withPassword("root", PASSWORD)
                         .with("Origin", "http://127.0.0.1:" + root.port());
 
@@ -477,7 +474,7 @@ class ApiAccessTest {
                 .containsEntry(
                         "content-length",
                         root.send("GET", "/api/v1/users", "").headers().get("content-length"));
-        assertThat(nodes.client(1).send("HEAD", "/api/v1/users", "").status()).isEqualTo(401);
+        assertThat(nodes.api(1).send("HEAD", "/api/v1/users", "").status()).isEqualTo(401);
     }
 
     @Test
@@ -494,8 +491,7 @@ class ApiAccessTest {
 
     @Test
     void theCookieIsHiddenFromScriptsAndOtherSites() {
-        var response =
-                nodes.client(1).send(ApiRoutes.LOGIN, new LoginRequest("root", PASSWORD, null));
+        var response = nodes.api(1).send(ApiRoutes.LOGIN, new LoginRequest("root", PASSWORD, null));
 
         assertThat(response.headers().get("set-cookie"))
                 .matches("moldau-session-[\\w-]+=\\p{XDigit}{64}; HttpOnly; SameSite=Strict");
@@ -507,7 +503,7 @@ class ApiAccessTest {
         root.call(
                 ApiRoutes.CREATE_ACL,
                 acl("observer", AclOperation.READ, ResourceType.GROUP, GROUP));
-        var observer = nodes.client(1).login("observer", PASSWORD);
+        var observer = nodes.api(1).login("observer", PASSWORD);
 
         var bodies =
                 SAMPLES.stream()
@@ -529,7 +525,7 @@ class ApiAccessTest {
     @Test
     @Order(Integer.MAX_VALUE)
     void everySampleSucceedsForAnAdminAndEveryChangeIsAudited() throws Exception {
-        var script = nodes.client(1).withPassword("root", PASSWORD);
+        var script = nodes.api(1).withPassword("root", PASSWORD);
         var audit = new AuditLogReader(directory.resolve("audit.jsonl"), List.of(root));
         audit.next();
 

@@ -1,7 +1,7 @@
 package io.moldau.broker.admin.resource;
 
-import static io.moldau.broker.admin.resource.ApiNodes.PASSWORD;
 import static io.moldau.broker.admin.resource.ApiTestClient.FIRST_PAGE;
+import static io.moldau.broker.app.TestNodes.PASSWORD;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -37,6 +37,8 @@ import io.moldau.broker.admin.model.TopicModel.TopicPartitionState;
 import io.moldau.broker.admin.model.TopicModel.TopicRequest;
 import io.moldau.broker.admin.model.UnavailableNode;
 import io.moldau.broker.admin.route.ApiRoutes;
+import io.moldau.broker.app.InProcessNodes;
+import io.moldau.broker.app.TestNodes;
 import io.moldau.testing.Tier;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -45,8 +47,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
-import org.apache.kafka.clients.consumer.KafkaConsumer;
-import org.apache.kafka.clients.consumer.KafkaShareConsumer;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.acl.AclPermissionType;
@@ -73,16 +73,16 @@ class ApiClusterTest {
                     null, ReadFrom.OLDEST, null, null, null, null, null, null, null, null, null);
 
     @TempDir static Path directory;
-    private static ApiNodes nodes;
+    private static InProcessNodes nodes;
     private static List<ApiTestClient> all;
     private static ApiTestClient api;
 
     @BeforeAll
     static void start() throws Exception {
-        var settings = new HashMap<>(ApiNodes.SECURED);
+        var settings = new HashMap<>(TestNodes.SECURED);
         settings.put("audit.log.file", directory.resolve("audit.jsonl").toString());
-        nodes = new ApiNodes(directory, 3, settings);
-        all = Stream.of(1, 2, 3).map(id -> nodes.client(id).login("root", PASSWORD)).toList();
+        nodes = TestNodes.withApi(directory, 3, settings);
+        all = Stream.of(1, 2, 3).map(id -> nodes.api(id).login("root", PASSWORD)).toList();
         api = all.getFirst();
         await().atMost(TIMEOUT)
                 .until(() ->
@@ -154,8 +154,8 @@ class ApiClusterTest {
         var reset =
                 new ResetOffsetsRequest(type, ResetTarget.SHIFT, -1L, null, null, List.of(), true);
         try (var consumer =
-                new KafkaConsumer<String, String>(
-                        nodes.kafka(
+                nodes.clients()
+                        .with(
                                 Map.of(
                                         "group.id",
                                         type,
@@ -164,7 +164,8 @@ class ApiClusterTest {
                                         "client.id",
                                         "reader",
                                         "auto.offset.reset",
-                                        "earliest")))) {
+                                        "earliest"))
+                        .consumer()) {
             consumer.subscribe(List.of(type));
             var received = new AtomicInteger();
             await().atMost(TIMEOUT)
@@ -249,7 +250,7 @@ class ApiClusterTest {
     @Test
     void onlyTheCoordinatorAuditsAForwardedChange() throws Exception {
         createFilled("audited");
-        nodes.commit("audited", new TopicPartition("audited", 0), 0);
+        nodes.clients().commit("audited", new TopicPartition("audited", 0), 0);
         var audit = new AuditLogReader(directory.resolve("audit.jsonl"), all);
         audit.next();
         var reset =
@@ -266,9 +267,7 @@ class ApiClusterTest {
     @Test
     void describesAndResetsAShareGroup() {
         createFilled("queue");
-        try (var consumer =
-                new KafkaShareConsumer<String, String>(
-                        nodes.kafka(Map.of("group.id", "workers")))) {
+        try (var consumer = nodes.clients().with("group.id", "workers").shareConsumer()) {
             consumer.subscribe(List.of("queue"));
             await().atMost(TIMEOUT)
                     .pollInSameThread()
@@ -335,7 +334,7 @@ class ApiClusterTest {
                         .getFirst()
                         .leader();
 
-        var page = read(nodes.client(leader % 3 + 1).login("guest", PASSWORD), "limited");
+        var page = read(nodes.api(leader % 3 + 1).login("guest", PASSWORD), "limited");
 
         assertThat(page.records()).hasSize(1);
         assertThat(page.stoppedBy()).isEqualTo(StopReason.BYTES);

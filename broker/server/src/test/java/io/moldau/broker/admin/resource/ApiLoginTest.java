@@ -1,7 +1,7 @@
 package io.moldau.broker.admin.resource;
 
-import static io.moldau.broker.admin.resource.ApiNodes.PASSWORD;
 import static io.moldau.broker.admin.resource.ApiTestClient.FIRST_PAGE;
+import static io.moldau.broker.app.TestNodes.PASSWORD;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -11,6 +11,7 @@ import io.moldau.broker.admin.model.Empty;
 import io.moldau.broker.admin.model.SessionModel.LoginRequest;
 import io.moldau.broker.admin.model.TopicModel.TopicRequest;
 import io.moldau.broker.admin.route.ApiRoutes;
+import io.moldau.broker.app.TestNodes;
 import io.moldau.cli.CommandResult;
 import io.moldau.env.TestCertificateAuthority;
 import io.moldau.testing.Tier;
@@ -65,8 +66,8 @@ class ApiLoginTest {
                         "listener.name.sasl_plaintext.oauthbearer.sasl.jaas.config",
                         "org.apache.kafka.common.security.oauthbearer.OAuthBearerLoginModule required unsecuredLoginStringClaim_sub=\"node\";");
         long expirySeconds = System.currentTimeMillis() / 1000 + 600;
-        try (var nodes = new ApiNodes(directory, 1, settings)) {
-            var client = nodes.client(1);
+        try (var nodes = TestNodes.withApi(directory, 1, settings)) {
+            var client = nodes.api(1);
 
             assertThat(client.send(ApiRoutes.USERS, FIRST_PAGE).status()).isEqualTo(401);
             assertThat(principal(client.withPassword("edu", "p:ässword"))).isEqualTo("User:edu");
@@ -113,11 +114,10 @@ class ApiLoginTest {
                         "OAUTHBEARER",
                         "listener.name.sasl_plaintext.oauthbearer.sasl.jaas.config",
                         "org.apache.kafka.common.security.oauthbearer.OAuthBearerLoginModule required unsecuredLoginStringClaim_sub=\"node\" unsecuredValidatorAllowableClockSkewMs=\"600000\";");
-        try (var nodes = new ApiNodes(directory, 1, settings)) {
+        try (var nodes = TestNodes.withApi(directory, 1, settings)) {
             var expired = unsignedToken("app", System.currentTimeMillis() / 1000 - 1);
 
-            var session =
-                    nodes.client(1).call(ApiRoutes.LOGIN, new LoginRequest(null, null, expired));
+            var session = nodes.api(1).call(ApiRoutes.LOGIN, new LoginRequest(null, null, expired));
 
             assertThat(session.expiresAtMs()).isLessThanOrEqualTo(System.currentTimeMillis());
         }
@@ -125,8 +125,8 @@ class ApiLoginTest {
 
     @Test
     void repeatedFailuresAreRejectedWithATimeToWait() throws Exception {
-        try (var nodes = new ApiNodes(directory, 1, ApiNodes.SECURED)) {
-            var guessing = nodes.client(1).withPassword("root", "wrong");
+        try (var nodes = TestNodes.withApi(directory, 1, TestNodes.SECURED)) {
+            var guessing = nodes.api(1).withPassword("root", "wrong");
 
             var rejected =
                     Stream.generate(() -> guessing.send(ApiRoutes.USERS, FIRST_PAGE))
@@ -164,8 +164,8 @@ class ApiLoginTest {
                         "PEM",
                         "ssl.truststore.location",
                         authority.trusted().toString());
-        try (var nodes = new ApiNodes(directory, 1, settings)) {
-            int port = nodes.client(1).port();
+        try (var nodes = TestNodes.withApi(directory, 1, settings)) {
+            int port = nodes.api(1).port();
             var trust =
                     Map.of(
                             "ssl.truststore.type",
@@ -217,8 +217,8 @@ class ApiLoginTest {
                         "admin.tls", "true",
                         "ssl.keystore.type", "PEM",
                         "ssl.keystore.location", authority.pem("node").toString());
-        try (var nodes = new ApiNodes(directory, 1, settings)) {
-            int port = nodes.client(1).port();
+        try (var nodes = TestNodes.withApi(directory, 1, settings)) {
+            int port = nodes.api(1).port();
             assertThat(certificateAt(port, authority)).isEqualTo(authority.lastIssued());
 
             var _ = authority.pem("node");
@@ -244,13 +244,13 @@ class ApiLoginTest {
 
     @Test
     void theDiagnosticPagesNeedTheLoginWithoutAnAuthorizer() throws Exception {
-        var settings = new HashMap<>(ApiNodes.SECURED);
+        var settings = new HashMap<>(TestNodes.SECURED);
         settings.remove("authorizer.class.name");
-        settings.put("admin.listen", ApiNodes.freeAddresses(1).getFirst());
+        settings.put("admin.listen", TestNodes.freeAddresses(1).getFirst());
         settings.put("listeners", "PLAINTEXT://127.0.0.1:0,SASL_PLAINTEXT://127.0.0.1:0");
-        try (var nodes = new ApiNodes(directory, 1, settings)) {
-            var anonymous = nodes.client(1);
-            var user = anonymous.withPassword("guest", ApiNodes.PASSWORD);
+        try (var nodes = TestNodes.withApi(directory, 1, settings)) {
+            var anonymous = nodes.api(1);
+            var user = anonymous.withPassword("guest", TestNodes.PASSWORD);
             user.createTopic("orders", 1, 1, Map.of());
 
             for (var page :

@@ -1,12 +1,14 @@
 package io.moldau.broker.admin.resource;
 
-import static io.moldau.broker.admin.resource.ApiNodes.PASSWORD;
+import static io.moldau.broker.app.TestNodes.PASSWORD;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.broker.admin.model.Empty;
 import io.moldau.broker.admin.model.SessionModel.LoginRequest;
 import io.moldau.broker.admin.route.ApiRoutes;
+import io.moldau.broker.app.InProcessNodes;
+import io.moldau.broker.app.TestNodes;
 import io.moldau.broker.security.TestKerberosRealm;
 import io.moldau.cli.Main;
 import io.moldau.cli.common.CliSession;
@@ -49,7 +51,7 @@ class ApiMechanismsTest {
     private static TestKerberosRealm realm;
     private static TestCertificateAuthority authority;
     private static Path userKeytab;
-    private static ApiNodes nodes;
+    private static InProcessNodes nodes;
     private static ApiTestClient client;
 
     @BeforeAll
@@ -74,7 +76,7 @@ class ApiMechanismsTest {
                 "USERS:SASL_SSL,SSL:SSL,STRICT:SASL_SSL,INTERNAL:SASL_PLAINTEXT");
         settings.put("admin.tls", "true");
         settings.put("admin.listener.name", "SSL, USERS, STRICT");
-        settings.put("cluster.secret", ApiNodes.SECURED.get("cluster.secret"));
+        settings.put("cluster.secret", TestNodes.SECURED.get("cluster.secret"));
         settings.put("delegation.token.secret.key", "the secret of the tokens");
         settings.put("sasl.enabled.mechanisms", "PLAIN");
         settings.put("listener.name.ssl.ssl.client.auth", "required");
@@ -87,8 +89,8 @@ class ApiMechanismsTest {
         settings.put(
                 "listener.name.users.gssapi.sasl.jaas.config", KERBEROS.formatted(keytab, "*"));
         settings.put("sasl.kerberos.principal.to.local.rules", "RULE:[1:$1]");
-        nodes = new ApiNodes(directory, 1, settings);
-        client = new ApiTestClient(nodes.client(1).port(), Map.of(), ApiLoginTest.sockets(trust()));
+        nodes = TestNodes.withApi(directory, 1, settings);
+        client = new ApiTestClient(nodes.api(1).port(), Map.of(), ApiLoginTest.sockets(trust()));
     }
 
     @AfterAll

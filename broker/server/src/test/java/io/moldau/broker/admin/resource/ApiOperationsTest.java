@@ -25,6 +25,8 @@ import io.moldau.broker.admin.model.TopicModel.PartitionTrim;
 import io.moldau.broker.admin.model.TopicModel.TrimRequest;
 import io.moldau.broker.admin.model.TopicModel.TrimTarget;
 import io.moldau.broker.admin.route.ApiRoutes;
+import io.moldau.broker.app.InProcessNodes;
+import io.moldau.broker.app.TestNodes;
 import io.moldau.broker.deadletter.DeadLetter;
 import io.moldau.broker.deadletter.DeadLetterHeaders;
 import io.moldau.cli.Main;
@@ -48,11 +50,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.consumer.AcknowledgeType;
-import org.apache.kafka.clients.consumer.KafkaConsumer;
-import org.apache.kafka.clients.consumer.KafkaShareConsumer;
-import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.header.Header;
@@ -69,18 +67,18 @@ class ApiOperationsTest {
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
     @TempDir static Path directory;
-    private static ApiNodes nodes;
+    private static InProcessNodes nodes;
     private static ApiTestClient api;
 
     @BeforeAll
     static void start() throws Exception {
-        var settings = new HashMap<>(ApiNodes.SECURED);
+        var settings = new HashMap<>(TestNodes.SECURED);
         settings.put("offsets.topic.num.partitions", "1");
         settings.put("group.share.min.heartbeat.interval.ms", "100");
         settings.put("group.share.heartbeat.interval.ms", "100");
         settings.put("ssl.key.password", "the-secret");
-        nodes = new ApiNodes(directory, 1, settings);
-        api = nodes.client(1).login("root", ApiNodes.PASSWORD);
+        nodes = TestNodes.withApi(directory, 1, settings);
+        api = nodes.api(1).login("root", TestNodes.PASSWORD);
     }
 
     @AfterAll
@@ -101,13 +99,9 @@ class ApiOperationsTest {
     /// Returns the value and the header names of each record of partition 1, from an offset.
     private static List<String> read(String topic, long from) {
         try (var consumer =
-                new KafkaConsumer<String, String>(
-                        nodes.kafka(
-                                Map.of(
-                                        "auto.offset.reset",
-                                        "earliest",
-                                        "fetch.max.wait.ms",
-                                        10)))) {
+                nodes.clients()
+                        .with(Map.of("auto.offset.reset", "earliest", "fetch.max.wait.ms", 10))
+                        .consumer()) {
             var partition = new TopicPartition(topic, 1);
             consumer.assign(List.of(partition));
             long end = consumer.endOffsets(List.of(partition)).get(partition);
@@ -131,16 +125,17 @@ class ApiOperationsTest {
     private static void reject(String name, boolean copies, List<String> values) throws Exception {
         api.createTopic(name, 2, 1, Map.of());
         api.createTopic("dlq." + name, 1, 1, Map.of("errors.deadletterqueue.group.enable", "true"));
-        nodes.configureGroup(
-                name,
-                Map.of(
-                        "share.auto.offset.reset",
-                        "earliest",
-                        DeadLetter.TOPIC_CONFIG,
-                        "dlq." + name,
-                        "errors.deadletterqueue.copy.record.enable",
-                        Boolean.toString(copies)));
-        try (var producer = new KafkaProducer<String, String>(nodes.kafka(Map.of()))) {
+        nodes.clients()
+                .configureGroup(
+                        name,
+                        Map.of(
+                                "share.auto.offset.reset",
+                                "earliest",
+                                DeadLetter.TOPIC_CONFIG,
+                                "dlq." + name,
+                                "errors.deadletterqueue.copy.record.enable",
+                                Boolean.toString(copies)));
+        try (var producer = nodes.clients().producer()) {
             for (var value : values) {
                 var _ =
                         producer.send(
@@ -153,15 +148,16 @@ class ApiOperationsTest {
             }
         }
         try (var consumer =
-                new KafkaShareConsumer<String, String>(
-                        nodes.kafka(
+                nodes.clients()
+                        .with(
                                 Map.of(
                                         "group.id",
                                         name,
                                         "share.acknowledgement.mode",
                                         "explicit",
                                         "fetch.max.wait.ms",
-                                        10)))) {
+                                        10))
+                        .shareConsumer()) {
             consumer.subscribe(List.of(name));
             await().atMost(TIMEOUT)
                     .pollInSameThread()
@@ -198,7 +194,7 @@ class ApiOperationsTest {
     }
 
     private static String redriveCommand(String group) throws IOException {
-        var password = Files.writeString(directory.resolve("password"), ApiNodes.PASSWORD);
+        var password = Files.writeString(directory.resolve("password"), TestNodes.PASSWORD);
         var out = new ByteArrayOutputStream();
         var stream = new PrintStream(out, true, StandardCharsets.UTF_8);
         var line =
@@ -318,7 +314,7 @@ class ApiOperationsTest {
         api.call(
                 ApiRoutes.ALTER_QUOTA,
                 new AlterQuotaRequest(null, Caller.CLIENT_ID, null, Map.of(rate, 1.0), List.of()));
-        try (var admin = Admin.create(nodes.kafka(Map.of()))) {
+        try (var admin = nodes.clients().admin()) {
             var step = CompletableFuture.supplyAsync(() -> redrive("tasks", null));
             var sending =
                     await().atMost(TIMEOUT)
@@ -343,9 +339,9 @@ class ApiOperationsTest {
     void resendsARecordThatFitsItsTopicOnlyCompressed() throws Exception {
         api.createTopic("packed", 1, 1, Map.of());
         try (var producer =
-                new KafkaProducer<String, String>(
-                        nodes.kafka(
-                                Map.of("compression.type", "gzip", "max.request.size", 4 << 20)))) {
+                nodes.clients()
+                        .with(Map.of("compression.type", "gzip", "max.request.size", 4 << 20))
+                        .producer()) {
             producer.send(new ProducerRecord<>("packed", "x".repeat(3 << 20))).get();
         }
 
@@ -359,7 +355,7 @@ class ApiOperationsTest {
     void trimmingDeletesWhatThePreviewShowsAndRejectsLikelyMistakes() throws Exception {
         api.createTopic("log", 2, 1, Map.of());
         long nowMs = System.currentTimeMillis();
-        try (var producer = new KafkaProducer<String, String>(nodes.kafka(Map.of()))) {
+        try (var producer = nodes.clients().producer()) {
             for (int age = 3; age > 0; age--) {
                 producer.send(
                                 new ProducerRecord<>(
@@ -440,6 +436,6 @@ class ApiOperationsTest {
 
         assertThat(api.send(ApiRoutes.BROKER_CONFIGS, all).body())
                 .contains("\"ssl.key.password\"", "\"cluster.secret\"")
-                .doesNotContain("the-secret", ApiNodes.SECURED.get("cluster.secret"));
+                .doesNotContain("the-secret", TestNodes.SECURED.get("cluster.secret"));
     }
 }

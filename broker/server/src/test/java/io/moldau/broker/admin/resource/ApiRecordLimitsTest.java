@@ -11,6 +11,8 @@ import io.moldau.broker.admin.model.RecordModel.ResendRequest;
 import io.moldau.broker.admin.model.RecordModel.StopReason;
 import io.moldau.broker.admin.model.RecordModel.TopicRecord;
 import io.moldau.broker.admin.route.ApiRoutes;
+import io.moldau.broker.app.InProcessNodes;
+import io.moldau.broker.app.TestNodes;
 import io.moldau.testing.Tier;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -21,8 +23,6 @@ import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.Executors;
 import java.util.stream.IntStream;
-import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.header.internals.RecordHeader;
@@ -37,13 +37,13 @@ import org.junit.jupiter.api.io.TempDir;
 /// Reads records that are small in the log, but large as objects or as JSON.
 class ApiRecordLimitsTest {
     @TempDir static Path directory;
-    private static ApiNodes nodes;
+    private static InProcessNodes nodes;
     private static ApiTestClient api;
 
     @BeforeAll
     static void start() throws Exception {
-        nodes = new ApiNodes(directory, 1, Map.of());
-        api = nodes.client(1).withToken();
+        nodes = TestNodes.withApi(directory, 1, Map.of());
+        api = nodes.api(1).withToken();
     }
 
     @AfterAll
@@ -92,8 +92,9 @@ class ApiRecordLimitsTest {
         api.createTopic("headers", 1, 1, Map.of());
         Header header = new RecordHeader("", (byte[]) null);
         try (var producer =
-                new KafkaProducer<String, String>(
-                        nodes.kafka(Map.of("batch.size", 1 << 19, "linger.ms", 10_000)))) {
+                nodes.clients()
+                        .with(Map.of("batch.size", 1 << 19, "linger.ms", 10_000))
+                        .producer()) {
             for (int i = 0; i < 14; i++) {
                 var headers = Collections.nCopies(i == 1 ? 10_001 : 10_000, header);
                 var _ = producer.send(new ProducerRecord<>("headers", 0, "key", "" + i, headers));
@@ -116,9 +117,9 @@ class ApiRecordLimitsTest {
     void countsEscapedControlCharactersTowardsTheSizeOfAResponse() throws Exception {
         api.createTopic("escapes", 1, 1, Map.of());
         try (var producer =
-                new KafkaProducer<String, String>(
-                        nodes.kafka(
-                                Map.of("compression.type", "gzip", "max.request.size", 4 << 20)))) {
+                nodes.clients()
+                        .with(Map.of("compression.type", "gzip", "max.request.size", 4 << 20))
+                        .producer()) {
             for (int size : List.of(2 << 20, 1 << 20, 1 << 20)) {
                 producer.send(new ProducerRecord<>("escapes", "\0".repeat(size))).get();
             }
@@ -143,8 +144,8 @@ class ApiRecordLimitsTest {
     @Tag(Tier.FULL)
     void resendsCountTowardsTheLimitOnConcurrentReads() throws Exception {
         api.createTopic("resent", 1, 1, Map.of());
-        try (var producer = new KafkaProducer<String, String>(nodes.kafka(Map.of()));
-                var admin = Admin.create(nodes.kafka(Map.of()))) {
+        try (var producer = nodes.clients().producer();
+                var admin = nodes.clients().admin()) {
             producer.send(new ProducerRecord<>("resent", "x".repeat(10_000))).get();
             var quota =
                     new ClientQuotaAlteration(

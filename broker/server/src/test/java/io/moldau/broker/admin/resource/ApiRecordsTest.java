@@ -30,6 +30,8 @@ import io.moldau.broker.admin.model.TopicModel.AlterTopicConfigsRequest;
 import io.moldau.broker.admin.model.TopicModel.TopicListRequest;
 import io.moldau.broker.admin.model.TopicModel.TopicRequest;
 import io.moldau.broker.admin.route.ApiRoutes;
+import io.moldau.broker.app.InProcessNodes;
+import io.moldau.broker.app.TestNodes;
 import io.moldau.broker.text.ControlCharacters;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -39,7 +41,6 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
-import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.compress.Compression;
@@ -55,13 +56,13 @@ import org.junit.jupiter.api.io.TempDir;
 /// Reads, exports and produces records on a node without authentication.
 class ApiRecordsTest {
     @TempDir static Path directory;
-    private static ApiNodes nodes;
+    private static InProcessNodes nodes;
     private static ApiTestClient api;
 
     @BeforeAll
     static void start() throws Exception {
-        nodes = new ApiNodes(directory.resolve("shared"), 1, Map.of());
-        api = nodes.client(1).withToken();
+        nodes = TestNodes.withApi(directory.resolve("shared"), 1, Map.of());
+        api = nodes.api(1).withToken();
     }
 
     @AfterAll
@@ -121,8 +122,9 @@ class ApiRecordsTest {
         long startMs = System.currentTimeMillis() - 1_000;
         var expected = IntStream.range(0, 300).mapToObj(i -> "Value-" + i).toList();
         try (var producer =
-                new KafkaProducer<String, String>(
-                        nodes.kafka(Map.of("compression.type", "gzip", "batch.size", 400)))) {
+                nodes.clients()
+                        .with(Map.of("compression.type", "gzip", "batch.size", 400))
+                        .producer()) {
             for (int i = 0; i < expected.size(); i++) {
                 var _ =
                         producer.send(
@@ -181,8 +183,9 @@ class ApiRecordsTest {
     void marksTheOutcomeOfTransactionsAndSkipsTheirMarkers() throws Exception {
         api.createTopic("transactional", 1, 1, Map.of());
         try (var producer =
-                new KafkaProducer<String, String>(
-                        nodes.kafka(Map.of("transactional.id", "marks", "retry.backoff.ms", 10)))) {
+                nodes.clients()
+                        .with(Map.of("transactional.id", "marks", "retry.backoff.ms", 10))
+                        .producer()) {
             producer.initTransactions();
             for (var outcome : List.of("committed", "aborted", "committed", "pending")) {
                 producer.beginTransaction();
@@ -270,13 +273,9 @@ class ApiRecordsTest {
     void omitsABatchThatIsTooLargeAfterDecompression() throws Exception {
         api.createTopic("compressed", 1, 1, Map.of());
         try (var producer =
-                new KafkaProducer<String, String>(
-                        nodes.kafka(
-                                Map.of(
-                                        "compression.type",
-                                        "gzip",
-                                        "max.request.size",
-                                        30 << 20)))) {
+                nodes.clients()
+                        .with(Map.of("compression.type", "gzip", "max.request.size", 30 << 20))
+                        .producer()) {
             producer.send(new ProducerRecord<>("compressed", "0".repeat(17 << 20))).get();
         }
         produce(api, "compressed", "small");
@@ -372,7 +371,7 @@ class ApiRecordsTest {
     void groupIdsThatAreNotPathSegmentsStayAddressable() throws Exception {
         api.createTopic("named", 1, 1, Map.of());
         for (var id : List.of("..", "a/b?c#d %+", "<b>\u001b한")) {
-            nodes.commit(id, new TopicPartition("named", 0), 0);
+            nodes.clients().commit(id, new TopicPartition("named", 0), 0);
 
             assertThat(api.call(ApiRoutes.GROUP, new GroupRequest(id)).summary().id())
                     .isEqualTo(id);
@@ -383,8 +382,8 @@ class ApiRecordsTest {
     void offsetsAboveTheRangeOfADoubleAreExact() throws Exception {
         long base = (1L << 53) + 1;
         var data = directory.resolve("exact");
-        try (var first = new ApiNodes(data, 1, Map.of())) {
-            var client = first.client(1).withToken();
+        try (var first = TestNodes.withApi(data, 1, Map.of())) {
+            var client = first.api(1).withToken();
             client.createTopic("exact", 1, 1, Map.of());
             produce(client, "exact", "replaced");
         }
@@ -403,15 +402,15 @@ class ApiRecordsTest {
                                 System.currentTimeMillis(), null, "first".getBytes(UTF_8)));
         Files.write(log.resolve("0000" + base + ".log"), Utils.toArray(batch.buffer()));
 
-        try (var second = new ApiNodes(data, 1, Map.of())) {
-            var client = second.client(1).withToken();
+        try (var second = TestNodes.withApi(data, 1, Map.of())) {
+            var client = second.api(1).withToken();
             assertThat(
                             client.call(
                                             ApiRoutes.RESEND,
                                             new ResendRequest("exact", 0, base, null, null))
                                     .offset())
                     .isEqualTo(base + 1);
-            second.commit("exact", new TopicPartition("exact", 0), base + 2);
+            second.clients().commit("exact", new TopicPartition("exact", 0), base + 2);
             client.call(
                     ApiRoutes.RESET_OFFSETS,
                     new ResetOffsetsRequest(
@@ -465,7 +464,7 @@ class ApiRecordsTest {
 
     @Test
     void withoutAuthenticationChangesNeedTheTokenAndProxiedClientsAreRejected() {
-        assertThat(nodes.client(1).send(ApiRoutes.DELETE_TOPIC, new TopicRequest("any")).code())
+        assertThat(nodes.api(1).send(ApiRoutes.DELETE_TOPIC, new TopicRequest("any")).code())
                 .isEqualTo(ApiError.TOKEN_REQUIRED);
         assertThat(
                         api.with("X-Forwarded-For", "127.0.0.9")

@@ -9,6 +9,8 @@ import io.moldau.broker.admin.model.GroupModel.GroupsRequest;
 import io.moldau.broker.admin.model.PageQuery;
 import io.moldau.broker.admin.model.TopicModel.TopicsRequest;
 import io.moldau.broker.admin.route.ApiRoutes;
+import io.moldau.broker.app.InProcessNodes;
+import io.moldau.broker.app.TestNodes;
 import io.moldau.testing.Tier;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -19,7 +21,6 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
-import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
@@ -58,8 +59,9 @@ class ApiScaleTest {
 
     @Test
     void everyListRespondsInTime() throws Exception {
-        try (var nodes = new ApiNodes(directory, 3, Map.of("broker.session.timeout.ms", "60000"))) {
-            var api = nodes.client(1);
+        try (var nodes =
+                TestNodes.withApi(directory, 3, Map.of("broker.session.timeout.ms", "60000"))) {
+            var api = nodes.api(1);
             await().atMost(TIMEOUT)
                     .until(() ->
                             api.call(ApiRoutes.OVERVIEW, new Empty()).nodes().stream()
@@ -116,8 +118,8 @@ class ApiScaleTest {
         return elapsedMs;
     }
 
-    private static void populate(ApiNodes nodes) throws Exception {
-        try (var admin = Admin.create(nodes.kafka(Map.of()))) {
+    private static void populate(InProcessNodes nodes) throws Exception {
+        try (var admin = nodes.clients().admin()) {
             admin.createTopics(List.of(new NewTopic("wide", WIDE, (short) 1))).all().get();
             for (int from = WIDE; from < COUNT; from += 500) {
                 admin.createTopics(

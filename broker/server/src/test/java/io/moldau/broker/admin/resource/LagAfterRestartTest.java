@@ -3,14 +3,13 @@ package io.moldau.broker.admin.resource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.moldau.broker.app.TestNodes;
 import io.moldau.testing.Tier;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
-import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
-import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.Tag;
@@ -27,10 +26,10 @@ class LagAfterRestartTest {
 
     @Test
     void theFirstListOfGroupsHasTheLag(@TempDir Path directory) throws Exception {
-        try (var nodes = new ApiNodes(directory, 1, SETTINGS);
-                var producer = new KafkaProducer<String, String>(nodes.kafka(Map.of()));
-                var admin = Admin.create(nodes.kafka(Map.of()))) {
-            nodes.client(1).withToken().createTopic("t", PARTITIONS, 1, Map.of());
+        try (var nodes = TestNodes.withApi(directory, 1, SETTINGS);
+                var producer = nodes.clients().producer();
+                var admin = nodes.clients().admin()) {
+            nodes.api(1).withToken().createTopic("t", PARTITIONS, 1, Map.of());
             var offsets = new HashMap<TopicPartition, OffsetAndMetadata>();
             var deletions = new HashMap<TopicPartition, RecordsToDelete>();
             for (int i = 0; i < PARTITIONS; i++) {
@@ -47,8 +46,8 @@ class LagAfterRestartTest {
             admin.deleteRecords(deletions).all().get();
         }
 
-        try (var nodes = new ApiNodes(directory, 1, SETTINGS)) {
-            var body = nodes.client(1).send("GET", "/api/v1/groups", "").body();
+        try (var nodes = TestNodes.withApi(directory, 1, SETTINGS)) {
+            var body = nodes.api(1).send("GET", "/api/v1/groups", "").body();
 
             assertThat(new ObjectMapper().readTree(body).at("/items/0/lagRecords").asText())
                     .as(body)

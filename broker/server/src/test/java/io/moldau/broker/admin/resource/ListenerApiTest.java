@@ -14,6 +14,8 @@ import io.moldau.broker.admin.model.TopicModel.TrimTarget;
 import io.moldau.broker.admin.route.ApiRoute;
 import io.moldau.broker.admin.route.ApiRoutes;
 import io.moldau.broker.admin.route.RequestBinding;
+import io.moldau.broker.app.InProcessNodes;
+import io.moldau.broker.app.TestNodes;
 import io.moldau.broker.client.ClusterClient;
 import io.moldau.proto.admin.PageRequest;
 import io.moldau.proto.admin.PageResponse;
@@ -28,7 +30,6 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.common.message.EnvelopeRequestData;
 import org.apache.kafka.common.message.EnvelopeResponseData;
@@ -46,14 +47,14 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag(Tier.FULL)
 class ListenerApiTest {
     @TempDir static Path directory;
-    private static ApiNodes nodes;
+    private static InProcessNodes nodes;
 
     @BeforeAll
     static void start() throws Exception {
-        var settings = new HashMap<>(ApiNodes.SECURED);
+        var settings = new HashMap<>(TestNodes.SECURED);
         settings.put("audit.log.file", directory.resolve("audit.jsonl").toString());
-        nodes = new ApiNodes(directory, 2, settings);
-        try (var admin = Admin.create(nodes.kafka(Map.of()))) {
+        nodes = TestNodes.withApi(directory, 2, settings);
+        try (var admin = nodes.clients().admin()) {
             await().atMost(Duration.ofMinutes(1))
                     .until(() -> admin.describeCluster().nodes().get().size() == 2);
             admin.createTopics(List.of(new NewTopic("orders", Map.of(0, List.of(2))))).all().get();
@@ -69,7 +70,7 @@ class ListenerApiTest {
     private static PageResponse send(
             String user, String clientId, String method, String target, String body)
             throws IOException {
-        var settings = nodes.kafka(Map.of("client.id", clientId));
+        var settings = nodes.clients().with("client.id", clientId).settings();
         settings.computeIfPresent(
                 "sasl.jaas.config", (_, jaas) -> jaas.toString().replace("root", user));
         var request =

@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.broker.admin.model.AccessModel.AclEntry;
 import io.moldau.broker.admin.route.ApiRoutes;
+import io.moldau.broker.app.InProcessNodes;
+import io.moldau.broker.app.TestNodes;
 import io.moldau.testing.StandInRegistry;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -26,19 +28,19 @@ class RecordAccessTest {
     @TempDir static Path directory;
 
     private static StandInRegistry registry;
-    private static ApiNodes nodes;
+    private static InProcessNodes nodes;
     private static ApiTestClient root;
     private static ApiTestClient guest;
 
     @BeforeAll
     static void start() throws IOException {
         registry = new StandInRegistry(null);
-        var settings = new HashMap<>(ApiNodes.SECURED);
+        var settings = new HashMap<>(TestNodes.SECURED);
         settings.put("schema.registry.url", registry.url());
         settings.put("audit.log.file", directory.resolve("audit.jsonl").toString());
-        nodes = new ApiNodes(directory, 1, settings);
-        root = nodes.client(1).withPassword("root", ApiNodes.PASSWORD);
-        guest = nodes.client(1).withPassword("guest", ApiNodes.PASSWORD);
+        nodes = TestNodes.withApi(directory, 1, settings);
+        root = nodes.api(1).withPassword("root", TestNodes.PASSWORD);
+        guest = nodes.api(1).withPassword("guest", TestNodes.PASSWORD);
     }
 
     @AfterAll

@@ -18,6 +18,8 @@ import io.moldau.broker.admin.model.RecordModel.RecordPage;
 import io.moldau.broker.admin.model.RecordModel.RecordQuery;
 import io.moldau.broker.admin.model.RecordModel.TopicRecord;
 import io.moldau.broker.admin.route.ApiRoutes;
+import io.moldau.broker.app.InProcessNodes;
+import io.moldau.broker.app.TestNodes;
 import io.moldau.cli.CommandResult;
 import io.moldau.cli.common.ByteClients;
 import io.moldau.env.TestCertificateAuthority;
@@ -58,7 +60,7 @@ class RecordFormatsTest {
 
     @TempDir static Path directory;
     private static StandInRegistry registry;
-    private static ApiNodes nodes;
+    private static InProcessNodes nodes;
     private static ApiTestClient api;
     private static String connection;
 
@@ -86,8 +88,8 @@ class RecordFormatsTest {
                 Files.write(
                         directory.resolve("client.properties"),
                         settings.entrySet().stream().map(Object::toString).toList());
-        nodes = new ApiNodes(directory.resolve("node"), 1, settings);
-        api = nodes.client(1).withToken();
+        nodes = TestNodes.withApi(directory.resolve("node"), 1, settings);
+        api = nodes.api(1).withToken();
         connection = " -b %s --command-config %s".formatted(nodes.bootstrap(), file);
     }
 

@@ -10,6 +10,8 @@ import io.moldau.broker.admin.model.DeadLetterModel.DeadLetterEntry;
 import io.moldau.broker.admin.model.DeadLetterModel.DeadLettersRequest;
 import io.moldau.broker.admin.model.DeadLetterModel.RedriveRequest;
 import io.moldau.broker.admin.route.ApiRoutes;
+import io.moldau.broker.app.InProcessNodes;
+import io.moldau.broker.app.TestNodes;
 import io.moldau.broker.deadletter.DeadLetter;
 import io.moldau.broker.deadletter.DeadLetterHeaders;
 import io.moldau.cli.CommandResult;
@@ -31,8 +33,6 @@ import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.clients.consumer.AcknowledgeType;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
-import org.apache.kafka.clients.consumer.KafkaConsumer;
-import org.apache.kafka.clients.consumer.KafkaShareConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -55,20 +55,20 @@ class RedriveTest {
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
     @TempDir static Path directory;
-    private static ApiNodes nodes;
+    private static InProcessNodes nodes;
     private static Admin admin;
 
     @BeforeAll
     static void start() throws Exception {
         nodes =
-                new ApiNodes(
+                TestNodes.withApi(
                         directory,
                         3,
                         Map.of(
                                 "offsets.topic.num.partitions", "1",
                                 "group.share.min.heartbeat.interval.ms", "100",
                                 "group.share.heartbeat.interval.ms", "100"));
-        admin = Admin.create(nodes.kafka(Map.of()));
+        admin = nodes.clients().admin();
         await().atMost(TIMEOUT).until(() -> admin.describeCluster().nodes().get().size() == 3);
     }
 
@@ -91,19 +91,20 @@ class RedriveTest {
                                         .configs(letterConfigs)))
                 .all()
                 .get();
-        nodes.configureGroup(
-                name,
-                Map.of(
-                        "share.auto.offset.reset",
-                        "earliest",
-                        DeadLetter.TOPIC_CONFIG,
-                        "dlq." + name,
-                        "errors.deadletterqueue.copy.record.enable",
-                        Boolean.toString(copies)));
+        nodes.clients()
+                .configureGroup(
+                        name,
+                        Map.of(
+                                "share.auto.offset.reset",
+                                "earliest",
+                                DeadLetter.TOPIC_CONFIG,
+                                "dlq." + name,
+                                "errors.deadletterqueue.copy.record.enable",
+                                Boolean.toString(copies)));
     }
 
     private static KafkaProducer<String, String> producer() {
-        return new KafkaProducer<>(nodes.kafka(Map.of("max.request.size", 30 << 20)));
+        return nodes.clients().with("max.request.size", 30 << 20).producer();
     }
 
     private static void produce(String topic, int partition, List<String> values) {
@@ -131,7 +132,7 @@ class RedriveTest {
                         "explicit",
                         "fetch.max.wait.ms",
                         10);
-        try (var consumer = new KafkaShareConsumer<String, String>(nodes.kafka(settings))) {
+        try (var consumer = nodes.clients().with(settings).shareConsumer()) {
             consumer.subscribe(List.of(name));
             await().atMost(TIMEOUT)
                     .pollInSameThread()
@@ -148,8 +149,7 @@ class RedriveTest {
     private static List<ConsumerRecord<String, String>> read(String topic, int index, long from)
             throws Exception {
         var records = new ArrayList<ConsumerRecord<String, String>>();
-        try (var consumer =
-                new KafkaConsumer<String, String>(nodes.kafka(Map.of("fetch.max.wait.ms", 10)))) {
+        try (var consumer = nodes.clients().with("fetch.max.wait.ms", 10).consumer()) {
             var partition = new TopicPartition(topic, index);
             consumer.assign(List.of(partition));
             consumer.seek(partition, from);
@@ -170,7 +170,7 @@ class RedriveTest {
     }
 
     private static void redriveThroughApi(int nodeId, String group) {
-        var api = nodes.client(nodeId).withToken();
+        var api = nodes.api(nodeId).withToken();
         String cursor = null;
         do {
             cursor = api.call(ApiRoutes.REDRIVE, new RedriveRequest(group, cursor)).cursor();
@@ -215,7 +215,7 @@ class RedriveTest {
                 .extracting(ConsumerRecord::serializedValueSize)
                 .containsExactly(20_000_000);
         assertThat(
-                        nodes.client(3)
+                        nodes.api(3)
                                 .call(
                                         ApiRoutes.DEAD_LETTERS,
                                         new DeadLettersRequest("large", false, null))
@@ -253,8 +253,8 @@ class RedriveTest {
         create("fenced", false, Map.of());
         produce("fenced", 0, values);
         rejectAll("fenced", values.size());
-        var earlier = nodes.client(1).withToken();
-        var later = nodes.client(2).withToken();
+        var earlier = nodes.api(1).withToken();
+        var later = nodes.api(2).withToken();
         var cursor = earlier.call(ApiRoutes.REDRIVE, new RedriveRequest("fenced", null)).cursor();
         later.call(ApiRoutes.REDRIVE, new RedriveRequest("fenced", null));
 
@@ -370,7 +370,7 @@ class RedriveTest {
         produce("failed", 1, List.of(value));
         rejectAll("failed", 2);
         var rate = "producer_byte_rate";
-        var api = nodes.client(1).withToken();
+        var api = nodes.api(1).withToken();
         api.call(
                 ApiRoutes.ALTER_QUOTA,
                 new AlterQuotaRequest(null, Caller.CLIENT_ID, null, Map.of(rate, 1.0), List.of()));

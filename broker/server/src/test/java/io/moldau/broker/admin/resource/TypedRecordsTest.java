@@ -2,6 +2,8 @@ package io.moldau.broker.admin.resource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.moldau.broker.app.InProcessNodes;
+import io.moldau.broker.app.TestNodes;
 import io.moldau.broker.text.Json;
 import io.moldau.cli.CommandResult;
 import io.moldau.cli.common.ByteClients;
@@ -42,7 +44,7 @@ class TypedRecordsTest {
     @TempDir static Path directory;
 
     private static StandInRegistry registry;
-    private static ApiNodes nodes;
+    private static InProcessNodes nodes;
     private static ApiTestClient api;
 
     @BeforeAll
@@ -50,11 +52,11 @@ class TypedRecordsTest {
         registry = new StandInRegistry(null);
         registry.register("other-key", 1, "\"long\"");
         nodes =
-                new ApiNodes(
+                TestNodes.withApi(
                         directory.resolve("node"),
                         1,
                         Map.of("schema.registry.url", registry.url()));
-        api = nodes.client(1).withToken();
+        api = nodes.api(1).withToken();
     }
 
     @AfterAll

@@ -3,7 +3,8 @@ package io.moldau.broker.api.streams;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.moldau.cli.MonitoredNodeFixture;
+import io.moldau.broker.app.InProcessNodes;
+import io.moldau.broker.app.TestNodes;
 import io.moldau.env.Clock;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -44,7 +45,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// Everything is allowed on resources without ACLs, except CREATE on the cluster.
 class StreamsHandlersTest {
     @TempDir static Path directory;
-    private static MonitoredNodeFixture node;
+    private static InProcessNodes node;
     private static Admin admin;
 
     @BeforeAll
@@ -67,8 +68,8 @@ class StreamsHandlersTest {
                         "0",
                         "group.streams.acceptable.recovery.lag",
                         "5");
-        node = new MonitoredNodeFixture(directory, Clock.system(), settings);
-        admin = node.admin();
+        node = TestNodes.monitored(directory, Clock.system(), settings);
+        admin = node.clients().admin();
         admin.createTopics(List.of(new NewTopic("orders", 2, (short) 1))).all().get();
         allow(AclOperation.ALTER, ResourceType.CLUSTER, "kafka-cluster");
         allow(AclOperation.ALTER_CONFIGS, ResourceType.CLUSTER, "kafka-cluster");
@@ -94,7 +95,7 @@ class StreamsHandlersTest {
     }
 
     private static StreamsTestMember member(String group, String id) throws IOException {
-        return new StreamsTestMember(node.broker(), group, id, "orders");
+        return new StreamsTestMember(node.bootstrap(), group, id, "orders");
     }
 
     @Test
@@ -105,7 +106,7 @@ class StreamsHandlersTest {
             assertThat(denied.status().getFirst().statusDetail())
                     .contains("guarded-changelog (the client needs CREATE");
             assertThat(denied.heartbeatIntervalMs()).isEqualTo(5_000);
-            assertThat(node.run("groups", "describe", "guarded"))
+            assertThat(node.commands().output("groups", "describe", "guarded"))
                     .containsPattern("guarded-changelog +changelog +0 +-");
             assertThat(node.metrics())
                     .contains("moldau_streams_group_ready{consumergroup=\"guarded\"} 0.0");
@@ -280,18 +281,18 @@ class StreamsHandlersTest {
             added.join();
             added.reportLag(6);
 
-            assertThat(node.run("groups", "describe", "growing"))
+            assertThat(node.commands().output("groups", "describe", "growing"))
                     .contains("Streams, Reconciling, 2 members")
                     .containsPattern("orders +1 .* owner")
                     .containsPattern("0_1 +owner +added +warming up +6");
-            assertThat(node.run("groups", "describe", "growing", "--format", "json"))
+            assertThat(node.commands().output("groups", "describe", "growing", "--format", "json"))
                     .contains("\"pendingMoves\"", "\"warmup\"");
             assertThat(node.metrics())
                     .contains("moldau_streams_group_warmup_lag{consumergroup=\"growing\"} 6.0");
 
             added.reportLag(5);
 
-            assertThat(node.run("groups", "explain", "growing"))
+            assertThat(node.commands().output("groups", "explain", "growing"))
                     .contains(
                             "starts to warm up task 0_1", "1 task moved (0_1)", "with a lag of 5");
         }
@@ -302,7 +303,7 @@ class StreamsHandlersTest {
         try (var member = member("described", "m")) {
             assertThat(member.join().topologyDescriptionRequired()).isTrue();
             assertThat(member.sendDescription("totals")).isEqualTo(Errors.NONE);
-            assertThat(node.run("groups", "topology", "described"))
+            assertThat(node.commands().output("groups", "topology", "described"))
                     .containsPattern("0 +read +source +orders +write")
                     .containsPattern("write +sink +totals");
 
@@ -320,7 +321,7 @@ class StreamsHandlersTest {
     @Test
     void emptyGroupKeepsItsOffsetsWhenItChangesBetweenTheClassicAndTheStreamsProtocol()
             throws Exception {
-        node.commit("migrating", "orders", 7);
+        node.clients().commit("migrating", "orders", 7);
         var classicJoin = classicJoin("migrating");
         try (var member = member("migrating", "m")) {
             assertThat(member.join().errorCode()).isZero();

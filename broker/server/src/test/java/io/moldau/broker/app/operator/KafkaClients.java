@@ -3,6 +3,7 @@ package io.moldau.broker.app.operator;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.broker.app.operator.ModelTopic.Entry;
+import io.moldau.testing.TestClients;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -17,7 +18,6 @@ import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.StringDeserializer;
-import org.apache.kafka.common.serialization.StringSerializer;
 
 /// Kafka's own clients of one cluster. One idempotent producer writes all records.
 final class KafkaClients implements AutoCloseable {
@@ -39,7 +39,7 @@ final class KafkaClients implements AutoCloseable {
                         "fetch.max.wait.ms", 20,
                         "auto.offset.reset", "earliest");
         admin = Admin.create(settings);
-        producer = new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer());
+        producer = TestClients.of(settings).producer();
     }
 
     /// Returns the acknowledged offset.
