@@ -440,6 +440,8 @@
         <excludedGroups>night</excludedGroups>
         <test.timeout.minutes>40</test.timeout.minutes>
         <surefire.timeout>21600</surefire.timeout>
+        <!-- The longer tests mostly wait for timeouts. -->
+        <forkCount>3</forkCount>
       </properties>
     </profile>
     <!-- The third tier: all tests, one at a time, with longer runs on fixed seeds. chaos-tests/search replaces the seeds. -->

@@ -9,6 +9,8 @@
   <artifactId>raft-log</artifactId>
   <description>The log of one partition, in the file format of Apache Kafka</description>
 
+  <properties><test.unit.forks>2</test.unit.forks></properties>
+
   <dependencies>
     <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-clients</artifactId></dependency>
     <dependency><groupId>com.github.luben</groupId><artifactId>zstd-jni</artifactId></dependency>

@@ -1,5 +1,5 @@
-# Runs the default tier for each change, and the full tier every week, on request and for a release. The jobs for ARM and
-# macOS run the default tier; they have never run, so their failure does not fail the workflow.
+# Runs the default tier for each change, and beside it the parts of the full tier every week, on request and for a release.
+# The jobs for ARM and macOS run the default tier; they have never run, so their failure does not fail the workflow.
 name: CI
 
 on:
@@ -28,27 +28,50 @@ concurrency:
   cancel-in-progress: ${{ github.event_name == 'pull_request' }}
 
 jobs:
-  test:
+  parts:
     runs-on: ubuntu-24.04
-    timeout-minutes: ${{ (inputs.full || github.event_name == 'schedule') && 240 || 60 }}
+    timeout-minutes: 5
+    outputs:
+      names: ${{ steps.list.outputs.names }}
+    env:
+      FULL: ${{ inputs.full || github.event_name == 'schedule' }}
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - id: list
+        run: |
+          names=$({ echo default && if [ "$FULL" = true ]; then .ci/parts; fi; } | jq -c -n -R '[inputs]')
+          echo "names=$names" >>"$GITHUB_OUTPUT"
+
+  test:
+    needs: parts
+    strategy:
+      fail-fast: false
+      matrix:
+        part: ${{ fromJSON(needs.parts.outputs.names) }}
+    runs-on: ubuntu-24.04
+    timeout-minutes: 60
     container:
       # .ci/install needs Debian and root. Tests mount file systems, create namespaces and leave orphans to reap.
       image: debian:12
       options: --privileged --init
     env:
-      FULL: ${{ inputs.full || github.event_name == 'schedule' }}
+      PART: ${{ matrix.part }}
     steps:
       - run: apt-get update -qq && apt-get install -y -qq --no-install-recommends ca-certificates git
       - uses: actions/checkout@v5
         with:
           persist-credentials: false
+          # The full tier builds earlier releases from their commits.
+          fetch-depth: ${{ matrix.part == 'default' && '1' || '0' }}
       - uses: ./.github/actions/set-up
       - uses: mamba-org/setup-micromamba@v2
-      - if: env.FULL != 'true'
+      - if: matrix.part == 'default'
         run: .ci/run
-      - if: env.FULL == 'true'
-        run: .ci/run -Pfull
-      - if: env.FULL == 'true'
+      - if: matrix.part != 'default'
+        run: .ci/run --part "$PART"
+      - if: matrix.part == 'packages'
         uses: actions/upload-artifact@v4
         with:
           name: packages
@@ -63,7 +86,7 @@ jobs:
       - if: failure()
         uses: actions/upload-artifact@v4
         with:
-          name: logs
+          name: logs-${{ matrix.part }}
           path: /tmp/logs.tar.gz
           retention-days: 7
 
