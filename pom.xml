@@ -45,6 +45,8 @@
     <forkCount>2</forkCount>
     <!-- Many unit tests wait for a timer or an election, so they use more JVMs than the integration tests. -->
     <test.unit.forks>4</test.unit.forks>
+    <!-- For a module whose tests only compute: each further JVM would compile the same classes again. -->
+    <test.computing.forks>2</test.computing.forks>
     <!-- A module chooses the order in which its longest tests start early, so that no core is idle at its end. -->
     <test.unit.order>alphabetical</test.unit.order>
     <!-- Test processes live for seconds, and the optimizing compiler would use a third of their CPU time. -->
@@ -454,6 +456,7 @@
         <surefire.timeout>86400</surefire.timeout>
         <forkCount>1</forkCount>
         <test.unit.forks>1</test.unit.forks>
+        <test.computing.forks>1</test.computing.forks>
         <test.jit>-XX:TieredStopAtLevel=4</test.jit>
         <night.seed>4004</night.seed>
         <night.sim.seed>491025000</night.sim.seed>

@@ -9,7 +9,7 @@
   <artifactId>chaos-tests</artifactId>
   <description>The simulator, fault injection, history checkers and the integration tests</description>
 
-  <properties><test.unit.forks>2</test.unit.forks><test.unit.order>reversealphabetical</test.unit.order></properties>
+  <properties><test.unit.forks>${test.computing.forks}</test.unit.forks><test.unit.order>reversealphabetical</test.unit.order></properties>
 
   <dependencies>
     <dependency><groupId>io.moldau</groupId><artifactId>broker-server</artifactId></dependency>

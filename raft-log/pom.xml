@@ -9,7 +9,7 @@
   <artifactId>raft-log</artifactId>
   <description>The log of one partition, in the file format of Apache Kafka</description>
 
-  <properties><test.unit.forks>2</test.unit.forks></properties>
+  <properties><test.unit.forks>${test.computing.forks}</test.unit.forks></properties>
 
   <dependencies>
     <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-clients</artifactId></dependency>

@@ -19,6 +19,7 @@ import io.moldau.quorum.session.NodeRegistration;
 import io.moldau.quorum.session.NodeSession;
 import io.moldau.quorum.session.QuorumController;
 import io.moldau.quorum.session.SessionService;
+import io.moldau.testing.Tier;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
@@ -159,7 +160,7 @@ class ThreeNodeControllerTest {
     }
 
     @Test
-    @Tag("full")
+    @Tag(Tier.FULL)
     void theTargetOfAMoveLeadsOnlyIfTheOnlyReplicaReturnsWithoutItsLog() {
         // given
         var controller = cluster.leader();
@@ -194,7 +195,7 @@ class ThreeNodeControllerTest {
     }
 
     @Test
-    @Tag("full")
+    @Tag(Tier.FULL)
     void anOnlyReplicaWithoutItsLogWaitsForTheOfflineTargetOfItsMove() {
         // given
         var controller = cluster.leader();

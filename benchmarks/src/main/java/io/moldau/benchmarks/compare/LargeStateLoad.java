@@ -70,6 +70,9 @@ public final class LargeStateLoad {
         var clusterOptions = options.ofCluster();
         // By default the expiry check runs only every ten minutes.
         clusterOptions.brokerSettings.put("offsets.retention.check.interval.ms", "45000");
+        int replicas = Math.min(3, clusterOptions.nodes);
+        clusterOptions.brokerSettings.put(
+                "min.insync.replicas", Integer.toString(Math.max(1, replicas - 1)));
         var home = clusterOptions.directory.resolve("large-state");
         long startMs = System.currentTimeMillis();
         try (var cluster = new Cluster(BrokerType.MOLDAU, clusterOptions, home);

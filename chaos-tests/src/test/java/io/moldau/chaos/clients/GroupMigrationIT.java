@@ -53,6 +53,7 @@ class GroupMigrationIT {
             var producers = new IdempotentProducers(broker.bootstrap(), TOPIC, PARTITIONS);
             try (producers) {
                 producers.start(1);
+                producers.burst(40_000);
                 for (int i = 0; i < MEMBERS; i++) {
                     addMember(broker.bootstrap(), "classic");
                 }

@@ -123,6 +123,7 @@ class BalancerIT {
         var producers = new IdempotentProducers(bootstrap, TOPIC, PARTITIONS);
         try (producers) {
             producers.start(1);
+            producers.burst(40_000);
             await().atMost(TIMEOUT).until(() -> producers.acknowledgedCount() > 200);
             action.run();
         }

@@ -167,6 +167,7 @@ class BootstrapIT {
                 var view = new ClusterView(first.bootstrap())) {
             producers.start(1);
             for (int id = 2; id <= 5; id++) {
+                producers.burst(5_000);
                 add(layout.joining(id, layout.address(1))).start();
                 view.awaitNodes(id);
                 if (id == 3) {

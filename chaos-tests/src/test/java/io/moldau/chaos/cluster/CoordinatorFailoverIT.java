@@ -34,7 +34,7 @@ class CoordinatorFailoverIT {
                 producers.start(2);
                 awaitStable(group);
                 for (int round = 1; round <= ROUNDS; round++) {
-                    killCoordinator(cluster, group);
+                    killCoordinator(cluster, producers, group);
                 }
                 assertThat(producers.failures()).isEmpty();
                 assertThat(group.failures()).isEmpty();
@@ -42,13 +42,15 @@ class CoordinatorFailoverIT {
         }
     }
 
-    private static void killCoordinator(ReplicatedTopicCluster cluster, StableGroup group) {
+    private static void killCoordinator(
+            ReplicatedTopicCluster cluster, IdempotentProducers producers, StableGroup group) {
         var view = cluster.view();
         cluster.awaitFullIsr();
         view.awaitFullIsr("__consumer_offsets");
         int assignments = group.assignmentCount();
         var generations = group.generations();
         var coordinator = cluster.node(view.coordinator(GROUP));
+        producers.burst();
         coordinator.kill();
         var history = new ArrayList<DeliveryEvent>(group.acknowledgedCommits());
         awaitCommits(group);

@@ -49,6 +49,7 @@ class NodesCommandIT {
                         .configs(Map.of("min.insync.replicas", "2")));
         try (var producers = new IdempotentProducers(cluster.bootstrap(), TOPIC, 2)) {
             producers.start(1);
+            producers.burst(40_000);
             await().atMost(TIMEOUT).until(() -> producers.acknowledgedCount() > 200);
         }
         recordCount = readRecordCount();

@@ -81,6 +81,7 @@ class ReassignmentIT {
                 var executed =
                         runReassignTool(bootstrap, plan, "--execute", "--throttle", "" + THROTTLE);
                 assertThat(executed).contains("Successfully started partition reassignments");
+                producers.burst(40_000);
                 var rates = measureRatesUntilReassigned(view);
                 var verified = verifyUntilThrottlesAreCleared(bootstrap, plan);
                 awaitProgress(producers, group);

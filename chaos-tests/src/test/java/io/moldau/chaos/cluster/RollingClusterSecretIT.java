@@ -80,7 +80,13 @@ class RollingClusterSecretIT {
 
                 // when
                 for (var security : rounds) {
-                    nodes.rollingRestart(LISTENERS, security, () -> view.awaitFullIsr("orders"));
+                    nodes.rollingRestart(
+                            LISTENERS,
+                            security,
+                            () -> {
+                                view.awaitFullIsr("orders");
+                                producers.burst();
+                            });
                 }
             }
 

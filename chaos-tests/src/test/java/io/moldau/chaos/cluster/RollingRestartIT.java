@@ -83,6 +83,7 @@ class RollingRestartIT {
         await("node " + id + " is safe to stop")
                 .atMost(RECOVERY_TIMEOUT)
                 .until(() -> status(cluster.adminUri(id).resolve("/safe-to-stop")) == 200);
+        producers.burst();
         producers.resetGaps();
         assertThat(cluster.node(id).stop()).isZero();
         awaitProgress(producers, group);
@@ -113,7 +114,7 @@ class RollingRestartIT {
     }
 
     private static void awaitProgress(IdempotentProducers producers, StableGroup group) {
-        producers.burst();
+
         long now = System.nanoTime();
         long commits = group.commitCount();
         await("progress on every partition")

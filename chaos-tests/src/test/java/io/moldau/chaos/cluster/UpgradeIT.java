@@ -102,17 +102,20 @@ class UpgradeIT {
                 for (var roll : rolls(cluster.size())) {
                     versions.select(roll.version());
                     for (int id = 1; id <= roll.nodes(); id++) {
-                        restart(id, cluster);
+                        restart(id, cluster, producers);
                         awaitProgress(producers, transactionalProducer, group);
                         verifyOffsets(emptyGroups, group, cluster);
                     }
                 }
+                producers.burst();
                 cluster.view().finalizeUpgrade();
                 if (!transactionalProducer.isStarted()) {
                     transactionalProducer.start();
                 }
                 awaitProgress(producers, transactionalProducer, group);
-                restart(1, cluster); // Finalization changed the storage and wire formats.
+                restart(
+                        1, cluster,
+                        producers); // Finalization changed the storage and wire formats.
                 awaitProgress(producers, transactionalProducer, group);
                 verifyOffsets(emptyGroups, group, cluster);
 
@@ -127,7 +130,9 @@ class UpgradeIT {
         }
     }
 
-    private static void restart(int id, ReplicatedTopicCluster cluster) {
+    private static void restart(
+            int id, ReplicatedTopicCluster cluster, IdempotentProducers producers) {
+        producers.burst();
         assertThat(cluster.node(id).stop()).isZero();
         cluster.node(id).start();
         cluster.awaitFullIsr();
@@ -154,7 +159,7 @@ class UpgradeIT {
             IdempotentProducers producers,
             NumberedTransactionProducer transactionalProducer,
             StableGroup group) {
-        producers.burst();
+
         long now = System.nanoTime();
         long commits = group.commitCount();
         int transactions = transactionalProducer.committedCount();

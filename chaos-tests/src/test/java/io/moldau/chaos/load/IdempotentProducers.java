@@ -53,6 +53,7 @@ public final class IdempotentProducers implements AutoCloseable {
     private final AtomicLongArray newestAckedSendNanos;
     private final List<Thread> threads = new ArrayList<>();
     private final AtomicLong bursts = new AtomicLong(1);
+    private volatile int burstRecords = BURST_RECORDS;
     private volatile boolean stopping;
 
     public IdempotentProducers(String bootstrap, String topic, int partitions) {
@@ -83,6 +84,12 @@ public final class IdempotentProducers implements AutoCloseable {
     /// Lets each producer begin a burst, which replaces the rest of its last one. A fault should
     /// follow while the burst is being sent.
     public void burst() {
+        burst(BURST_RECORDS);
+    }
+
+    /// For a longer operation. A producer sends at most 2,000 records per second.
+    public void burst(int recordsPerProducer) {
+        burstRecords = recordsPerProducer;
         bursts.incrementAndGet();
         threads.forEach(LockSupport::unpark);
     }
@@ -104,7 +111,7 @@ public final class IdempotentProducers implements AutoCloseable {
             for (long value = 1; !stopping; value++) {
                 if (burst != bursts.get()) {
                     burst = bursts.get();
-                    remaining = BURST_RECORDS;
+                    remaining = burstRecords;
                 }
                 var permits = permitsByPartition.get((int) (value % partitions));
                 if (permits.tryAcquire()) {

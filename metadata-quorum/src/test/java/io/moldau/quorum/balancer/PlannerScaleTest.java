@@ -10,6 +10,7 @@ import io.moldau.metadata.balancer.BalancerStatus.Load;
 import io.moldau.quorum.balancer.plan.Plan;
 import io.moldau.quorum.balancer.plan.PlanRequest;
 import io.moldau.quorum.balancer.plan.Planner;
+import io.moldau.testing.Tier;
 import java.lang.management.ManagementFactory;
 import java.time.Duration;
 import java.util.Arrays;
@@ -20,7 +21,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Runs only in the nightly tier, which has the optimizing compiler and one test at a time.
-@Tag("night")
+@Tag(Tier.NIGHT)
 class PlannerScaleTest {
     /// Measures the thread's CPU time, which depends less on other processes than the elapsed time.
     @Test

@@ -47,9 +47,10 @@ public final class InProcessNodes implements AutoCloseable {
     private final Map<Integer, BrokerNode> nodes = new ConcurrentHashMap<>();
     private final Set<BrokerNode> started = ConcurrentHashMap.newKeySet();
     private final Set<Integer> running = ConcurrentHashMap.newKeySet();
-    private final Map<Integer, Map<String, String>> lastSettings = new ConcurrentHashMap<>();
+    private final Map<Integer, IntFunction<Map<String, String>>> settingSources =
+            new ConcurrentHashMap<>();
     private final OffsetClock clock;
-    private final Locale locale = Locale.getDefault();
+    private volatile Locale localeToRestore;
     private volatile Map<String, String> clientSecurity = Map.of();
     private volatile boolean isStandalone;
 
@@ -141,15 +142,15 @@ public final class InProcessNodes implements AutoCloseable {
     /// Starts or restarts a node and waits until it serves requests.
     public void start(int number, Map<String, String> settings) {
         var node = startNode(withShards(settings, number), users, clock, OPTIONS);
-        lastSettings.put(number, settings);
+
         nodes.put(number, node);
         started.add(node);
         running.add(number);
     }
 
-    /// Restarts a node with the settings of its last start.
+    /// Restarts a node of [#startAll], and asks the function of that call for its settings again.
     public void start(int number) {
-        start(number, lastSettings.get(number));
+        start(number, settingSources.get(number).apply(number));
     }
 
     /// Starts node 1 as the only one. Closing then shuts it down cleanly.
@@ -169,8 +170,12 @@ public final class InProcessNodes implements AutoCloseable {
     /// @param settings is called on the caller's thread
     public void startAll(IntStream numbers, IntFunction<Map<String, String>> settings) {
         var starts =
-                numbers.mapToObj(number ->
-                                startAsync(number, withShards(settings.apply(number), number)))
+                numbers.mapToObj(
+                                number -> {
+                                    settingSources.put(number, settings);
+                                    return startAsync(
+                                            number, withShards(settings.apply(number), number));
+                                })
                         .toArray(CompletableFuture<?>[]::new);
         CompletableFuture.allOf(starts).orTimeout(START_TIMEOUT_S, TimeUnit.SECONDS).join();
     }
@@ -195,10 +200,15 @@ public final class InProcessNodes implements AutoCloseable {
         return "127.0.0.1:" + node.listeners().getFirst().port();
     }
 
+    /// Sets the locale as `Main` does, until these nodes are closed. Kafka's SCRAM client would use
+    /// the digits of the tests' locale.
+    void useRootLocale() {
+        localeToRestore = Locale.getDefault();
+        Locale.setDefault(Locale.ROOT);
+    }
+
     /// Adds these settings to those of all later [#clients()].
     void authenticateClients(Map<String, String> settings) {
-        Locale.setDefault(
-                Locale.ROOT); // As in Main: Kafka's SCRAM client uses the locale's digits.
         clientSecurity = settings;
     }
 
@@ -272,8 +282,8 @@ public final class InProcessNodes implements AutoCloseable {
     /// @throws AssertionError if a request had no response long after its deadline
     @Override
     public void close() {
-        if (!clientSecurity.isEmpty()) {
-            Locale.setDefault(locale);
+        if (localeToRestore != null) {
+            Locale.setDefault(localeToRestore);
         }
         List.copyOf(running).parallelStream().forEach(isStandalone ? this::stop : this::kill);
         for (var node : started) {

@@ -77,6 +77,7 @@ public final class TestNodes {
     /// needs it, their clients authenticate as `root`.
     public static InProcessNodes withApi(Path directory, int count, Map<String, String> overrides) {
         var nodes = new InProcessNodes(USERS);
+        nodes.useRootLocale();
         nodes.startAll(
                 count,
                 id -> {

@@ -1,4 +1,4 @@
-package io.moldau.quorum;
+package io.moldau.quorum.common;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
