@@ -5,13 +5,18 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.moldau.chaos.released.ReleasedVersion.Release;
 import java.io.IOException;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 class ReleasedVersionTest {
+    static Stream<Release> storedReleases() {
+        return Stream.of(Release.values()).filter(Release::isStored);
+    }
+
     @ParameterizedTest
-    @EnumSource
+    @MethodSource("storedReleases")
     void storedJarHasTheRecordedChecksum(Release release) throws IOException {
         assertThat(release.readJar()).isNotEmpty();
     }
