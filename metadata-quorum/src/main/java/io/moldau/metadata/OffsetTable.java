@@ -270,18 +270,22 @@ public final class OffsetTable implements CommittedOffsets {
         for (var offsets : name == null ? List.<PartitionOffsets>of() : byTopic.of(name)) {
             blocks.add(StoredOffsetsEncoder.snapshotBlock(offsets.group(), offsets));
         }
-        blocks.sort(Comparator.comparing(OffsetBlock::group));
+
         addToTrash(topicId, blocks);
         removeTopic(name);
     }
 
-    /// Appends to the offsets of a topic in the trash. Also used to restore a snapshot.
+    /// Adds to the offsets of a topic in the trash. Also used to restore a snapshot.
+    ///
+    /// The blocks of one group stay in the order of their commits. The groups are sorted, because
+    /// callers take them from maps whose order differs between nodes.
     public void addToTrash(Uuid topicId, List<OffsetBlock> blocks) {
         blocks.forEach(block -> heapBytes.addAndGet(HeapSize.of(block)));
-        trash.merge(
+        trash.put(
                 topicId,
-                List.copyOf(blocks),
-                (earlier, later) -> Stream.concat(earlier.stream(), later.stream()).toList());
+                Stream.concat(trash.getOrDefault(topicId, List.of()).stream(), blocks.stream())
+                        .sorted(Comparator.comparing(OffsetBlock::group))
+                        .toList());
     }
 
     private @Nullable List<OffsetBlock> removeFromTrash(Uuid topicId) {

@@ -26,7 +26,7 @@ import java.util.zip.CRC32C;
 /// @param bytes the size of the records
 public record StateChecksum(Map<String, Integer> parts, long bytes) {
     /// Must be raised if the checksum of a state changes without a new feature level.
-    private static final int REVISION = 1;
+    private static final int REVISION = 2;
 
     /// Only checksums of the same version may be compared.
     public static final int VERSION = FeatureLevel.NEWEST * 1000 + REVISION;

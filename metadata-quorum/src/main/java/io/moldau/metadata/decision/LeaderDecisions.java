@@ -17,6 +17,7 @@ import io.moldau.metadata.Outcome.Rejected;
 import io.moldau.metadata.PartitionImage;
 import io.moldau.metadata.TopicImage;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -202,6 +203,7 @@ public final class LeaderDecisions {
                 elect(command.type(), topic, allPartitions(topic), image, edit, results);
             }
             results.removeIf(result -> result.error() == Errors.ELECTION_NOT_NEEDED);
+            results.sort(Comparator.comparing(PartitionOutcome::topic));
         } else {
             for (var requested : command.topics()) {
                 // A request may list a topic more than once, so read it from the edit.
