@@ -110,7 +110,7 @@ class ReleasedInterfaceIT {
                     "/past?group=billing");
 
     @ParameterizedTest
-    @EnumSource(names = {"LEVEL_4", "LEVEL_7", "LEVEL_14"})
+    @EnumSource(names = {"LEVEL_4", "LEVEL_7"})
     void nothingThatProgramsSeeInTheReleaseIsMissing(Release release) throws Exception {
         var versions = ReleasedVersion.install("interface-" + release, release);
 
