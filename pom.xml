@@ -442,7 +442,7 @@
         <excludedGroups>night</excludedGroups>
         <test.timeout.minutes>40</test.timeout.minutes>
         <surefire.timeout>21600</surefire.timeout>
-        <!-- The longer tests mostly wait for timeouts. -->
+        <!-- Many of the longer tests wait for timeouts. -->
         <forkCount>3</forkCount>
       </properties>
     </profile>

@@ -110,7 +110,7 @@ public final class MaintenanceScheduler implements AutoCloseable {
         var hasContinued = new AtomicBoolean();
         LongConsumer continueOnce =
                 delayMs -> {
-                    if (!hasContinued.getAndSet(true)) {
+                    if (!stopped && !hasContinued.getAndSet(true)) {
                         shard.schedule(delayMs, () -> step(shard, due, pauseMs));
                     }
                 };
