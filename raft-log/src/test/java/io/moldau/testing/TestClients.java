@@ -1,5 +1,6 @@
 package io.moldau.testing;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import java.time.Duration;
@@ -30,7 +31,7 @@ import org.apache.kafka.common.serialization.StringSerializer;
 /// Creates Java clients of one cluster, which the caller closes, and sends the requests with which
 /// most tests begin and end. Keys and values are strings, unless a method says bytes. Immutable.
 public final class TestClients {
-    private static final Duration TIMEOUT = Duration.ofMinutes(4);
+    private static final Duration TIMEOUT = Duration.ofMinutes(1);
     private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
 
     /// Closing a consumer waits for its last fetch, so that one must be short.
@@ -137,7 +138,7 @@ public final class TestClients {
         return read(_ -> List.of(partitions));
     }
 
-    /// Like [#read(TopicPartition...)], for all partitions of a topic.
+    /// Like [#read(TopicPartition...)], for all partitions of a topic, which must exist.
     public List<ConsumerRecord<String, String>> read(String topic) {
         return read(consumer ->
                 consumer.partitionsFor(topic).stream()
@@ -151,9 +152,7 @@ public final class TestClients {
 
         try (var consumer = with(READER).consumer()) {
             var partitions = selector.apply(consumer);
-            if (partitions.isEmpty()) {
-                return records;
-            }
+            assertThat(partitions).as("the partitions to read").isNotEmpty();
             consumer.assign(partitions);
             consumer.seekToBeginning(partitions);
             var ends = consumer.endOffsets(partitions);

@@ -229,6 +229,9 @@ public final class LargeStateLoad {
         metrics.put(
                 prefix + "s_per_s",
                 latencies.count() * 1e3 / (System.currentTimeMillis() - startMs));
+        if (latencies.count() == 0) {
+            return;
+        }
         metrics.put(prefix + "_p50_ms", latencies.percentileMs(500));
         metrics.put(prefix + "_p99_ms", latencies.percentileMs(990));
         metrics.put(prefix + "_max_ms", latencies.percentileMs(1000));

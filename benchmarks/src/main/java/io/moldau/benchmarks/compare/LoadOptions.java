@@ -1,5 +1,6 @@
 package io.moldau.benchmarks.compare;
 
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
@@ -33,6 +34,11 @@ record LoadOptions(Map<String, String> values) {
         var options = new Options();
         options.nodes = number("nodes", 3);
         options.moldau = Path.of(text("moldau", options.moldau.toString())).toAbsolutePath();
+        if (!Files.isRegularFile(options.moldau) || !Files.isExecutable(options.moldau)) {
+            throw new IllegalArgumentException(
+                    "%s is not an executable: build it with ./mvnw package, or set moldau=FILE"
+                            .formatted(options.moldau));
+        }
         options.directory = Path.of(text("dir", options.directory.toString())).toAbsolutePath();
         options.firstPort = number("port", 17_000);
         options.keepsData = Boolean.parseBoolean(text("keep", "false"));

@@ -40,7 +40,7 @@ final class TopicGrowth implements GrowthRunner.Growth {
         int oneByOne = options.growth.oneByOne;
         if (topics.isEmpty()) {
             for (int id = 1; id <= NODES; id++) {
-                emptyHeapMib.put(id, liveHeapMib(id));
+                emptyHeapMib.put(id, cluster.liveHeapMib(id));
             }
             clients.awaitAllNodes();
             createOneByOne(options.growth.warmupTopics());
@@ -74,13 +74,10 @@ final class TopicGrowth implements GrowthRunner.Growth {
             // Last, because the full collection may pause the node for longer than its session
             // lasts.
             double addedMib =
-                    liveHeapMib(controller) - emptyHeapMib.getOrDefault(controller, Double.NaN);
+                    cluster.liveHeapMib(controller)
+                            - emptyHeapMib.getOrDefault(controller, Double.NaN);
             metrics.accept("heap_bytes_per_partition", addedMib * (1 << 20) / size);
         }
-    }
-
-    private double liveHeapMib(int id) throws Exception {
-        return cluster.liveHeapMib(id);
     }
 
     private NewTopic nextTopic() {

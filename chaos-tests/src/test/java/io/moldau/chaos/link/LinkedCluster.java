@@ -169,7 +169,11 @@ record LinkedCluster(String bootstrap, Supplier<Admin> admins) {
 
     /// Returns the committed records of a topic.
     List<ConsumerRecord<String, String>> read(String topic) {
-        return TestClients.of(bootstrap).readCommitted().read(topic);
+        var clients = TestClients.of(bootstrap).readCommitted();
+        try (var admin = clients.admin()) {
+            boolean exists = TestClients.get(admin.listTopics().names()).contains(topic);
+            return exists ? clients.read(topic) : List.of();
+        }
     }
 
     /// Returns the committed records as `offset=value`.

@@ -37,7 +37,7 @@ record BackupSubsystem(
         boolean isStartDeferred)
         implements Subsystem {
     private static final long TICK_MS = 50;
-    private static final long COMMIT_TIMEOUT_MS = 30_000;
+    private static final long COMMIT_TIMEOUT_MS_MIN = 30_000;
     private static final int UPLOADS = 2;
     private static final int DOWNLOADS = 4;
     private static final int CONTROL_THREADS = 6;
@@ -54,7 +54,7 @@ record BackupSubsystem(
                 new BackupOptions(
                         BackupOptions.PIECE_BYTES,
                         TICK_MS,
-                        COMMIT_TIMEOUT_MS,
+                        Math.max(COMMIT_TIMEOUT_MS_MIN, 2 * node.quorum().failoverMs()),
                         config.getLong(TieringSettings.SWEEP_INTERVAL_MS),
                         config.getLong(TieringSettings.DELETION_DELAY_MS),
                         UPLOADS,

@@ -15,7 +15,7 @@ public final class StoreSettings {
     @Option(
             names = {"-c", "--config"},
             paramLabel = "FILE",
-            description = "a node's settings file, for remote.storage.* and backup.key.file")
+            description = "a node's settings file, for the settings of the store")
     private @Nullable Path configFile;
 
     @Option(

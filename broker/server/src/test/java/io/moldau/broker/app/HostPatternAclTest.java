@@ -21,7 +21,8 @@ class HostPatternAclTest {
                         "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
                         "super.users",
                         "User:ANONYMOUS");
-        try (var nodes = TestNodes.three(root, settings, id -> List.of(root.resolve("d" + id)))) {
+        try (var nodes =
+                TestNodes.threeWithLogDirs(root, settings, id -> List.of(root.resolve("d" + id)))) {
             var at = " -b 127.0.0.1:" + nodes.node(1).listeners().getFirst().port();
             var allow = "acls allow --principal User:app --operation Read --topic t --host ";
 

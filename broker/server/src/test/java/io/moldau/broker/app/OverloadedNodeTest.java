@@ -40,7 +40,9 @@ class OverloadedNodeTest {
     void aSaturatedLeaderReportsOverloadAndKeepsItsEpochAndIsr() throws Exception {
         // given
         var settings = Map.of("replica.lag.time.max.ms", "6000", "admin.listen", "127.0.0.1:0");
-        try (var nodes = TestNodes.three(root, settings, id -> List.of(root.resolve("logs" + id)));
+        try (var nodes =
+                        TestNodes.threeWithLogDirs(
+                                root, settings, id -> List.of(root.resolve("logs" + id)));
                 var http = HttpClient.newHttpClient()) {
             var node = nodes.node(1);
             await().atMost(TIMEOUT).until(() -> node.image().supports(FeatureLevel.IMPAIRMENTS));

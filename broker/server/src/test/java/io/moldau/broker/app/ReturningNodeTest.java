@@ -51,7 +51,7 @@ class ReturningNodeTest {
 
     @BeforeEach
     void startCluster() throws IOException {
-        nodes = TestNodes.three(root, Map.of(), this::logDirs);
+        nodes = TestNodes.threeWithLogDirs(root, Map.of(), this::logDirs);
     }
 
     @AfterEach

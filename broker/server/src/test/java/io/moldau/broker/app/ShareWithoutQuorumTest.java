@@ -26,7 +26,8 @@ class ShareWithoutQuorumTest {
 
     @Test
     void anAcknowledgementFailsBeforeItsSaveTimesOut() throws Exception {
-        try (var nodes = TestNodes.three(root, Map.of(), id -> List.of(root.resolve("d" + id)))) {
+        try (var nodes =
+                TestNodes.threeWithLogDirs(root, Map.of(), id -> List.of(root.resolve("d" + id)))) {
             var leader = nodes.node(1);
             var bootstrap = "127.0.0.1:" + leader.listeners().getFirst().port();
             DataFixture.createTopic(leader, new NewTopic("jobs", Map.of(0, List.of(1))));

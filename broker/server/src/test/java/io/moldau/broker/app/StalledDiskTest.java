@@ -174,7 +174,7 @@ class StalledDiskTest {
     void impairedNodeThatStillLeadsKeepsItsClientsDuringAShortStall() throws Exception {
         // given
         var settings = Map.of("broker.stall.timeout.ms", "1600");
-        try (var nodes = TestNodes.three(root, settings, id -> logDirs(id, 1))) {
+        try (var nodes = TestNodes.threeWithLogDirs(root, settings, id -> logDirs(id, 1))) {
             nodes.allowOverdueRequests();
             var node = nodes.node(1);
             await().atMost(TIMEOUT).until(() -> node.image().supports(FeatureLevel.IMPAIRMENTS));
@@ -249,7 +249,8 @@ class StalledDiskTest {
     void producerContinuesOnAnotherNode(int directories) throws Exception {
         // given
         var settings = Map.of("broker.stall.timeout.ms", "1000", "broker.recovery.time.ms", "1000");
-        try (var nodes = TestNodes.three(root, settings, id -> logDirs(id, directories));
+        try (var nodes =
+                        TestNodes.threeWithLogDirs(root, settings, id -> logDirs(id, directories));
                 var producer = patientProducer(nodes.node(2))) {
             nodes.allowOverdueRequests();
             await().atMost(TIMEOUT)

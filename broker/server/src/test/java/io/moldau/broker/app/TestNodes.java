@@ -101,7 +101,7 @@ public final class TestNodes {
     /// Starts the nodes 1, 2 and 3, and waits until clients see all of them.
     ///
     /// @param root receives the nodes' metadata directories
-    static InProcessNodes three(
+    static InProcessNodes threeWithLogDirs(
             Path root, Map<String, String> settings, IntFunction<List<Path>> logDirs) {
         var nodes = new InProcessNodes();
         nodes.startAll(

@@ -33,7 +33,7 @@ class TieredClusterTest {
     @BeforeAll
     static void start() throws Exception {
         nodes =
-                TestNodes.three(
+                TestNodes.threeWithLogDirs(
                         directory,
                         TieredClients.settings(directory.resolve("store")),
                         id -> List.of(directory.resolve("data" + id)));
